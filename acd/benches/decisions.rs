@@ -7,14 +7,14 @@ use std::hint::black_box;
 
 use acd::channel::Medium;
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use load::{DESIGN, Load, Size, TENFOLD, UNIQUE};
+use load::{DESIGN, Load, Size, TENFOLD, UNIQUE_AGENTS};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const PROBES: usize = 1_000;
 
-fn decisions(c: &mut Criterion, name: &str, size: Size) {
+fn bench_decisions(c: &mut Criterion, name: &str, size: Size) {
     let mut load = Load::new(size);
     let contacts = load.probes_for_agents(PROBES);
     let agents = load.probes_for_contacts(PROBES);
@@ -42,9 +42,9 @@ fn decisions(c: &mut Criterion, name: &str, size: Size) {
 }
 
 fn all(c: &mut Criterion) {
-    decisions(c, "10,000 agents, 500 classes", DESIGN);
-    decisions(c, "100,000 agents, 500 classes", TENFOLD);
-    decisions(c, "10,000 agents, all unique", UNIQUE);
+    bench_decisions(c, "10,000 agents, 500 classes", DESIGN);
+    bench_decisions(c, "100,000 agents, 500 classes", TENFOLD);
+    bench_decisions(c, "10,000 agents, all unique", UNIQUE_AGENTS);
 }
 
 criterion_group!(benches, all);

@@ -28,7 +28,7 @@ use proto::stored::v1;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-fn written(snapshot: &Snapshot) -> Vec<u8> {
+fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
     let mut bytes = Vec::new();
     snapshot.write(&mut |chunk| bytes.extend_from_slice(chunk));
     bytes
@@ -48,33 +48,36 @@ fn say(what: &str, mut times: Vec<Duration>) {
 }
 
 /// Measures entry latencies over a few rounds, each run just after taking a snapshot.
-fn entries(load: &mut Load, beside: impl Fn(Snapshot) -> Option<std::thread::JoinHandle<()>>) {
+fn measure_entries(
+    load: &mut Load,
+    background: impl Fn(Snapshot) -> Option<std::thread::JoinHandle<()>>,
+) {
     let mut slowest = Vec::new();
-    load.times.clear();
+    load.entry_times.clear();
     for _ in 0..20 {
-        let writing = beside(load.centre.snapshot());
-        let before = load.times.len();
-        load.round(500);
-        slowest.extend(load.times[before..].iter().max());
+        let writing = background(load.centre.snapshot());
+        let before = load.entry_times.len();
+        load.run_round(500);
+        slowest.extend(load.entry_times[before..].iter().max());
         if let Some(writing) = writing {
             writing.join().unwrap();
         }
     }
-    say("  an entry", std::mem::take(&mut load.times));
+    say("  an entry", std::mem::take(&mut load.entry_times));
     say("  the slowest entry of a round", slowest);
 }
 
 fn main() {
     let mut load = Load::new(DESIGN);
-    load.ask(10_000);
+    load.submit_requests(10_000);
     // Fill the table of remembered closed contacts.
-    (0..100).for_each(|_| _ = load.round(500));
+    (0..100).for_each(|_| _ = load.run_round(500));
     println!("{:<58} {:>10} {:>10} {:>10}", "", "median", "99 %", "slowest");
 
     let mut taking = Vec::new();
     let mut dropping = Vec::new();
     for _ in 0..200 {
-        load.round(10);
+        load.run_round(10);
         let (snapshot, time) = timed(|| load.centre.snapshot());
         taking.push(time);
         dropping.push(timed(|| drop(snapshot)).1);
@@ -85,7 +88,7 @@ fn main() {
     let mut cloning = Vec::new();
     let mut dropping = Vec::new();
     for _ in 0..50 {
-        load.round(10);
+        load.run_round(10);
         let (clone, time) = timed(|| load.centre.clone());
         cloning.push(time);
         dropping.push(timed(|| drop(clone)).1);
@@ -96,7 +99,7 @@ fn main() {
     let mut taking = Vec::new();
     let mut counting = Vec::new();
     for _ in 0..50 {
-        load.round(10);
+        load.run_round(10);
         let (roll, time) = timed(|| load.centre.roll());
         taking.push(time);
         counting.push(timed(|| roll.count(roll.now())).1);
@@ -105,18 +108,20 @@ fn main() {
     say("count the census", counting);
 
     for entry in [1, ENTRY] {
-        load.entry = entry;
+        load.commands_per_entry = entry;
         println!("entries of {entry} commands, no snapshot");
-        entries(&mut load, |_| None);
+        measure_entries(&mut load, |_| None);
         println!("entries of {entry} commands, a snapshot lives");
-        entries(&mut load, |snapshot| {
+        measure_entries(&mut load, |snapshot| {
             Some(std::thread::spawn(move || {
                 std::thread::sleep(Duration::from_millis(200));
                 drop(snapshot);
             }))
         });
         println!("entries of {entry} commands, a snapshot is being written");
-        entries(&mut load, |snapshot| Some(std::thread::spawn(move || drop(written(&snapshot)))));
+        measure_entries(&mut load, |snapshot| {
+            Some(std::thread::spawn(move || drop(encode_snapshot(&snapshot))))
+        });
     }
 
     let mut writing = Vec::new();
@@ -124,7 +129,7 @@ fn main() {
     let mut bytes = Vec::new();
     for _ in 0..5 {
         let snapshot = load.centre.snapshot();
-        let (written, time) = timed(|| written(&snapshot));
+        let (written, time) = timed(|| encode_snapshot(&snapshot));
         writing.push(time);
         let (restored, time) = timed(|| Centre::restore(&written).unwrap());
         assert_eq!(restored.state_hash(), load.centre.state_hash());

@@ -29,7 +29,7 @@ fn main() {
     };
     let mut load = Load::new(Size { agents, classes, waiting });
     let rss_kb = resident_kb();
-    let time = (0..rounds).fold(Duration::ZERO, |sum, _| sum + load.round(ROUND));
+    let time = (0..rounds).fold(Duration::ZERO, |sum, _| sum + load.run_round(ROUND));
     let commands = rounds * 6 * ROUND;
     let ns = time.as_nanos().checked_div(commands as u128).unwrap_or(0);
     println!("{{\"rss_kb\": {rss_kb}, \"commands\": {commands}, \"ns_per_command\": {ns}}}");

@@ -87,7 +87,7 @@ pub struct SessionPhone {
 
 /// The period that an agent has spent in the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stretch {
+pub struct StatePeriod {
     /// The state.
     pub state: AgentState,
     /// The site the agent works at.
@@ -105,9 +105,13 @@ pub struct Stretch {
     pub asked_by: Option<PrincipalId>,
 }
 
+/// Former name of [`StatePeriod`].
+#[deprecated(since = "0.1.5", note = "renamed to `StatePeriod`")]
+pub type Stretch = StatePeriod;
+
 /// Wrap-up of a contact that the agent has transferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PassedOn {
+pub struct TransferWrapUp {
     /// Id of the contact, which may be closed by now.
     pub contact: ContactId,
     /// Token of the offer that delivered the contact.
@@ -125,6 +129,10 @@ pub struct PassedOn {
     /// Whether the contact was an outbound call.
     pub outgoing: bool,
 }
+
+/// Former name of [`TransferWrapUp`].
+#[deprecated(since = "0.1.5", note = "renamed to `TransferWrapUp`")]
+pub type PassedOn = TransferWrapUp;
 
 /// An agent's roster entry, session and current work.
 #[derive(Clone, Debug)]
@@ -159,7 +167,7 @@ pub struct Agent {
     /// Start of the current activity: handling, available or neither.
     pub activity_since: LogTime,
     /// Wrap-ups of transferred contacts, in transfer order.
-    pub passed_on: Vec<PassedOn>,
+    pub passed_on: Vec<TransferWrapUp>,
     /// Counters for the current interval, the previous interval and the day.
     pub metrics: Block<AgentCounters>,
     /// The phone on the roster.
@@ -170,7 +178,7 @@ pub struct Agent {
     pub outgoing: Option<Box<Block<OutgoingCounters>>>,
     /// The current state period, for agent state records. `None` if the agent is offline or the
     /// period predates such records.
-    pub stretch: Option<Box<Stretch>>,
+    pub stretch: Option<Box<StatePeriod>>,
     /// Whether the connector reports the phone as busy with a non-ACD call.
     pub phone_in_use: bool,
     /// The agent's previous phone, if a call is still in progress on it.
@@ -188,7 +196,7 @@ pub struct Agent {
     pub(crate) phone_taken: bool,
     /// The row of the interval statistics in which this agent's time was last counted. Local to
     /// this replica; neither hashed nor stored.
-    pub(crate) tallied: u32,
+    pub(crate) stats_row: u32,
 }
 
 impl Agent {
@@ -233,7 +241,7 @@ impl Agent {
             work: Vec::new(),
             load: [0; Medium::COUNT],
             phone_taken: false,
-            tallied: 0,
+            stats_row: 0,
         }
     }
 
@@ -302,19 +310,26 @@ impl Agent {
     }
 
     /// Returns the phone to ring: the session's phone, or else the roster's.
-    pub fn rings(&self) -> Option<&Phone> {
+    pub fn effective_phone(&self) -> Option<&Phone> {
         self.phones().next()
+    }
+
+    /// Former name of [`Self::effective_phone`].
+    #[deprecated(since = "0.1.5", note = "renamed to `effective_phone`")]
+    pub fn rings(&self) -> Option<&Phone> {
+        self.effective_phone()
     }
 
     /// Applies `change` and clears `phone_in_use` if the phone changed, since the new phone's state
     /// is unknown.
     pub(crate) fn change_phone(&mut self, change: impl FnOnce(&mut Self)) {
-        let before = self.rings().cloned();
+        let before = self.effective_phone().cloned();
         change(self);
-        self.phone_in_use &= self.rings() == before.as_ref();
+        self.phone_in_use &= self.effective_phone() == before.as_ref();
     }
 
     /// Returns whether the agent is phone-only and accepts offers by answering the phone.
+    #[doc(alias = "is_phone_only")]
     pub fn has_phone_alone(&self) -> bool {
         self.session_phone.as_deref().is_some_and(|at| at.alone)
     }
@@ -389,6 +404,7 @@ impl Agent {
     }
 
     /// Returns the time since the last activity change as `(handling, available)`.
+    #[doc(alias = "elapsed")]
     pub fn spent(&self, now: LogTime) -> (Millis, Millis) {
         let spent = now.since(self.activity_since);
         match (self.is_busy(), &self.presence) {
@@ -405,11 +421,11 @@ impl Agent {
             Presence::Unreachable { deadline, .. } => Some(deadline),
             _ => None,
         };
-        self.passed_on.iter().map(|passed_on| passed_on.deadline).chain(unreachable).min()
+        self.passed_on.iter().map(|transferred| transferred.deadline).chain(unreachable).min()
     }
 
     /// Returns the end of the temporary move, if any.
-    pub(crate) fn review(&self) -> Option<LogTime> {
+    pub(crate) fn next_review(&self) -> Option<LogTime> {
         self.moved.as_ref().map(|m| m.until)
     }
 }
@@ -488,12 +504,12 @@ impl Entity for Agent {
             occupancy_ppm,
             last_offer,
             activity_since,
-            passed_on,
+            passed_on: transferred,
             metrics,
             phone,
             session_phone,
             outgoing,
-            stretch,
+            stretch: period,
             phone_in_use,
             left_phone,
             teams,
@@ -501,7 +517,7 @@ impl Entity for Agent {
             work: _,
             load: _,
             phone_taken: _,
-            tallied: _,
+            stats_row: _,
         } = self;
         out.u64s([*config_hash, seq.0, revision.0]);
         out.option(moved.as_deref(), |out, m| {
@@ -528,9 +544,9 @@ impl Entity for Agent {
         out.u64s([last_offer.0, activity_since.0]);
         metrics.digest(out);
         // Appended last and omitted when empty, so that hashes stay compatible with older states.
-        for passed_on in passed_on {
-            let PassedOn { contact, token, queue, site, medium, since, deadline, outgoing } =
-                passed_on;
+        for transferred in transferred {
+            let TransferWrapUp { contact, token, queue, site, medium, since, deadline, outgoing } =
+                transferred;
             out.str(contact.as_str()).u64(token.0).str(queue.as_str()).str(site.as_str());
             out.u8(*medium as u8).u64(since.0).u64(deadline.0).u8(u8::from(*outgoing));
         }
@@ -544,8 +560,8 @@ impl Entity for Agent {
         if let Some(outgoing) = outgoing {
             outgoing.digest(out.u8(253));
         }
-        if let Some(stretch) = stretch.as_deref() {
-            let Stretch { state, site, began, since, interrupted, set_by, asked_by } = stretch;
+        if let Some(period) = period.as_deref() {
+            let StatePeriod { state, site, began, since, interrupted, set_by, asked_by } = period;
             digest_state(out.u8(252), state);
             out.str(site.as_str()).u64(began.0).u64(since.0);
             out.option(interrupted.as_ref(), digest_state);

@@ -7,17 +7,17 @@ use alloc::vec::Vec;
 /// A tier holds few of the many classes, so absent ones take no space. All tiers are contiguous and
 /// often fit in one cache line.
 #[derive(Clone)]
-pub(crate) struct Tiers<T> {
+pub(crate) struct TieredBits<T> {
     words: Vec<(T, u32, u64)>,
 }
 
-impl<T> Default for Tiers<T> {
+impl<T> Default for TieredBits<T> {
     fn default() -> Self {
         Self { words: Vec::new() }
     }
 }
 
-impl<T: Copy + Ord> Tiers<T> {
+impl<T: Copy + Ord> TieredBits<T> {
     /// Adds a number to a tier.
     pub(crate) fn insert(&mut self, tier: T, number: u32) {
         let (word, bit) = (number / 64, 1 << (number % 64));
@@ -37,34 +37,38 @@ impl<T: Copy + Ord> Tiers<T> {
     }
 
     /// Iterates over the non-empty tiers in order.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (T, Members<'_, T>)> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (T, TierMembers<'_, T>)> {
         let tiers = self.words.chunk_by(|(one, ..), (next, ..)| one == next);
-        tiers.map(|words| (words[0].0, Members { words }))
+        tiers.map(|words| (words[0].0, TierMembers { words }))
     }
 
     /// Returns the first tier that intersects `other`, using one AND per word and no comparison of
     /// earlier tiers.
-    pub(crate) fn first_intersecting(&self, other: &DenseBits) -> Option<(T, Members<'_, T>)> {
+    pub(crate) fn first_intersecting(&self, other: &DenseBits) -> Option<(T, TierMembers<'_, T>)> {
         let is_in = |(_, word, bits): &(T, u32, u64)| bits & other.word(*word) != 0;
         let words = &self.words[self.words.iter().position(is_in)?..];
         let tier = words[0].0;
         let end = words.iter().position(|(next, ..)| *next != tier).unwrap_or(words.len());
-        Some((tier, Members { words: &words[..end] }))
+        Some((tier, TierMembers { words: &words[..end] }))
     }
 }
 
 /// The members of one tier.
 #[derive(Clone, Copy)]
-pub(crate) struct Members<'a, T> {
+pub(crate) struct TierMembers<'a, T> {
     words: &'a [(T, u32, u64)],
 }
 
-impl<'a, T> Members<'a, T> {
+impl<'a, T> TierMembers<'a, T> {
     /// Returns the member that is also in `other` and has the smallest key.
     ///
     /// This is the hot loop of matching: one AND per word and one comparison per member, over
     /// contiguous keys.
-    pub(crate) fn least<K: Copy + Ord>(self, other: &DenseBits, keys: &[K]) -> Option<(u32, K)> {
+    pub(crate) fn min_common<K: Copy + Ord>(
+        self,
+        other: &DenseBits,
+        keys: &[K],
+    ) -> Option<(u32, K)> {
         let mut least: Option<(u32, K)> = None;
         for (_, word, bits) in self.words {
             let mut both = bits & other.word(*word);
@@ -81,7 +85,7 @@ impl<'a, T> Members<'a, T> {
     }
 
     /// Iterates in order over the members that are also in `other`.
-    pub(crate) fn and(self, other: &'a DenseBits) -> impl Iterator<Item = u32> {
+    pub(crate) fn intersection(self, other: &'a DenseBits) -> impl Iterator<Item = u32> {
         let words = self.words.iter();
         words.flat_map(move |(_, word, bits)| SetBits {
             word: *word,
@@ -158,26 +162,29 @@ mod tests {
 
     #[test]
     fn tiers_iterate_in_order_and_remove_cleanly() {
-        let mut tiers = Tiers::default();
+        let mut tiers = TieredBits::default();
         let mut dense = DenseBits::default();
         let all = [(2, 700), (1, 3), (1, 64), (2, 63), (1, 128), (1, 5)];
         for (tier, number) in all {
             tiers.insert(tier, number);
             dense.set(number, number != 64);
         }
-        let members: Vec<(u8, Vec<u32>)> =
-            tiers.iter().map(|(tier, members)| (tier, members.and(&dense).collect())).collect();
+        let members: Vec<(u8, Vec<u32>)> = tiers
+            .iter()
+            .map(|(tier, members)| (tier, members.intersection(&dense).collect()))
+            .collect();
         assert_eq!(members, [(1, vec![3, 5, 128]), (2, vec![63, 700])]);
         let keys: Vec<u32> = (0..701).rev().collect();
         let least: Vec<_> =
-            tiers.iter().filter_map(|(_, members)| members.least(&dense, &keys)).collect();
+            tiers.iter().filter_map(|(_, members)| members.min_common(&dense, &keys)).collect();
         assert_eq!(least, [(128, 572), (700, 0)]);
         let mut second = DenseBits::default();
         assert!(tiers.first_intersecting(&second).is_none());
         second.insert(700);
         for (other, expected) in [(&dense, (1, vec![3, 5, 128])), (&second, (2, vec![700]))] {
             let first = tiers.first_intersecting(other);
-            let first = first.map(|(tier, members)| (tier, members.and(other).collect::<Vec<_>>()));
+            let first = first
+                .map(|(tier, members)| (tier, members.intersection(other).collect::<Vec<_>>()));
             assert_eq!(first, Some(expected));
         }
         for (_, number) in all {

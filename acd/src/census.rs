@@ -25,7 +25,7 @@ use crate::time::LogTime;
 
 /// An immutable fork of the tables needed for a census. It can be sent to and counted on another
 /// thread.
-pub struct Roll {
+pub struct CensusSnapshot {
     now: LogTime,
     settings: Settings,
     /// The feature level.
@@ -35,6 +35,10 @@ pub struct Roll {
     queues: Fork<Queue>,
     sites: Fork<Site>,
 }
+
+/// Former name of [`CensusSnapshot`].
+#[deprecated(since = "0.1.5", note = "renamed to `CensusSnapshot`")]
+pub type Roll = CensusSnapshot;
 
 /// Counts of the whole centre at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,6 +121,7 @@ impl StageCounts {
     }
 
     /// Returns each count with its stage name.
+    #[doc(alias = "by_name")]
     pub fn by_word(&self) -> [(&'static str, u32); 8] {
         // No `..`, so that a new stage cannot be omitted.
         let Self { scheduled, queued, stranded, offered, accepted, connected, held, wrap_up } =
@@ -134,6 +139,7 @@ impl StageCounts {
     }
 
     /// Returns the number of contacts being offered or connected.
+    #[doc(alias = "offered_or_connecting")]
     pub fn before_agents(&self) -> u32 {
         self.offered + self.accepted
     }
@@ -179,6 +185,7 @@ impl AgentCounts {
     }
 
     /// Returns each count with its state name.
+    #[doc(alias = "by_name")]
     pub fn by_word(&self) -> [(&'static str, u32); 6] {
         let Self { ready, busy, not_ready, unreachable, offline, out_of_service } = *self;
         [
@@ -194,11 +201,12 @@ impl AgentCounts {
 
 impl Centre {
     /// Forks the tables for a census. Copies one pointer per 32 entities.
-    pub fn roll(&self) -> Roll {
-        Roll {
+    #[doc(alias = "census_snapshot")]
+    pub fn roll(&self) -> CensusSnapshot {
+        CensusSnapshot {
             now: self.clocks.now,
             settings: self.settings.clone(),
-            rules: self.version,
+            rules: self.feature_level,
             contacts: self.contacts.fork(),
             agents: self.agents.fork(),
             queues: self.queues.fork(),
@@ -207,7 +215,7 @@ impl Centre {
     }
 }
 
-impl Roll {
+impl CensusSnapshot {
     /// Returns the log time of the fork.
     pub fn now(&self) -> LogTime {
         self.now

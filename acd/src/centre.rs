@@ -1,16 +1,19 @@
 //! The state of the contact centre and its read accessors.
 
 mod hash;
-mod people;
+mod principals;
 
 use alloc::{boxed::Box, collections::BTreeMap, sync::Arc, vec::Vec};
 
 pub use self::hash::StateToHash;
 use crate::agent::Agent;
 use crate::alarm::Alarm;
+use crate::assertion::IdpAssertion;
+use crate::audit_log::AuditTrail;
+use crate::call_leases::CallLeases;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::config::{
-    Calendar, ChoiceEntry, ChoiceList, NumberPlan, Provider, Retention, Settings, SettingsOptions,
+    Calendar, CodeEntry, CodeList, NumberPlan, Provider, Retention, Settings, SettingsOptions,
 };
 use crate::contact::{Contact, ContactNames};
 use crate::dedup::{ClosedContact, ClosedContacts, FirstAnswer, RequestDedupTable};
@@ -19,20 +22,19 @@ use crate::drill::{Drill, Phase};
 use crate::elevation::Elevation;
 use crate::erasure::Erasures;
 use crate::event::Event;
-use crate::identity::Holder;
+use crate::identity::CertificateSubject;
 use crate::ids::{
     AgentId, AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, OfferToken, PrincipalId,
     QueueId, RequestId, Revision, Seq, SiteId, WebhookId,
 };
-use crate::island::{GivenBack, OwnIsland};
-use crate::lines::{Calls, PhoneIndex};
+use crate::island::{IslandMerge, OwnIsland};
+use crate::lines::{LiveCalls, PhoneIndex};
 use crate::matching::{MatchView, Matcher, view};
 use crate::members::{IssuedToken, JoinToken, Recovery};
-use crate::open_lines::CallLeases;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::record::Amendment;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::roles::Principal;
 use crate::roster::Profiles;
 use crate::sign_in::SignInSession;
@@ -43,8 +45,6 @@ use crate::text::Label;
 use crate::time::{Clocks, LogTime};
 use crate::timers::Timers;
 use crate::timetable::Timetable;
-use crate::trail::AuditTrail;
-use crate::voucher::Voucher;
 use crate::webhook::Webhook;
 
 /// The epoch of a cluster that has never been recovered.
@@ -61,7 +61,7 @@ pub struct Centre {
     /// The cluster's name, or `None` before initialisation.
     pub(crate) cluster: Option<Label>,
     /// The feature level, or 0 before initialisation.
-    pub(crate) version: u32,
+    pub(crate) feature_level: u32,
     /// Whether clients control log time.
     pub(crate) replay: bool,
     pub(crate) clocks: Clocks,
@@ -85,7 +85,7 @@ pub struct Centre {
     pub(crate) customer_attributes: Vec<Label>,
     /// Additional fields of the settings.
     pub(crate) settings_options: SettingsOptions,
-    pub(crate) trail: AuditTrail,
+    pub(crate) audit_trail: AuditTrail,
     pub(crate) contacts: Table<Contact>,
     pub(crate) agents: Table<Agent>,
     pub(crate) queues: Table<Queue>,
@@ -97,7 +97,7 @@ pub struct Centre {
     /// The nodes to which each ingress has streams. Empty for an ingress that has lost them all.
     pub(crate) ingresses: BTreeMap<PrincipalId, Vec<NodeId>>,
     /// Principals with listed or revoked certificates.
-    pub(crate) holders: Table<Holder>,
+    pub(crate) subjects: Table<CertificateSubject>,
     pub(crate) closed: ClosedContacts,
     pub(crate) requests: RequestDedupTable,
     /// Recent drills in id order. Only the last can be running.
@@ -109,9 +109,9 @@ pub struct Centre {
     /// Recurrence rules by calendar. The key `None` holds those of reporting days.
     pub(crate) timetables: BTreeMap<Option<CalendarId>, Timetable>,
     /// Reason and disposition codes.
-    pub(crate) choices: BTreeMap<(ChoiceList, ChoiceId), ChoiceEntry>,
+    pub(crate) codes: BTreeMap<(CodeList, ChoiceId), CodeEntry>,
     /// Interval statistics accumulated since they were last recorded.
-    pub(crate) tally: Arc<Tally>,
+    pub(crate) stats: Arc<IntervalStats>,
     /// Erased customers.
     pub(crate) erasures: Arc<Erasures>,
     /// SSH keys and API keys.
@@ -123,12 +123,12 @@ pub struct Centre {
     pub(crate) invitations: Table<Invitation>,
     pub(crate) webhooks: BTreeMap<WebhookId, Webhook>,
     /// IdP assertions. May include expired ones.
-    pub(crate) vouchers: Table<Voucher>,
+    pub(crate) assertions: Table<IdpAssertion>,
     /// The island that this state belongs to, or `None` in a cluster.
     pub(crate) island: Option<OwnIsland>,
     /// Recent island merges, by epoch.
-    pub(crate) given_back: BTreeMap<u64, GivenBack>,
-    pub(crate) open_lines: CallLeases,
+    pub(crate) merges: BTreeMap<u64, IslandMerge>,
+    pub(crate) call_leases: CallLeases,
 
     // -- Replica-local state ----------------------------------------------------------------------
     /// Index and hash of the last checkpoint. Stored in snapshots so that a replica can still
@@ -141,23 +141,23 @@ pub struct Centre {
     /// Interned agent profiles.
     pub(crate) profiles: Profiles,
     /// Agents in wrap-up for transferred contacts, by offer token.
-    pub(crate) passed_on: BTreeMap<OfferToken, Slot<Agent>>,
-    pub(crate) calls: Calls,
+    pub(crate) transfer_wrap_ups: BTreeMap<OfferToken, Slot<Agent>>,
+    pub(crate) calls: LiveCalls,
     pub(crate) phones: PhoneIndex,
 
     // -- Scratch state for the current entry ------------------------------------------------------
     pub(crate) entry: EntryProgress,
     pub(crate) events: Vec<Event>,
     /// Interval statistics completed by this entry, for the records.
-    pub(crate) tallied: Option<Box<Tally>>,
+    pub(crate) completed_stats: Option<Box<IntervalStats>>,
     /// History chunks split off by this entry, for the records.
-    pub(crate) passages: Vec<Amendment>,
+    pub(crate) history_chunks: Vec<Amendment>,
     pub(crate) digest: Digest,
     /// The most recent sender, if it has manually assigned roles.
-    pub(crate) asker: Option<Slot<Principal>>,
+    pub(crate) last_sender: Option<Slot<Principal>>,
     /// The contact last found while decoding a command. It may since have been closed and its slot
     /// reused.
-    pub(crate) subject: Option<Slot<Contact>>,
+    pub(crate) last_contact: Option<Slot<Contact>>,
     /// Agents whose availability or rank may have changed, each with whether its class may have
     /// too.
     pub(crate) touched: Vec<(Slot<Agent>, bool)>,
@@ -166,9 +166,9 @@ pub struct Centre {
     /// Contacts that need matching.
     pub(crate) to_match: Vec<Slot<Contact>>,
     /// Sites that may have finished draining.
-    pub(crate) to_finish: Vec<Slot<Site>>,
+    pub(crate) drains_to_check: Vec<Slot<Site>>,
     /// Whether to drop empty matching classes because an object was deleted.
-    pub(crate) forget_classes: bool,
+    pub(crate) prune_classes: bool,
 
     /// A deliberately injected bug, for mutation tests.
     #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -186,7 +186,7 @@ pub(crate) struct EntryProgress {
     /// Whether due deadlines have fired.
     pub(crate) fired: bool,
     /// The agent whose state the current command sets, and the supervisor who sent the command.
-    pub(crate) setter: Option<(AgentId, PrincipalId)>,
+    pub(crate) state_setter: Option<(AgentId, PrincipalId)>,
     /// Set while a command that reports an earlier event is applied.
     pub(crate) late: crate::apply::late_events::LateEvent,
     /// The phone numbers that the receiving node completed for the current command.
@@ -213,13 +213,14 @@ impl Centre {
     }
 
     /// Returns the feature level, or 0 before initialisation.
+    #[doc(alias = "feature_level")]
     pub fn version(&self) -> u32 {
-        self.version
+        self.feature_level
     }
 
     /// Returns whether the feature level is at least `version`.
     pub(crate) fn supports_level(&self, version: u32) -> bool {
-        self.version >= version
+        self.feature_level >= version
     }
 
     /// Returns log time, which is the timestamp of the last entry.
@@ -234,7 +235,7 @@ impl Centre {
 
     /// Returns the next deadline in log time. An otherwise idle leader proposes a `Tick` for it.
     pub fn next_deadline(&self) -> Option<LogTime> {
-        self.timers.next(self.clocks).filter(|_| !self.is_over())
+        self.timers.next(self.clocks).filter(|_| !self.is_ended_island())
     }
 
     /// Returns the index and state hash of this replica's last checkpoint.
@@ -346,13 +347,20 @@ impl Centre {
     }
 
     /// Returns whether any numbering plan expands `number` to its full form.
+    #[doc(alias = "can_expand")]
     pub fn completes(&self, number: &str) -> bool {
         self.number_plans().any(|(_, plan)| plan.in_full(number).is_some())
     }
 
     /// Returns the audit log's state: its latest entry, and who shortened its retention.
+    pub fn audit_trail(&self) -> &AuditTrail {
+        &self.audit_trail
+    }
+
+    /// Former name of [`Self::audit_trail`].
+    #[deprecated(since = "0.1.5", note = "renamed to `audit_trail`")]
     pub fn trail(&self) -> &AuditTrail {
-        &self.trail
+        self.audit_trail()
     }
 
     /// Returns the revision of the settings.
@@ -399,13 +407,25 @@ impl Centre {
     }
 
     /// Iterates over the reason and disposition codes, sorted by list and id.
-    pub fn choices(&self) -> impl Iterator<Item = &ChoiceEntry> {
-        self.choices.values()
+    pub fn codes(&self) -> impl Iterator<Item = &CodeEntry> {
+        self.codes.values()
+    }
+
+    /// Former name of [`Self::codes`].
+    #[deprecated(since = "0.1.5", note = "renamed to `codes`")]
+    pub fn choices(&self) -> impl Iterator<Item = &CodeEntry> {
+        self.codes()
     }
 
     /// Returns the interval statistics accumulated since they were last recorded.
-    pub fn tally(&self) -> &Arc<Tally> {
-        &self.tally
+    pub fn interval_stats(&self) -> &Arc<IntervalStats> {
+        &self.stats
+    }
+
+    /// Former name of [`Self::interval_stats`].
+    #[deprecated(since = "0.1.5", note = "renamed to `interval_stats`")]
+    pub fn tally(&self) -> &Arc<IntervalStats> {
+        self.interval_stats()
     }
 
     /// Returns the erased customers.
@@ -430,6 +450,7 @@ impl Centre {
 
     /// Returns the original reply to an administrative request, or `None` if the request was not
     /// executed or is older than [`crate::limits::REQUEST_WINDOW`].
+    #[doc(alias = "original_reply")]
     pub fn first_answer(&self, id: RequestId) -> Option<&FirstAnswer> {
         self.requests.find(id)
     }

@@ -7,7 +7,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::shared::own;
+use crate::shared::make_mut;
 
 /// Values per chunk. Copying a chunk takes a few microseconds.
 const CHUNK_LEN: u64 = 64;
@@ -68,13 +68,13 @@ impl<T> Chunks<T> {
     }
 
     /// Returns whether the value at `position` is still present.
-    pub(crate) fn has(&self, position: u64) -> bool {
+    pub(crate) fn contains(&self, position: u64) -> bool {
         (self.first..self.next).contains(&position)
     }
 
     /// Returns the value at `position` if it is still present.
     pub(crate) fn get(&self, position: u64) -> Option<&T> {
-        if !self.has(position) {
+        if !self.contains(position) {
             return None;
         }
         let chunk = self.chunks.get((position / CHUNK_LEN - self.first / CHUNK_LEN) as usize)?;
@@ -82,7 +82,7 @@ impl<T> Chunks<T> {
     }
 
     /// Removes the first value.
-    pub(crate) fn forget_first(&mut self) {
+    pub(crate) fn remove_first(&mut self) {
         if self.first == self.next {
             return;
         }
@@ -102,12 +102,12 @@ impl<T> Chunks<T> {
 impl<T: Clone> Chunks<T> {
     /// Returns the value at `position` mutably, copying its chunk if shared.
     pub(crate) fn get_mut(&mut self, position: u64) -> Option<&mut T> {
-        if !self.has(position) {
+        if !self.contains(position) {
             return None;
         }
         let chunk =
             self.chunks.get_mut((position / CHUNK_LEN - self.first / CHUNK_LEN) as usize)?;
-        own(chunk).get_mut((position % CHUNK_LEN) as usize)
+        make_mut(chunk).get_mut((position % CHUNK_LEN) as usize)
     }
 
     /// Appends a value and returns its position.
@@ -119,7 +119,7 @@ impl<T: Clone> Chunks<T> {
         let Some(last) = self.chunks.back_mut() else {
             unreachable!("a chunk with free space must exist");
         };
-        own(last).push(value);
+        make_mut(last).push(value);
         self.next += 1;
         position
     }
@@ -139,7 +139,7 @@ mod tests {
         for n in 0..1_000 {
             assert_eq!(list.push(n), n);
             if n % 3 != 0 {
-                list.forget_first();
+                list.remove_first();
             }
             let first = list.first;
             assert_eq!(all(&list), (first..=n).collect::<Vec<_>>());
@@ -157,7 +157,7 @@ mod tests {
             (0..count).for_each(|n| {
                 list.push(n);
             });
-            (0..count + 1).for_each(|_| list.forget_first());
+            (0..count + 1).for_each(|_| list.remove_first());
             assert_eq!((list.len(), list.first()), (0, None));
             assert_eq!(list.push(7), count);
             assert_eq!(all(&list), [7]);
@@ -170,9 +170,9 @@ mod tests {
         (0..100).for_each(|n| {
             list.push(n);
         });
-        (0..10).for_each(|_| list.forget_first());
+        (0..10).for_each(|_| list.remove_first());
         let fork = list.clone();
-        (0..80).for_each(|_| list.forget_first());
+        (0..80).for_each(|_| list.remove_first());
         (100..300).for_each(|n| {
             list.push(n);
         });

@@ -16,12 +16,17 @@ mod details;
 use alloc::{borrow::Cow, boxed::Box, string::String, vec::Vec};
 use core::cmp::Ordering;
 
-pub use self::details::{Callback, Details, Earlier, Origin};
+pub use self::details::{Callback, ContactSegment, Details, Origin};
+
+/// Former name of [`ContactSegment`].
+#[deprecated(since = "0.1.5", note = "renamed to `ContactSegment`")]
+pub type Earlier = ContactSegment;
 use crate::agent::Agent;
 use crate::channel::{Channel, Channels};
 use crate::config::{Priority, Requirements};
 use crate::digest::Digest;
 use crate::event::{OfferEnd, OfferReason};
+use crate::event_history::ContactHistory;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, Seq};
 use crate::queue::Queue;
 use crate::record::{canonical_identifiers, erasure_names, raw_identifiers, unique_identifiers};
@@ -29,7 +34,6 @@ use crate::site::Site;
 use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::{Attributes, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
-use crate::way::Way;
 
 /// A contact's queue position, ordered by effective arrival and then sequence number. Smaller is
 /// earlier.
@@ -195,6 +199,7 @@ impl Stage {
 
     /// Returns whether the stage counts towards the queue length: unanswered and not scheduled for
     /// later.
+    #[doc(alias = "is_queued")]
     pub fn is_in_line(&self) -> bool {
         !self.is_live() && !matches!(self, Self::Scheduled { .. })
     }
@@ -299,11 +304,12 @@ pub struct Contact {
     /// Rarely used fields.
     pub details: Option<Box<Details>>,
     /// The contact's history.
-    pub way: Way,
+    pub way: ContactHistory,
 }
 
 impl Contact {
     /// Returns the contact's queue position.
+    #[doc(alias = "queue_position")]
     pub fn place(&self) -> QueuePosition {
         QueuePosition { effective: self.effective, seq: self.seq }
     }
@@ -376,18 +382,19 @@ impl Contact {
         let names = self.names();
         // Very long names may not all fit under the longer attribute name.
         names.iter().fold(Attributes::default(), |about, name| {
-            about.behind("customer", name).unwrap_or(about)
+            about.with_prepended("customer", name).unwrap_or(about)
         })
     }
 
     /// Returns whether this counts as an inbound customer contact at feature level `rules`. From
     /// level 3, consultations and outbound calls do not.
-    pub fn is_customer(&self, rules: u32) -> bool {
-        rules < 3 || self.consult_of().is_none() && !self.is_outgoing()
+    pub fn is_customer(&self, level: u32) -> bool {
+        level < 3 || self.consult_of().is_none() && !self.is_outgoing()
     }
 
     /// Returns whether this is an outbound call that is still with the calling agent. After a
     /// transfer, the customer is treated like any other caller.
+    #[doc(alias = "is_outbound")]
     pub fn is_outgoing(&self) -> bool {
         self.channel == Channel::Outgoing && self.transfers == 0
     }
@@ -399,6 +406,7 @@ impl Contact {
     }
 
     /// Returns whether this is a consultation with an external party.
+    #[doc(alias = "is_external_consult")]
     pub fn asks_outside(&self) -> bool {
         self.channel == Channel::Outgoing && self.consult_of().is_some()
     }
@@ -429,12 +437,13 @@ impl Contact {
     }
 
     /// Returns whether the contact counts towards its queue's length at feature level `rules`.
-    pub(crate) fn is_in_line(&self, rules: u32) -> bool {
-        self.stage.is_in_line() && self.is_customer(rules) && !self.is_kept()
+    pub(crate) fn is_queued(&self, level: u32) -> bool {
+        self.stage.is_in_line() && self.is_customer(level) && !self.is_kept()
     }
 
     /// Returns whether only the contact's queue position is kept, because its site may be serving
     /// it as an [island](crate::island).
+    #[doc(alias = "is_held_for_island")]
     pub fn is_kept(&self) -> bool {
         self.orphaned && matches!(self.stage, Stage::Stranded { .. })
     }
@@ -446,6 +455,7 @@ impl Contact {
 
     /// Returns the channel used for routing. A dialled customer who is on the line waits as a voice
     /// call.
+    #[doc(alias = "routing_channel")]
     pub fn waits_as(&self) -> Channel {
         match self.channel {
             Channel::Callback if self.callback().on_the_line => Channel::Voice,
@@ -464,16 +474,16 @@ impl Contact {
     }
 
     /// Attributes the current disposition to the transferring agent and clears it for the next.
-    pub(crate) fn pass_on(&mut self, token: OfferToken) {
+    pub(crate) fn record_transfer(&mut self, token: OfferToken) {
         let details = self.details_mut();
         let (disposition, resolved) = (details.disposition.take(), details.resolved.take());
-        let earlier = self.earlier_mut(token);
+        let earlier = self.segment_mut(token);
         (earlier.disposition, earlier.resolved) = (disposition, resolved);
     }
 
     /// Returns a transferring agent's part in the contact, creating it if needed.
-    pub(crate) fn earlier_mut(&mut self, token: OfferToken) -> &mut Earlier {
-        self.details_mut().earlier_mut(token)
+    pub(crate) fn segment_mut(&mut self, token: OfferToken) -> &mut ContactSegment {
+        self.details_mut().segment_mut(token)
     }
 
     pub(crate) fn callback_mut(&mut self) -> &mut Callback {

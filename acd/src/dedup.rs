@@ -14,7 +14,7 @@ use crate::digest::Digest;
 use crate::elevation::Elevation;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, RequestId, Seq};
 use crate::limits;
-use crate::record::{Outcome, TurnedAway};
+use crate::record::{Outcome, RejectReason};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::request_quota::{RequestAccount, RequestCharge, RequestQuotas};
@@ -49,8 +49,8 @@ impl ClosedContact {
     /// Returns the reply that the contact's enqueue request got.
     pub(crate) fn enqueue_reply(&self) -> Reply {
         match self.outcome {
-            Outcome::TurnedAwayClosed => Reply::TurnedAway { why: TurnedAway::Closed },
-            Outcome::TurnedAwayFull => Reply::TurnedAway { why: TurnedAway::Full },
+            Outcome::TurnedAwayClosed => Reply::TurnedAway { why: RejectReason::Closed },
+            Outcome::TurnedAwayFull => Reply::TurnedAway { why: RejectReason::Full },
             _ => Reply::Enqueued { seq: self.seq, arrived: self.arrived },
         }
     }
@@ -73,7 +73,7 @@ impl ClosedContact {
 
 /// A closed contact in the list.
 #[derive(Clone)]
-pub(crate) struct Remembered {
+pub(crate) struct ClosedEntry {
     pub(crate) contact: ClosedContact,
     /// The contact's contribution to the hash sum.
     hash: u128,
@@ -100,7 +100,7 @@ fn bucket_index(number: u64) -> usize {
 #[derive(Clone, Default)]
 pub(crate) struct ClosedContacts {
     /// The contacts in closing order.
-    list: Chunks<Remembered>,
+    list: Chunks<ClosedEntry>,
     /// For each bucket, the one-based list position of its latest contact, or 0 if none. Allocated
     /// on first use.
     buckets: Vec<u64>,
@@ -115,21 +115,21 @@ impl ClosedContacts {
         let key = xxh3_64(id.as_str().as_bytes());
         let mut next = *self.buckets.get(bucket_index(key))?;
         loop {
-            let position = next.checked_sub(1).filter(|position| self.list.has(*position))?;
+            let position = next.checked_sub(1).filter(|position| self.list.contains(*position))?;
             let [other, previous] = self.links[bucket_index(position)];
             if other == key
-                && let Some(known) = self.list.get(position)
-                && known.contact.id == *id
+                && let Some(entry) = self.list.get(position)
+                && entry.contact.id == *id
             {
-                return Some(&known.contact);
+                return Some(&entry.contact);
             }
             next = previous;
         }
     }
 
-    pub(crate) fn remember(&mut self, contact: ClosedContact, digest: &mut Digest) {
+    pub(crate) fn insert(&mut self, contact: ClosedContact, digest: &mut Digest) {
         if self.list.len() >= limits::REMEMBERED_MAX {
-            self.forget_first();
+            self.remove_first();
         }
         let hash = contact.hash(digest);
         let key = xxh3_64(contact.id.as_str().as_bytes());
@@ -137,25 +137,25 @@ impl ClosedContacts {
             self.buckets = alloc::vec![0; BUCKETS];
             self.links = alloc::vec![[0; 2]; BUCKETS];
         }
-        let position = self.list.push(Remembered { contact, hash });
+        let position = self.list.push(ClosedEntry { contact, hash });
         let last = &mut self.buckets[bucket_index(key)];
         self.links[bucket_index(position)] = [key, *last];
         *last = position + 1;
         self.sum = self.sum.wrapping_add(hash);
     }
 
-    fn forget_first(&mut self) {
+    fn remove_first(&mut self) {
         if let Some(first) = self.list.first() {
             self.sum = self.sum.wrapping_sub(first.hash);
-            self.list.forget_first();
+            self.list.remove_first();
         }
     }
 
     /// Removes expired contacts.
     pub(crate) fn expire(&mut self, now: LogTime) {
-        let is_old = |first: &Remembered| now.since(first.contact.closed) > limits::REMEMBERED_FOR;
+        let is_old = |first: &ClosedEntry| now.since(first.contact.closed) > limits::REMEMBERED_FOR;
         while self.list.first().is_some_and(is_old) {
-            self.forget_first();
+            self.remove_first();
         }
     }
 
@@ -169,7 +169,7 @@ impl ClosedContacts {
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &ClosedContact> {
-        self.list.iter().map(|known| &known.contact)
+        self.list.iter().map(|entry| &entry.contact)
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -177,7 +177,7 @@ impl ClosedContacts {
     }
 
     /// Returns an immutable fork of the list.
-    pub(crate) fn fork(&self) -> Chunks<Remembered> {
+    pub(crate) fn fork(&self) -> Chunks<ClosedEntry> {
         self.list.clone()
     }
 }
@@ -196,14 +196,14 @@ pub struct FirstAnswer {
 /// An entry in the request deduplication table.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct AnsweredRequest {
-    pub(crate) first: FirstAnswer,
+    pub(crate) first_answer: FirstAnswer,
     /// The quota that it counts against. `None` before feature level 5.
     pub(crate) charge: Option<RequestCharge>,
 }
 
 impl AnsweredRequest {
     fn hash(&self, out: &mut Digest) -> u128 {
-        let Self { first: FirstAnswer { request, fingerprint, answer }, charge } = self;
+        let Self { first_answer: FirstAnswer { request, fingerprint, answer }, charge } = self;
         let Request { id, issued_at, elevation } = request;
         out.start(9);
         out.u64(id.0 as u64).u64((id.0 >> 64) as u64).u64(issued_at.0).u64(*fingerprint);
@@ -305,7 +305,7 @@ impl RequestDedupTable {
 
     /// Stores an answer without eviction, as restoring a snapshot must.
     pub(crate) fn insert(&mut self, answered: AnsweredRequest, digest: &mut Digest) {
-        let request = answered.first.request;
+        let request = answered.first_answer.request;
         self.sum = self.sum.wrapping_add(answered.hash(digest));
         if let Some(charge) = &answered.charge {
             self.quotas.add(charge, &request);
@@ -316,7 +316,7 @@ impl RequestDedupTable {
 
     fn remove(&mut self, id: RequestId, digest: &mut Digest) {
         let Some(answered) = self.by_id.remove(&id) else { return };
-        let request = &answered.first.request;
+        let request = &answered.first_answer.request;
         self.sum = self.sum.wrapping_sub(answered.hash(digest));
         if let Some(charge) = &answered.charge {
             self.quotas.remove(charge, request);
@@ -338,7 +338,7 @@ impl RequestDedupTable {
 
     /// Returns the original reply to a request.
     pub(crate) fn find(&self, id: RequestId) -> Option<&FirstAnswer> {
-        self.by_id.get(&id).map(|answered| &answered.first)
+        self.by_id.get(&id).map(|answered| &answered.first_answer)
     }
 
     pub(crate) fn sum(&self) -> u128 {
@@ -386,7 +386,7 @@ mod tests {
                 token: None,
                 agent: None,
             };
-            closed.remember(contact, &mut digest);
+            closed.insert(contact, &mut digest);
         }
         let check = |closed: &ClosedContacts, first: u64| {
             for number in (0..all + 1_000).step_by(7) {

@@ -18,7 +18,7 @@ use crate::config::in_range;
 use crate::config::queue::check_deadline;
 use crate::digest::Digest;
 use crate::ids::{ContactId, DrillId, NodeId, PrincipalId, QueueId, SiteId};
-use crate::island::{GivenBack, Island};
+use crate::island::{Island, IslandMerge};
 use crate::limits;
 use crate::metrics::{Counters, QueueCounters};
 use crate::rejection::Rejection;
@@ -121,7 +121,7 @@ pub struct LogCheck {
 
 /// Measurements of a drill. Counters saturate.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Facts {
+pub struct DrillMeasurements {
     /// Time at which the site first became suspect.
     pub suspect: Option<LogTime>,
     /// Time at which the site was declared lost.
@@ -158,6 +158,10 @@ pub struct Facts {
     /// the drill ended. 0 in other drills.
     pub parted: u32,
 }
+
+/// Former name of [`DrillMeasurements`].
+#[deprecated(since = "0.1.5", note = "renamed to `DrillMeasurements`")]
+pub type Facts = DrillMeasurements;
 
 /// The phase of a drill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -205,7 +209,7 @@ pub struct Drill {
     /// Time at which the report was finalised.
     pub ended: Option<LogTime>,
     /// Measurements.
-    pub facts: Facts,
+    pub facts: DrillMeasurements,
     /// Checks of the site's logs as of the failure, sorted by node.
     pub logs: Vec<LogCheck>,
     /// Counters of all queues for the current and previous intervals at the start.
@@ -240,6 +244,7 @@ impl Drill {
 
     /// Returns a description of the violated stop condition, if any. `longest` is the longest
     /// current wait and its queue.
+    #[doc(alias = "violated_stop_condition")]
     pub fn breaks_its_rule(&self, longest: Option<(QueueId, Millis)>) -> Option<String> {
         let StopRule { longest_wait, service_level } = self.plan.stop;
         if let (Some(most), Some((queue, wait))) = (longest_wait, longest)
@@ -263,6 +268,7 @@ impl Drill {
     /// Returns the number of the site's nodes that acknowledged an entry that the cluster lacks,
     /// which Raft guarantees to be zero. Returns `None` if none differs but not all could be
     /// checked.
+    #[doc(alias = "diverged_nodes")]
     pub fn nodes_that_differ(&self) -> Option<u64> {
         let differ = self.logs.iter().filter(|log| log.same == Some(false)).count() as u64;
         let same =
@@ -274,8 +280,9 @@ impl Drill {
     pub fn deviations(&self) -> Vec<String> {
         let site = self.site();
         let is_over = self.ended.is_some();
-        let Facts { suspect, lost, returning, active, stranded, resumed, orphaned, .. } =
-            &self.facts;
+        let DrillMeasurements {
+            suspect, lost, returning, active, stranded, resumed, orphaned, ..
+        } = &self.facts;
         let mut all = Vec::new();
         if let Some(Aborted { by, why, .. }) = &self.aborted {
             all.push(format!("aborted by {by}: {why}"));
@@ -285,7 +292,7 @@ impl Drill {
         } else if is_over && lost.is_none() {
             all.push(format!("{site} came back before it counted as lost"));
         }
-        if is_over && self.facts.was_gone() && active.is_none() {
+        if is_over && self.facts.was_detected() && active.is_none() {
             all.push(match returning {
                 Some(_) => format!(
                     "{site} is back and not in service: it returns by hand, or was still held when the \
@@ -327,11 +334,11 @@ impl Drill {
                 )),
             }
         }
-        let said = |node: &&NodeId| !self.logs.iter().any(|log| log.node == **node);
-        let silent = self.nodes.iter().filter(said).count();
-        if is_over && silent > 0 {
+        let lacks_log = |node: &&NodeId| !self.logs.iter().any(|log| log.node == **node);
+        let unreported = self.nodes.iter().filter(lacks_log).count();
+        if is_over && unreported > 0 {
             all.push(format!(
-                "{silent} nodes of {site} did not say what they had acknowledged last"
+                "{unreported} nodes of {site} did not say what they had acknowledged last"
             ));
         }
         all
@@ -344,12 +351,12 @@ impl Drill {
     }
 
     /// Returns descriptions of the deviations of the drill's islands, given their merge status.
-    pub fn deviations_of_islands(&self, islands: &[GivenBack]) -> Vec<String> {
+    pub fn deviations_of_islands(&self, islands: &[IslandMerge]) -> Vec<String> {
         let site = self.site();
         let is_over = self.island && self.ended.is_some();
         // The site may really be partitioned or be waiting for an operator, so its island may still
         // be running.
-        let is_away = self.facts.was_gone() && self.facts.active.is_none();
+        let is_away = self.facts.was_detected() && self.facts.active.is_none();
         match islands {
             [] if is_over && !is_away => {
                 vec![format!("{site} did not serve its own callers meanwhile")]
@@ -426,9 +433,9 @@ impl Drill {
     }
 }
 
-impl Facts {
+impl DrillMeasurements {
     /// Returns whether the site's failure was detected.
-    pub(crate) fn was_gone(&self) -> bool {
+    pub(crate) fn was_detected(&self) -> bool {
         self.suspect.is_some() || self.lost.is_some()
     }
 

@@ -12,7 +12,9 @@ use crate::ids::{PrincipalId, Seq};
 use crate::time::LogTime;
 
 /// The feature level that introduced elevations and alarms.
-pub const RULES_OF_DUTY: u32 = 2;
+pub const ELEVATION_LEVEL: u32 = 2;
+#[deprecated(since = "0.1.5", note = "renamed to `ELEVATION_LEVEL`")]
+pub use self::ELEVATION_LEVEL as RULES_OF_DUTY;
 
 /// One principal's temporary write access from a console.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,6 +29,7 @@ pub struct Elevation {
 
 impl Elevation {
     /// Returns whether the elevation is still valid at `now`.
+    #[doc(alias = "is_valid")]
     pub fn is_good(&self, now: LogTime) -> bool {
         now < self.until
     }

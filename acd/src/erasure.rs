@@ -35,9 +35,9 @@ pub struct Erasures {
     /// The contacts of all erasures, each with its customer.
     contacts: BTreeSet<(ContactId, u128)>,
     /// The log index and customer of each erasure that lists recordings or contacts.
-    named: BTreeSet<(u64, u128)>,
+    with_items: BTreeSet<(u64, u128)>,
     /// Total number of listed recordings and contacts.
-    named_count: usize,
+    item_count: usize,
     /// Running sum of the erasures' hashes, since there may be many and few change.
     sum: u128,
 }
@@ -74,8 +74,12 @@ impl Erasures {
     pub(crate) fn add(&mut self, new: Erasure) {
         let before = self.customers.get(&new.customer).cloned().unwrap_or_default();
         self.insert(Erasure {
-            recordings: joined(new.recordings, before.recordings, limits::ERASED_RECORDINGS_MAX),
-            contacts: joined(new.contacts, before.contacts, limits::ERASED_CONTACTS_MAX),
+            recordings: merge_limited(
+                new.recordings,
+                before.recordings,
+                limits::ERASED_RECORDINGS_MAX,
+            ),
+            contacts: merge_limited(new.contacts, before.contacts, limits::ERASED_CONTACTS_MAX),
             ..new
         });
     }
@@ -105,7 +109,7 @@ impl Erasures {
     pub(crate) fn unlist_contact(&mut self, contact: &ContactId) {
         for customer in self.customers_of(contact) {
             if let Some(mut erasure) = self.customers.get(&customer).cloned() {
-                erasure.contacts.retain(|known| known != contact);
+                erasure.contacts.retain(|existing| existing != contact);
                 self.insert(erasure);
             }
         }
@@ -122,8 +126,8 @@ impl Erasures {
     /// Drops the lists of the oldest erasures beyond the limit. Connectors have had time to delete
     /// those recordings.
     pub(crate) fn prune_recordings(&mut self) {
-        while self.named_count > limits::ERASED_RECORDINGS_KEPT
-            && let Some((index, customer)) = self.named.first().copied()
+        while self.item_count > limits::ERASED_RECORDINGS_KEPT
+            && let Some((index, customer)) = self.with_items.first().copied()
         {
             self.insert(Erasure { customer, index, ..Erasure::default() });
         }
@@ -149,16 +153,16 @@ impl Erasures {
         let customer = erasure.customer;
         if let Some(before) = self.customers.remove(&customer) {
             self.sum = self.sum.wrapping_sub(before.hash(&mut digest));
-            self.named_count -= before.named_count();
-            self.named.remove(&(before.index, customer));
+            self.item_count -= before.item_count();
+            self.with_items.remove(&(before.index, customer));
             for contact in before.contacts {
                 self.contacts.remove(&(contact, customer));
             }
         }
         self.sum = self.sum.wrapping_add(erasure.hash(&mut digest));
-        if erasure.named_count() > 0 {
-            self.named_count += erasure.named_count();
-            self.named.insert((erasure.index, customer));
+        if erasure.item_count() > 0 {
+            self.item_count += erasure.item_count();
+            self.with_items.insert((erasure.index, customer));
         }
         self.contacts.extend(erasure.contacts.iter().map(|contact| (contact.clone(), customer)));
         self.customers.insert(customer, erasure);
@@ -167,7 +171,7 @@ impl Erasures {
     /// Returns the contribution to the state hash, which is 0 without a key.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         // `sum` covers `customers`, from which the other fields are derived.
-        let Self { key, customers: _, contacts: _, named: _, named_count: _, sum } = self;
+        let Self { key, customers: _, contacts: _, with_items: _, item_count: _, sum } = self;
         key.map_or(0, |key| {
             out.start(17);
             out.u128(key).finish().wrapping_add(*sum)
@@ -177,7 +181,7 @@ impl Erasures {
 
 impl Erasure {
     /// Returns the number of listed recordings and contacts.
-    fn named_count(&self) -> usize {
+    fn item_count(&self) -> usize {
         self.recordings.len() + self.contacts.len()
     }
 
@@ -196,10 +200,10 @@ impl Erasure {
 }
 
 /// Returns `new` followed by the other items of `before`, truncated to `max`.
-fn joined<T: PartialEq>(mut new: Vec<T>, before: Vec<T>, max: usize) -> Vec<T> {
-    for known in before {
-        if !new.contains(&known) {
-            new.push(known);
+fn merge_limited<T: PartialEq>(mut new: Vec<T>, before: Vec<T>, max: usize) -> Vec<T> {
+    for existing in before {
+        if !new.contains(&existing) {
+            new.push(existing);
         }
     }
     new.truncate(max);

@@ -40,7 +40,7 @@ impl Centre {
         }
         let place = contact.place();
         let mut position = Position { ahead: 0, waiting: 0 };
-        for other in self.contacts.iter().filter(|other| other.is_customer(self.version)) {
+        for other in self.contacts.iter().filter(|other| other.is_customer(self.feature_level)) {
             if other.queue == contact.queue && other.stage == Stage::Queued {
                 position.waiting += 1;
                 position.ahead += u32::from(other.place() < place);
@@ -57,7 +57,7 @@ impl Centre {
         let mut first: Option<(QueuePosition, Millis)> = None;
         let mut waiting = 0u64;
         let in_line = |c: &&Contact| {
-            c.queue == slot && c.stage == Stage::Queued && c.is_customer(self.version)
+            c.queue == slot && c.stage == Stage::Queued && c.is_customer(self.feature_level)
         };
         for contact in self.contacts.iter().filter(in_line) {
             waiting += 1;
@@ -67,8 +67,9 @@ impl Centre {
         }
         let ready = self.agents.iter().filter(|agent| {
             let serves = agent.queues().iter().any(|a| a.queue == *id);
-            let takes = agent.session.is_some_and(|s| self.sites.get(s.site).state.takes_offers());
-            serves && takes && agent.presence == Presence::Ready && agent.pending.is_none()
+            let takes_offers =
+                agent.session.is_some_and(|s| self.sites.get(s.site).state.takes_offers());
+            serves && takes_offers && agent.presence == Presence::Ready && agent.pending.is_none()
         });
         let ready = ready.count() as u64;
         let today = queue.metrics.at(self.clocks.now, &self.settings).today;

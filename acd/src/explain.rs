@@ -21,6 +21,7 @@ use crate::time::{LogTime, Millis};
 
 /// The first rule that excludes an agent from a contact. Variants are in evaluation order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[doc(alias = "ExclusionRule")]
 pub enum Rule {
     /// Not logged in.
     Offline,
@@ -76,7 +77,7 @@ impl Rule {
 
 /// The agent who has a contact, and why that agent was selected.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct With {
+pub struct AssignedAgent {
     /// Id of the agent.
     pub agent: AgentId,
     /// The site the agent works at.
@@ -88,6 +89,10 @@ pub struct With {
     /// The routing criteria that selected the agent.
     pub reason: OfferReason,
 }
+
+/// Former name of [`AssignedAgent`].
+#[deprecated(since = "0.1.5", note = "renamed to `AssignedAgent`")]
+pub type With = AssignedAgent;
 
 /// An explanation of a contact's current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -107,7 +112,7 @@ pub struct Explanation {
     /// Time of the next automatic change, such as a step or the end of a cool-down or preference.
     pub next_review: Option<LogTime>,
     /// The agent who has the contact, if any.
-    pub with: Option<With>,
+    pub with: Option<AssignedAgent>,
     /// Ended offers with their reasons, oldest first.
     pub past_offers: Vec<PastOffer>,
     /// For a waiting contact, the number of agents by the first rule that excludes them.
@@ -133,7 +138,7 @@ impl Centre {
         if !self.covers(scope, contact) {
             return None;
         }
-        let with = contact.stage.engagement().map(|with| With {
+        let with = contact.stage.engagement().map(|with| AssignedAgent {
             agent: self.agents.get(with.agent).id().clone(),
             site: self.sites.get(with.site).id().clone(),
             token: with.token,
@@ -146,7 +151,7 @@ impl Centre {
             let demand = Matcher::compile_demand(&self.demand_key(contact), self.view());
             let waits_for = self.matcher.waits_for(slot);
             for agent in self.agents.slots() {
-                let rule = self.rule(contact, &demand, waits_for, agent);
+                let rule = self.first_exclusion(contact, &demand, waits_for, agent);
                 *excluded.entry(rule.clone()).or_insert(0) += 1;
                 let agent = self.agents.get(agent);
                 // This read blocks entries from being applied, so avoid sorting all agents.
@@ -175,7 +180,7 @@ impl Centre {
         })
     }
 
-    fn rule(
+    fn first_exclusion(
         &self,
         contact: &Contact,
         demand: &Demand,
@@ -186,9 +191,9 @@ impl Centre {
         let unfit = || match waits_for {
             Some(other) if other != slot => Some(self.preferred_agent_rule(other)),
             Some(_) => None,
-            None => self.unfit(demand, &self.supply_key(slot)),
+            None => self.class_exclusion(demand, &self.supply_key(slot)),
         };
-        let excluded = self.absent(agent).or_else(unfit);
+        let excluded = self.agent_exclusion(agent).or_else(unfit);
         match excluded.or_else(|| capacity_rule(agent, contact.channel.medium())) {
             Some(rule) => rule,
             None => cool_down_rule(contact, agent.id(), self.clocks.now),
@@ -196,7 +201,7 @@ impl Centre {
     }
 
     /// Returns the rule that excludes an agent from all offers, if any.
-    fn absent(&self, agent: &Agent) -> Option<Rule> {
+    fn agent_exclusion(&self, agent: &Agent) -> Option<Rule> {
         let session = match (&agent.presence, agent.session) {
             (Presence::Unreachable { .. }, _) => return Some(Rule::Unreachable),
             (Presence::Offline, _) | (_, None) => return Some(Rule::Offline),
@@ -213,8 +218,8 @@ impl Centre {
     }
 
     /// Returns the rule that excludes a supply class from `demand`, if any.
-    fn unfit(&self, demand: &Demand, supply: &SupplyKey) -> Option<Rule> {
-        Some(match demand.misfit(supply)? {
+    fn class_exclusion(&self, demand: &Demand, supply: &SupplyKey) -> Option<Rule> {
+        Some(match demand.ineligibility(supply)? {
             Ineligibility::Unreachable(site) => {
                 Rule::SiteUnreachable(self.sites.get(site).id().clone())
             }
@@ -250,7 +255,7 @@ fn cool_down_rule(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
 /// May be cached briefly. A newer contact then gets the result for others with the same demand.
 #[derive(Clone, Default)]
 pub struct Exclusions {
-    found: Vec<(ExclusionKey, Found)>,
+    found: Vec<(ExclusionKey, KeyExclusions)>,
 }
 
 /// The key shared by contacts with the same exclusions, apart from cool-downs.
@@ -258,27 +263,27 @@ pub struct Exclusions {
 struct ExclusionKey {
     demand: DemandKey,
     /// The preferred agent, if any.
-    only: Option<AgentId>,
+    preferred: Option<AgentId>,
 }
 
 impl ExclusionKey {
     fn of(contact: &Contact, queue: &Queue, own: &Site, level: u32) -> Self {
         let only = contact.preferred.as_ref().map(|preferred| preferred.agent.clone());
-        Self { demand: DemandKey::of(contact, queue, own, level), only }
+        Self { demand: DemandKey::of(contact, queue, own, level), preferred: only }
     }
 }
 
 /// The exclusions found for one `ExclusionKey`.
 #[derive(Clone, Default)]
-struct Found {
+struct KeyExclusions {
     /// The number of agents by the first rule that excludes them.
     excluded: BTreeMap<Rule, u32>,
     /// Agents whom only a cool-down can exclude. There are few, since they would otherwise have
     /// been matched.
-    free: Vec<AgentId>,
+    available: Vec<AgentId>,
 }
 
-impl Found {
+impl KeyExclusions {
     fn add(&mut self, rule: Rule, agents: usize) {
         if agents > 0 {
             *self.excluded.entry(rule).or_insert(0) += agents as u32;
@@ -289,7 +294,7 @@ impl Found {
     fn classify_agent(&mut self, agent: &Agent, medium: Medium) {
         match capacity_rule(agent, medium) {
             Some(rule) => self.add(rule, 1),
-            None => self.free.push(agent.id().clone()),
+            None => self.available.push(agent.id().clone()),
         }
     }
 }
@@ -300,23 +305,24 @@ impl Exclusions {
     ///
     /// Passing these to [`Centre::exclusions`] gives the same result as passing all contacts, and
     /// holds the state for less time.
+    #[doc(alias = "uncomputed")]
     pub fn lacking<'a>(
         &self,
         board: &Board,
         contacts: impl IntoIterator<Item = &'a Contact>,
         demands_max: usize,
     ) -> Vec<ContactId> {
-        let mut wishes = Vec::new();
+        let mut keys = Vec::new();
         let is_new = |contact: &&Contact| {
-            let wish = ExclusionKey::of(
+            let exclusion_key = ExclusionKey::of(
                 contact,
                 board.queue(contact.queue),
                 board.site(contact.site),
                 board.rules,
             );
-            let is_new =
-                !wishes.contains(&wish) && self.found.iter().all(|(known, _)| *known != wish);
-            wishes.extend(is_new.then_some(wish));
+            let is_new = !keys.contains(&exclusion_key)
+                && self.found.iter().all(|(cached, _)| *cached != exclusion_key);
+            keys.extend(is_new.then_some(exclusion_key));
             is_new
         };
         let waiting = contacts.into_iter().filter(|contact| contact.stage == Stage::Queued);
@@ -341,15 +347,15 @@ impl Exclusions {
         if contact.stage != Stage::Queued {
             return None;
         }
-        let wish = ExclusionKey::of(
+        let exclusion_key = ExclusionKey::of(
             contact,
             board.queue(contact.queue),
             board.site(contact.site),
             board.rules,
         );
-        let (_, found) = self.found.iter().find(|(known, _)| *known == wish)?;
+        let (_, found) = self.found.iter().find(|(cached, _)| *cached == exclusion_key)?;
         let mut excluded = found.excluded.clone();
-        for agent in &found.free {
+        for agent in &found.available {
             *excluded.entry(cool_down_rule(contact, agent, board.now())).or_insert(0) += 1;
         }
         Some(excluded)
@@ -361,16 +367,16 @@ impl Centre {
     ///
     /// Scans all agents once, and then all supply classes and the matching agents for each demand.
     pub fn exclusions(&self, contacts: &[ContactId], demands_max: usize) -> Exclusions {
-        let mut found: Vec<(ExclusionKey, Found)> = Vec::new();
+        let mut found: Vec<(ExclusionKey, KeyExclusions)> = Vec::new();
         for contact in contacts.iter().filter_map(|id| self.contact(id)) {
             if found.len() >= demands_max {
                 break;
             }
             if contact.stage == Stage::Queued {
                 let (queue, own) = (self.queues.get(contact.queue), self.sites.get(contact.site));
-                let wish = ExclusionKey::of(contact, queue, own, self.version);
-                if found.iter().all(|(known, _)| *known != wish) {
-                    found.push((wish, Found::default()));
+                let exclusion_key = ExclusionKey::of(contact, queue, own, self.feature_level);
+                if found.iter().all(|(cached, _)| *cached != exclusion_key) {
+                    found.push((exclusion_key, KeyExclusions::default()));
                 }
             }
         }
@@ -378,18 +384,19 @@ impl Centre {
             return Exclusions::default();
         }
         let mut absent = BTreeMap::new();
-        for rule in self.agents.iter().filter_map(|agent| self.absent(agent)) {
+        for rule in self.agents.iter().filter_map(|agent| self.agent_exclusion(agent)) {
             *absent.entry(rule).or_insert(0) += 1;
         }
-        let is_there = |slot: &Slot<Agent>| self.absent(self.agents.get(*slot)).is_none();
-        let there: Vec<(&SupplyKey, Vec<Slot<Agent>>)> = self
+        let is_present =
+            |slot: &Slot<Agent>| self.agent_exclusion(self.agents.get(*slot)).is_none();
+        let present: Vec<(&SupplyKey, Vec<Slot<Agent>>)> = self
             .matcher
             .supply_classes()
-            .map(|(key, members)| (key, members.iter().copied().filter(is_there).collect()))
+            .map(|(key, members)| (key, members.iter().copied().filter(is_present).collect()))
             .collect();
-        for (wish, found) in &mut found {
+        for (exclusion_key, found) in &mut found {
             found.excluded = absent.clone();
-            self.evaluate_agents(wish, &there, found);
+            self.evaluate_agents(exclusion_key, &present, found);
         }
         Exclusions { found }
     }
@@ -397,22 +404,24 @@ impl Centre {
     /// Evaluates `wish` against the ready agents, grouped by supply class.
     fn evaluate_agents(
         &self,
-        wish: &ExclusionKey,
-        there: &[(&SupplyKey, Vec<Slot<Agent>>)],
-        found: &mut Found,
+        exclusion_key: &ExclusionKey,
+        present: &[(&SupplyKey, Vec<Slot<Agent>>)],
+        found: &mut KeyExclusions,
     ) {
-        let medium = wish.demand.channel.medium();
-        if let Some(only) = wish.only.as_ref().and_then(|id| self.agents.find(id.as_str())) {
-            let mut others = there.iter().map(|(_, agents)| agents.len()).sum();
-            if there.iter().any(|(_, agents)| agents.contains(&only)) {
+        let medium = exclusion_key.demand.channel.medium();
+        if let Some(only) =
+            exclusion_key.preferred.as_ref().and_then(|id| self.agents.find(id.as_str()))
+        {
+            let mut others = present.iter().map(|(_, agents)| agents.len()).sum();
+            if present.iter().any(|(_, agents)| agents.contains(&only)) {
                 found.classify_agent(self.agents.get(only), medium);
                 others -= 1;
             }
             return found.add(self.preferred_agent_rule(only), others);
         }
-        let demand = Matcher::compile_demand(&wish.demand, self.view());
-        for (supply, agents) in there {
-            match self.unfit(&demand, supply) {
+        let demand = Matcher::compile_demand(&exclusion_key.demand, self.view());
+        for (supply, agents) in present {
+            match self.class_exclusion(&demand, supply) {
                 Some(rule) => found.add(rule, agents.len()),
                 None => {
                     agents.iter().for_each(|a| found.classify_agent(self.agents.get(*a), medium))

@@ -31,7 +31,7 @@ pub struct Certificate {
     pub expires: LogTime,
 }
 
-/// The value of `Holder::since` that invalidates unlisted certificates regardless of their signing
+/// The value of `CertificateSubject::since` that invalidates unlisted certificates regardless of their signing
 /// time.
 pub(crate) const ANY_SIGNING_TIME: LogTime = LogTime(u64::MAX);
 
@@ -48,7 +48,7 @@ pub struct Unlisted {
 
 /// A certificate subject with listed or revoked certificates.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Holder {
+pub struct CertificateSubject {
     /// The user or machine that the certificates name.
     pub id: PrincipalId,
     /// The listed certificates, in order of issue.
@@ -62,28 +62,37 @@ pub struct Holder {
     pub revision: Revision,
 }
 
-impl Holder {
+/// Former name of [`CertificateSubject`].
+#[deprecated(since = "0.1.5", note = "renamed to `CertificateSubject`")]
+pub type Holder = CertificateSubject;
+
+impl CertificateSubject {
     /// Returns whether a certificate with an unknown signing time is accepted.
+    #[doc(alias = "accepts")]
     pub fn admits(&self, serial: u128) -> bool {
         self.admits_signed(serial, LogTime(0))
     }
 
     /// Returns whether a certificate signed at `signed` is accepted. Expiry is left to the
     /// certificate's verifier.
+    #[doc(alias = "accepts_signed")]
     pub fn admits_signed(&self, serial: u128, signed: LogTime) -> bool {
-        let is_good = |but: &Unlisted| !self.is_past(signed) && !but.revoked.contains(&serial);
+        let is_good =
+            |unlisted: &Unlisted| !self.is_past(signed) && !unlisted.revoked.contains(&serial);
         self.certificates.iter().any(|certificate| certificate.serial == serial)
             || self.unlisted.as_ref().is_some_and(is_good)
     }
 
     /// Returns whether `signed` precedes the last removal or revocation. Certificates have a
     /// resolution of one second.
+    #[doc(alias = "predates_revocation")]
     pub fn is_past(&self, signed: LogTime) -> bool {
         signed.0 / 1_000 < self.since.0 / 1_000
     }
 
     /// Returns the signing time from which unlisted certificates are valid, where 0 means any time.
     /// Returns `None` if none is valid.
+    #[doc(alias = "valid_since")]
     pub fn good_since(&self) -> Option<LogTime> {
         self.unlisted.as_ref().map(|_| self.since).filter(|since| *since < ANY_SIGNING_TIME)
     }
@@ -95,7 +104,8 @@ impl Holder {
 
     /// Returns whether the name is barred until it is manually assigned a role.
     pub(crate) fn is_barred(&self) -> bool {
-        self.certificates.is_empty() && self.unlisted.as_ref().is_some_and(|but| but.barred)
+        self.certificates.is_empty()
+            && self.unlisted.as_ref().is_some_and(|unlisted| unlisted.barred)
     }
 
     /// Returns when a holder of this name was removed, if that is all that this entry records.
@@ -111,7 +121,7 @@ impl Holder {
     }
 }
 
-impl Entity for Holder {
+impl Entity for CertificateSubject {
     type Names<'a> = ();
     const KIND: u8 = 10;
 

@@ -19,12 +19,12 @@ fn is_slug(text: &str) -> bool {
     let plain = |b: &u8| b.is_ascii_lowercase() || b.is_ascii_digit();
     bytes.len() <= limits::SLUG_BYTES_MAX
         && plain(first)
-        && all(rest, |b| plain(b) | matches!(b, b'.' | b'_' | b'-'))
+        && all_bytes(rest, |b| plain(b) | matches!(b, b'.' | b'_' | b'-'))
 }
 
 /// Returns whether all bytes satisfy `is`. Does not short-circuit, which takes fewer instructions
 /// when nearly all input is valid.
-fn all(bytes: &[u8], is: impl Fn(&u8) -> bool) -> bool {
+fn all_bytes(bytes: &[u8], is: impl Fn(&u8) -> bool) -> bool {
     bytes.iter().fold(true, |all, byte| all & is(byte))
 }
 
@@ -129,7 +129,7 @@ pub(crate) fn excerpt(text: &str) -> String {
 
 /// Checks for printable ASCII bytes without spaces.
 fn is_printable(text: &str, bytes_max: usize) -> bool {
-    (1..=bytes_max).contains(&text.len()) && all(text.as_bytes(), u8::is_ascii_graphic)
+    (1..=bytes_max).contains(&text.len()) && all_bytes(text.as_bytes(), u8::is_ascii_graphic)
 }
 
 text_type!(
@@ -210,8 +210,8 @@ mod tests {
     fn slug_is_lowercase_ascii_up_to_63_bytes() {
         let long = "a".repeat(63);
         let too_long = "a".repeat(64);
-        for good in ["a", "0", "kyiv", "a.b_c-d", long.as_str()] {
-            assert!(QueueId::new(good).is_ok(), "{good}");
+        for valid in ["a", "0", "kyiv", "a.b_c-d", long.as_str()] {
+            assert!(QueueId::new(valid).is_ok(), "{valid}");
         }
         for bad in ["", "-a", ".a", "A", "kyїv", "a b", "a\n", too_long.as_str()] {
             assert!(QueueId::new(bad).is_err(), "{bad}");
@@ -222,8 +222,8 @@ mod tests {
     fn contact_id_is_printable_ascii_up_to_128_bytes() {
         let long = "x".repeat(128);
         let too_long = "x".repeat(129);
-        for good in ["a", "Call:1@edge~7", long.as_str()] {
-            assert!(ContactId::new(good).is_ok(), "{good}");
+        for valid in ["a", "Call:1@edge~7", long.as_str()] {
+            assert!(ContactId::new(valid).is_ok(), "{valid}");
         }
         for bad in ["", "a b", "\u{7f}", "дзвінок", too_long.as_str()] {
             assert!(ContactId::new(bad).is_err(), "{bad}");

@@ -23,7 +23,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use crate::agent::{Agent, Presence};
-use crate::board::{AgentTally, Board};
+use crate::board::{AgentStateCounts, Board};
 use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::Stage;
@@ -40,7 +40,7 @@ pub struct SiteImpact<'a> {
     /// The site's nodes, sorted by id.
     pub nodes: Vec<NodeId>,
     /// Agents with sessions at the site, who would get no new work or become unreachable.
-    pub agents: AgentTally,
+    pub agents: AgentStateCounts,
     /// Contacts being offered or connected to the site's agents, which would be requeued.
     pub offered: u32,
     /// Conversations of the site's agents, including those on hold.
@@ -74,9 +74,9 @@ pub struct QueueImpact<'a> {
     /// Contacts with agents at the site.
     pub handled_there: u32,
     /// The queue's agents with sessions at the site.
-    pub agents_there: AgentTally,
+    pub agents_there: AgentStateCounts,
     /// The queue's remaining agents, who have sessions at other sites in service.
-    pub agents_elsewhere: AgentTally,
+    pub agents_elsewhere: AgentStateCounts,
     /// Current load.
     pub load_now: Load,
     /// Load without the site's agents.
@@ -87,6 +87,7 @@ pub struct QueueImpact<'a> {
 
 impl QueueImpact<'_> {
     /// Returns whether the queue would be overloaded or left without agents.
+    #[doc(alias = "is_understaffed")]
     pub fn falls_short(&self) -> bool {
         let is_too_much = match self.load_then {
             Load::PerMille(load) => load > 1_000,
@@ -124,24 +125,24 @@ fn load(work: &ByMedium, room: &ByMedium) -> Load {
 struct ImpactAccumulator {
     waiting: u32,
     handled: u32,
-    handled_there: u32,
-    there: AgentTally,
-    elsewhere: AgentTally,
+    handled_at_site: u32,
+    there: AgentStateCounts,
+    elsewhere: AgentStateCounts,
     /// Waiting and handled contacts.
     work: ByMedium,
     /// Concurrent capacity of the agents at the site and elsewhere.
-    room_there: ByMedium,
-    room_elsewhere: ByMedium,
+    capacity_at_site: ByMedium,
+    capacity_elsewhere: ByMedium,
 }
 
 impl ImpactAccumulator {
     /// Counts an agent with a session at the site or at another site in service.
-    fn add(&mut self, agent: &Agent, is_there: bool, takes_offers: bool) {
-        let (tally, room) = match is_there {
-            true => (&mut self.there, &mut self.room_there),
-            false => (&mut self.elsewhere, &mut self.room_elsewhere),
+    fn add(&mut self, agent: &Agent, is_at_site: bool, takes_offers: bool) {
+        let (counts, room) = match is_at_site {
+            true => (&mut self.there, &mut self.capacity_at_site),
+            false => (&mut self.elsewhere, &mut self.capacity_elsewhere),
         };
-        tally.add(agent, takes_offers);
+        counts.add(agent, takes_offers);
         // An agent with a pending not-ready reason takes no more work.
         if agent.presence == Presence::Ready && agent.pending.is_none() {
             for (room, max) in room.iter_mut().zip(agent.capacity().max) {
@@ -152,11 +153,11 @@ impl ImpactAccumulator {
 
     /// Returns the load with and without the site's agents.
     fn loads(&self) -> (Load, Load) {
-        let mut all = self.room_elsewhere;
-        for (all, there) in all.iter_mut().zip(self.room_there) {
-            *all += there;
+        let mut all = self.capacity_elsewhere;
+        for (all, at_site) in all.iter_mut().zip(self.capacity_at_site) {
+            *all += at_site;
         }
-        (load(&self.work, &all), load(&self.work, &self.room_elsewhere))
+        (load(&self.work, &all), load(&self.work, &self.capacity_elsewhere))
     }
 }
 
@@ -166,11 +167,11 @@ impl Centre {
         let Some(slot) = self.sites.find(site.as_str()) else {
             return BTreeSet::new();
         };
-        let is_there = |node: &NodeId| self.nodes.get(node).is_some_and(|n| n.site == slot);
+        let is_at_site = |node: &NodeId| self.nodes.get(node).is_some_and(|n| n.site == slot);
         let only = self
             .ingresses
             .iter()
-            .filter(|(_, nodes)| !nodes.is_empty() && nodes.iter().all(is_there));
+            .filter(|(_, nodes)| !nodes.is_empty() && nodes.iter().all(is_at_site));
         only.map(|(ingress, _)| ingress.clone()).collect()
     }
 }
@@ -182,9 +183,9 @@ impl Board {
     pub fn site_impact(
         &self,
         id: &SiteId,
-        cut_off: &BTreeSet<PrincipalId>,
+        partitioned: &BTreeSet<PrincipalId>,
     ) -> Option<SiteImpact<'_>> {
-        let there = self.sites.slots().find(|slot| self.site(*slot).id() == id)?;
+        let at_site = self.sites.slots().find(|slot| self.site(*slot).id() == id)?;
         let mut counts = vec![ImpactAccumulator::default(); self.queues.slots_max()];
         let mut whole = ImpactAccumulator::default();
         let (mut offered, mut talking, mut wrapping_up) = (0, 0, 0);
@@ -196,21 +197,21 @@ impl Board {
             }
             let count = &mut counts[contact.queue.index()];
             let with = contact.stage.engagement();
-            let is_there = u32::from(with.is_some_and(|with| with.site == there));
+            let is_at_site = u32::from(with.is_some_and(|with| with.site == at_site));
             match contact.stage {
                 Stage::Scheduled { .. } => {}
-                Stage::Stranded { .. } => waiting += u32::from(contact.site == there),
+                Stage::Stranded { .. } => waiting += u32::from(contact.site == at_site),
                 Stage::Queued => {
                     count.waiting += 1;
-                    waiting += u32::from(contact.site == there);
+                    waiting += u32::from(contact.site == at_site);
                 }
-                Stage::Offered { .. } | Stage::Accepted { .. } => offered += is_there,
-                Stage::Connected { .. } | Stage::Held { .. } => talking += is_there,
-                Stage::WrapUp { .. } => wrapping_up += is_there,
+                Stage::Offered { .. } | Stage::Accepted { .. } => offered += is_at_site,
+                Stage::Connected { .. } | Stage::Held { .. } => talking += is_at_site,
+                Stage::WrapUp { .. } => wrapping_up += is_at_site,
             }
             if with.is_some() {
                 count.handled += 1;
-                count.handled_there += is_there;
+                count.handled_at_site += is_at_site;
             }
             // Scheduled and stranded contacts cannot be offered now, whatever happens to the site.
             if with.is_some() || contact.stage == Stage::Queued {
@@ -220,39 +221,39 @@ impl Board {
                 // Mirrors the handling of an ingress's last lost stream.
                 let is_over = matches!(contact.stage, Stage::WrapUp { .. });
                 let needs_it = contact.channel.needs_ingress() && !is_over;
-                cut += u32::from(needs_it && cut_off.contains(&contact.ingress));
+                cut += u32::from(needs_it && partitioned.contains(&contact.ingress));
             }
         }
         let by_id: BTreeMap<_, _> =
             self.queues.slots().map(|slot| (self.queue(slot).id(), slot)).collect();
-        let mut agents = AgentTally::default();
+        let mut agents = AgentStateCounts::default();
         for agent in self.agents() {
             let Some(session) = agent.session.filter(|_| agent.presence != Presence::Offline)
             else {
                 continue;
             };
-            let is_there = session.site == there;
+            let is_at_site = session.site == at_site;
             let takes_offers = agent.is_in_service(&self.sites);
-            if is_there {
+            if is_at_site {
                 agents.add(agent, takes_offers);
             }
-            if !is_there && !takes_offers {
+            if !is_at_site && !takes_offers {
                 continue;
             }
             let mut serves = false;
             for slot in agent.queues().iter().filter_map(|a| by_id.get(&a.queue)) {
-                counts[slot.index()].add(agent, is_there, takes_offers);
+                counts[slot.index()].add(agent, is_at_site, takes_offers);
                 serves = true;
             }
             if serves {
-                whole.add(agent, is_there, takes_offers);
+                whole.add(agent, is_at_site, takes_offers);
             }
         }
         // While the site takes no offers, its agents do not reduce the current load.
-        let serves = self.site(there).state.takes_offers();
+        let serves = self.site(at_site).state.takes_offers();
         let load_now = |with, without| if serves { with } else { without };
         let notices = |count: &ImpactAccumulator| {
-            count.there != AgentTally::default() || count.handled_there > 0
+            count.there != AgentStateCounts::default() || count.handled_at_site > 0
         };
         let queues = by_id.into_values().filter_map(|slot| {
             let count = counts[slot.index()];
@@ -261,7 +262,7 @@ impl Board {
                 queue: self.queue(slot),
                 waiting: count.waiting,
                 handled: count.handled,
-                handled_there: count.handled_there,
+                handled_there: count.handled_at_site,
                 agents_there: count.there,
                 agents_elsewhere: count.elsewhere,
                 load_now: load_now(load_back, load_then),
@@ -271,8 +272,8 @@ impl Board {
         });
         let (load_back, load_then) = whole.loads();
         Some(SiteImpact {
-            site: self.site(there),
-            nodes: self.nodes_of(there),
+            site: self.site(at_site),
+            nodes: self.nodes_of(at_site),
             agents,
             offered,
             talking,

@@ -6,12 +6,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::apply::settle::standing;
+use crate::apply::settle::availability;
 use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::Stage;
 use crate::limits;
-use crate::matching::Standing;
+use crate::matching::Availability;
 use crate::roles::{Principal, Role, Roles};
 
 impl Centre {
@@ -77,13 +77,13 @@ impl Centre {
                     ));
                 }
             }
-            for passed_on in &agent.passed_on {
-                load[passed_on.medium.index()] += 1;
-                if self.passed_on.get(&passed_on.token) != Some(&slot) {
+            for transferred in &agent.passed_on {
+                load[transferred.medium.index()] += 1;
+                if self.transfer_wrap_ups.get(&transferred.token) != Some(&slot) {
                     return Err(format!(
                         "{}: wrap-up of {:?} is not tracked",
                         agent.id(),
-                        passed_on.token
+                        transferred.token
                     ));
                 }
             }
@@ -103,10 +103,10 @@ impl Centre {
             if !tokens.is_sorted() {
                 return Err(format!("{}: work is not in arrival order", agent.id()));
             }
-            let takes =
+            let takes_offers =
                 agent.live_session().is_some_and(|session| self.session_takes_offers(session));
-            let open = if takes { agent.open_media() } else { crate::channel::Media::NONE };
-            if self.matcher.standing_of(slot).media != open {
+            let open = if takes_offers { agent.open_media() } else { crate::channel::Media::NONE };
+            if self.matcher.availability_of(slot).media != open {
                 return Err(format!("{}: the matcher's agent state is out of date", agent.id()));
             }
             if let Some(contact) = self.matcher.best_contact(slot, self.view()) {
@@ -169,7 +169,7 @@ impl Centre {
         for slot in self.queues.slots() {
             let queue = self.queues.get(slot);
             let all: Vec<_> = self.contacts.iter().filter(|c| c.queue == slot).collect();
-            let in_line = all.iter().filter(|c| c.is_in_line(self.version)).count();
+            let in_line = all.iter().filter(|c| c.is_queued(self.feature_level)).count();
             if (queue.contacts as usize, queue.length as usize) != (all.len(), in_line) {
                 return Err(format!("queue {}: counts are inconsistent", queue.id()));
             }
@@ -189,15 +189,15 @@ impl Centre {
     }
 
     fn check_certificate_subjects(&self) -> Result<(), String> {
-        for holder in self.holders.iter() {
-            let listed = holder.certificates.iter().map(|certificate| certificate.serial);
-            let revoked = holder.unlisted.iter().flat_map(|unlisted| unlisted.revoked.clone());
+        for subject in self.subjects.iter() {
+            let listed = subject.certificates.iter().map(|certificate| certificate.serial);
+            let revoked = subject.unlisted.iter().flat_map(|unlisted| unlisted.revoked.clone());
             let mut serials = BTreeSet::new();
             if !listed.chain(revoked).all(|serial| serials.insert(serial)) {
-                return Err(format!("{}: a certificate is listed twice", holder.id));
+                return Err(format!("{}: a certificate is listed twice", subject.id));
             }
-            if holder.id.as_str().starts_with("node-") {
-                return Err(format!("{} must not have listed certificates", holder.id));
+            if subject.id.as_str().starts_with("node-") {
+                return Err(format!("{} must not have listed certificates", subject.id));
             }
         }
         let admin = Roles::of(&[Role::Admin]);
@@ -225,15 +225,15 @@ impl Centre {
             let (class, stands) = match agent.live_session() {
                 Some(session) => {
                     let takes_offers = self.session_takes_offers(session);
-                    let standing = standing(agent, takes_offers, self.supports_level(3));
+                    let standing = availability(agent, takes_offers, self.supports_level(3));
                     (Some(self.supply_key(slot)), standing)
                 }
-                None => (None, Standing::default()),
+                None => (None, Availability::default()),
             };
             if self.matcher.supply_key_of(slot) != class.as_ref() {
                 return Err(format!("{} is in the wrong routing class", agent.id()));
             }
-            if self.matcher.standing_of(slot) != stands {
+            if self.matcher.availability_of(slot) != stands {
                 return Err(format!(
                     "{} is at the wrong position in its routing class",
                     agent.id()

@@ -64,7 +64,7 @@ pub struct OwnIsland {
 
 /// The progress of an island's merge into the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GivenBack {
+pub struct IslandMerge {
     /// The island's identity.
     pub island: Island,
     /// Index of the next expected part.
@@ -81,35 +81,40 @@ pub struct GivenBack {
     pub live: u32,
 }
 
+/// Former name of [`IslandMerge`].
+#[deprecated(since = "0.1.5", note = "renamed to `IslandMerge`")]
+pub type GivenBack = IslandMerge;
+
 impl Island {
     /// Returns whether an ingress has joined this island.
-    pub fn has(&self, front_end: &str) -> bool {
-        self.front_ends.iter().any(|known| known.as_str() == front_end)
+    pub fn has(&self, ingress: &str) -> bool {
+        self.front_ends.iter().any(|listed| listed.as_str() == ingress)
     }
 
     /// Returns whether an ingress would lose calls by using this island, because it has since
     /// worked on another merged island that this one does not know of, or because this island was
     /// abandoned.
+    #[doc(alias = "is_stale")]
     pub fn is_out_of_date<'a>(
         &self,
-        front_end: &str,
-        given_back: impl Iterator<Item = &'a GivenBack> + Clone,
+        ingress: &str,
+        merges: impl Iterator<Item = &'a IslandMerge> + Clone,
     ) -> bool {
-        let is_unknown = |given: &GivenBack| match self.has(front_end) {
+        let is_unknown = |given: &IslandMerge| match self.has(ingress) {
             // The ingress left this island for the other.
             true => given.island.began > self.began,
             // The other island was merged after this island's last cluster entry.
             false => given.index > self.index,
         };
         let mut worked_on =
-            self.merged_at_same_site(given_back.clone()).filter(|it| it.island.has(front_end));
-        worked_on.any(is_unknown) || self.is_given_up(given_back)
+            self.merged_at_same_site(merges.clone()).filter(|it| it.island.has(ingress));
+        worked_on.any(is_unknown) || self.is_superseded(merges)
     }
 
     /// Returns whether all of this island's ingresses moved to later islands of the site that have
     /// been merged.
-    fn is_given_up<'a>(&self, given_back: impl Iterator<Item = &'a GivenBack>) -> bool {
-        let all = self.merged_at_same_site(given_back).map(|given| &given.island);
+    fn is_superseded<'a>(&self, merges: impl Iterator<Item = &'a IslandMerge>) -> bool {
+        let all = self.merged_at_same_site(merges).map(|given| &given.island);
         let later: Vec<_> = all.filter(|other| other.began > self.began).collect();
         let has_gone = |one: &PrincipalId| later.iter().any(|other| other.has(one.as_str()));
         !later.is_empty() && self.front_ends.iter().all(has_gone)
@@ -118,16 +123,16 @@ impl Island {
     /// Iterates over the fully merged islands of this island's site.
     fn merged_at_same_site<'a>(
         &self,
-        given_back: impl Iterator<Item = &'a GivenBack>,
-    ) -> impl Iterator<Item = &'a GivenBack> {
-        given_back.filter(|given| given.whole && given.island.site == self.site)
+        merges: impl Iterator<Item = &'a IslandMerge>,
+    ) -> impl Iterator<Item = &'a IslandMerge> {
+        merges.filter(|given| given.whole && given.island.site == self.site)
     }
 
     fn digest(&self, out: &mut Digest) {
-        let Self { epoch, site, began, index, after, front_ends } = self;
-        out.str(site.as_str()).u64s([*epoch, began.0, *index, after.0, front_ends.len() as u64]);
-        for front_end in front_ends {
-            out.str(front_end.as_str());
+        let Self { epoch, site, began, index, after, front_ends: ingresses } = self;
+        out.str(site.as_str()).u64s([*epoch, began.0, *index, after.0, ingresses.len() as u64]);
+        for ingress in ingresses {
+            out.str(ingress.as_str());
         }
     }
 }
@@ -147,7 +152,7 @@ impl OwnIsland {
     }
 }
 
-impl GivenBack {
+impl IslandMerge {
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         let Self { island, next, whole, at, index, closed, live } = self;
         out.start(29);
@@ -171,15 +176,17 @@ pub(crate) fn island_seq_base(drawn: Seq, node: NodeId) -> Seq {
 }
 
 /// A builder of an island's merge parts. The same records and state always produce the same parts.
-pub struct HandBack<'a> {
+pub struct MergeBuilder<'a> {
     centre: &'a Centre,
     own: &'a OwnIsland,
     part: u32,
     items: Vec<Bytes>,
     bytes: usize,
 }
+#[deprecated(since = "0.1.5", note = "renamed to `MergeBuilder`")]
+pub use self::MergeBuilder as HandBack;
 
-impl<'a> HandBack<'a> {
+impl<'a> MergeBuilder<'a> {
     /// Creates a builder for an island's state. Returns `None` for a cluster's state.
     pub fn new(centre: &'a Centre) -> Option<Self> {
         let own = centre.island()?;
@@ -203,13 +210,14 @@ impl<'a> HandBack<'a> {
     }
 
     /// Returns the remaining parts, which include the live state. Empty until the island has ended.
+    #[doc(alias = "finish")]
     pub fn rest(mut self) -> Vec<ClusterCommand> {
         let mut parts = Vec::new();
         if let Some(over) = self.own.over {
             for item in self.centre.items_to_merge(&self.own.island, over) {
                 parts.extend(self.push(item));
             }
-            parts.push(self.take(true));
+            parts.push(self.take_part(true));
         }
         parts
     }
@@ -217,13 +225,13 @@ impl<'a> HandBack<'a> {
     fn push(&mut self, item: Item) -> Option<ClusterCommand> {
         let item = v1::IslandItem { item: Some(item) }.encode_to_vec();
         let is_full = self.bytes + item.len() > ISLAND_PART_BYTES && !self.items.is_empty();
-        let part = is_full.then(|| self.take(false));
+        let part = is_full.then(|| self.take_part(false));
         self.bytes += item.len();
         self.items.push(item.into());
         part
     }
 
-    fn take(&mut self, last: bool) -> ClusterCommand {
+    fn take_part(&mut self, last: bool) -> ClusterCommand {
         let (part, items) = (self.part, core::mem::take(&mut self.items));
         (self.part, self.bytes) = (part + 1, 0);
         // The cluster must not advance into the island's range while the island is still assigning
@@ -243,32 +251,46 @@ impl Centre {
 
     /// Returns whether this side has an ingress's calls. An island has only those of ingresses that
     /// joined it.
-    pub(crate) fn has_calls_of(&self, front_end: &PrincipalId) -> bool {
-        self.island.as_ref().is_none_or(|own| own.island.has(front_end.as_str()))
+    pub(crate) fn has_calls_of(&self, ingress: &PrincipalId) -> bool {
+        self.island.as_ref().is_none_or(|own| own.island.has(ingress.as_str()))
     }
 
     /// Iterates over recent island merges, sorted by epoch.
-    pub fn given_back(&self) -> impl Iterator<Item = &GivenBack> + Clone {
-        self.given_back.values()
+    pub fn merges(&self) -> impl Iterator<Item = &IslandMerge> + Clone {
+        self.merges.values()
+    }
+
+    /// Former name of [`Self::merges`].
+    #[deprecated(since = "0.1.5", note = "renamed to `merges`")]
+    pub fn given_back(&self) -> impl Iterator<Item = &IslandMerge> + Clone {
+        self.merges()
     }
 
     /// Returns an island's merge progress, or `None` if the merge has not started or has expired.
-    pub fn given_back_by(&self, epoch: u64) -> Option<&GivenBack> {
-        self.given_back.get(&epoch)
+    pub fn merge_of(&self, epoch: u64) -> Option<&IslandMerge> {
+        self.merges.get(&epoch)
+    }
+
+    /// Former name of [`Self::merge_of`].
+    #[deprecated(since = "0.1.5", note = "renamed to `merge_of`")]
+    pub fn given_back_by(&self, epoch: u64) -> Option<&IslandMerge> {
+        self.merge_of(epoch)
     }
 
     /// Returns whether this island has been superseded, so that its view of calls is stale: it has
     /// no attached ingress, and `cluster` has fully merged the later islands to which its ingresses
     /// moved.
+    #[doc(alias = "is_superseded")]
     pub fn is_passed_over(&self, cluster: &Centre) -> bool {
-        let is_given_up = |own: &OwnIsland| own.island.is_given_up(cluster.given_back());
+        let is_given_up = |own: &OwnIsland| own.island.is_superseded(cluster.merges());
         !self.has_front_ends_at_work() && self.island().is_some_and(is_given_up)
     }
 
     /// Returns whether this is an island with an attached ingress.
+    #[doc(alias = "has_attached_ingress")]
     pub fn has_front_ends_at_work(&self) -> bool {
-        let mut front_ends = self.island().into_iter().flat_map(|own| &own.island.front_ends);
-        front_ends.any(|front_end| !self.streams_of(front_end).is_empty())
+        let mut ingresses = self.island().into_iter().flat_map(|own| &own.island.front_ends);
+        ingresses.any(|ingress| !self.streams_of(ingress).is_empty())
     }
 }
 

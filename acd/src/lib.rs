@@ -81,7 +81,7 @@
 //!   [`time`], [`channel`], [`config`]). [`roles`] defines permissions, [`limits`] the size limits,
 //!   and [`rules`] the feature levels.
 //! - **Output**: [`event`], [`reply`], [`rejection`], and [`record`]s of closed contacts and
-//!   administrative actions. Audit entries form a hash chain ([`trail`]), and [`naming`] identifies
+//!   administrative actions. Audit entries form a hash chain ([`audit_log`]), and [`customer_id`] identifies
 //!   a record's customer.
 //! - **State**: [`contact`], [`agent`], [`queue`], [`site`] and the other entities, in
 //!   copy-on-write pages ([`table`]). `apply` has the command handlers, one file per topic;
@@ -114,6 +114,7 @@ pub mod codec;
 pub mod command;
 pub mod config;
 pub mod contact;
+pub mod customer_id;
 pub mod dedup;
 mod digest;
 pub mod drill;
@@ -132,8 +133,10 @@ mod lines;
 mod matching;
 pub mod members;
 pub mod metrics;
-pub mod naming;
-mod open_lines;
+#[deprecated(since = "0.1.5", note = "renamed to `customer_id`")]
+pub use self::customer_id as naming;
+pub mod audit_log;
+mod call_leases;
 pub mod password;
 pub mod preview;
 mod probe;
@@ -159,9 +162,14 @@ pub mod text;
 pub mod time;
 mod timers;
 pub mod timetable;
-pub mod trail;
-pub mod voucher;
-pub mod way;
+#[deprecated(since = "0.1.5", note = "renamed to `audit_log`")]
+pub use self::audit_log as trail;
+pub mod assertion;
+#[deprecated(since = "0.1.5", note = "renamed to `assertion`")]
+pub use self::assertion as voucher;
+pub mod event_history;
+#[deprecated(since = "0.1.5", note = "renamed to `event_history`")]
+pub use self::event_history as way;
 pub mod webhook;
 
 /// Re-exports of [`alarm`] and [`elevation`] under one path.

@@ -35,6 +35,7 @@ pub const PHONE_BYTES_MAX: usize = 64;
 pub const PHONE_DIGITS_MAX: usize = 32;
 
 /// Maximum number of DTMF digits that select a reason or disposition code.
+#[doc(alias = "CODE_DTMF_DIGITS_MAX")]
 pub const CHOICE_KEY_DIGITS_MAX: usize = 4;
 /// Maximum length in bytes of a language tag, as BCP 47 recommends supporting.
 pub const LANGUAGE_BYTES_MAX: usize = 35;
@@ -69,9 +70,11 @@ pub const NODES_MAX: usize = 256;
 pub const VOTERS_MAX: usize = 5;
 /// Number of node ids that a recovery skips, because the previous epoch may have assigned them in
 /// entries that were lost.
+#[doc(alias = "NODE_IDS_SKIPPED")]
 pub const NODES_LEFT_OUT: u64 = 1_000;
 /// Number of sequence numbers that a recovery skips, because the previous epoch may have assigned
 /// them. Covers eleven days at 100 per second.
+#[doc(alias = "SEQUENCE_NUMBERS_SKIPPED")]
 pub const NUMBERS_LEFT_OUT: u64 = 100_000_000;
 /// Maximum number of open join tokens.
 pub const TOKENS_OPEN_MAX: usize = 64;
@@ -81,6 +84,7 @@ pub const TOKENS_OPEN_MAX: usize = 64;
 /// ([`SNAPSHOT_ITEM_BYTES_MAX`]).
 pub const TOKENS_ENDED_KEPT: usize = 256;
 /// Maximum time for which an ended join token is kept.
+#[doc(alias = "TOKEN_RETENTION")]
 pub const TOKEN_KEPT: Millis = Millis::days(30);
 /// Maximum validity of a join token.
 pub const TOKEN_TTL_MAX: Millis = Millis::days(7);
@@ -97,10 +101,12 @@ pub const COMPLETED_NUMBERS_MAX: usize = 16;
 pub const TIMETABLE_BYTES_MAX: usize = 32_768;
 /// Maximum number of codes in each reason or disposition list; longer lists are unusable. At most 8
 /// KB per code and 2 MB per list.
+#[doc(alias = "CODES_MAX")]
 pub const CHOICES_MAX: usize = 256;
 /// Maximum number of translations per reason or disposition code.
 pub const LANGUAGES_MAX: usize = 16;
 /// Maximum number of queues to which a disposition is restricted.
+#[doc(alias = "QUEUES_PER_CODE_MAX")]
 pub const QUEUES_PER_CHOICE_MAX: usize = 64;
 /// Maximum number of webhooks, with room for test endpoints. Each takes up to 10 KB of state and 4
 /// MiB of in-flight events in a gateway.
@@ -113,6 +119,7 @@ pub const WEBHOOK_QUEUES_MAX: usize = 64;
 pub const WEBHOOK_ADDRESSES_MAX: usize = 16;
 /// Duration of a gateway's lease on a webhook. Outlasts an election, yet is short enough that
 /// receivers hardly notice a site loss.
+#[doc(alias = "WEBHOOK_LEASE")]
 pub const WEBHOOK_RESERVED_FOR: Millis = Millis::seconds(20);
 /// Maximum number of users and machines with manually assigned roles. Agents on the roster are
 /// additional.
@@ -121,11 +128,14 @@ pub const PRINCIPALS_MAX: usize = 10_000;
 pub const SCOPE_NAMES_MAX: usize = 64;
 /// Maximum number of certificate subjects, including agents: 22 MB at a typical 150 B each. A full
 /// entry takes 1 KB.
+#[doc(alias = "SUBJECTS_MAX")]
 pub const HOLDERS_MAX: usize = AGENTS_MAX + PRINCIPALS_MAX;
 /// Maximum number of listed certificates per principal, one for each of a user's machines.
+#[doc(alias = "CERTIFICATES_PER_SUBJECT_MAX")]
 pub const CERTIFICATES_PER_HOLDER_MAX: usize = 8;
 /// Maximum number of individually revoked unlisted certificates per principal. Beyond this, revoke
 /// all unlisted certificates.
+#[doc(alias = "REVOKED_PER_SUBJECT_MAX")]
 pub const REVOKED_PER_HOLDER_MAX: usize = 16;
 /// Maximum total number of SSH and API keys, equal to the number of principals: 3 MB at 300 B each.
 pub const SSH_KEYS_MAX: usize = PRINCIPALS_MAX;
@@ -144,9 +154,11 @@ pub const SESSION_MAX: Millis = Millis::hours(12);
 pub const SESSION_EXTENSION: Millis = Millis::minutes(1);
 /// Maximum validity of an IdP assertion. A user disabled at the provider loses access within this
 /// time.
+#[doc(alias = "ASSERTION_TTL_MAX")]
 pub const VOUCHER_MAX: Millis = Millis::minutes(1);
 /// Maximum number of current and recent IdP assertions: 21 MB at 150 B each. One with a scope of
 /// three teams takes 350 B.
+#[doc(alias = "ASSERTIONS_MAX")]
 pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
 /// Maximum number of scopes requested from the OpenID provider.
 pub const SCOPES_MAX: usize = 16;
@@ -165,10 +177,12 @@ pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// each.
 pub const INVITATIONS_MAX: usize = 50_000;
 /// Default validity of an invitation, which covers a weekend.
+#[doc(alias = "INVITATION_TTL")]
 pub const INVITATION_FOR: Millis = Millis::days(3);
 /// Maximum validity of an invitation, which covers a holiday.
 pub const INVITATION_MAX: Millis = Millis::days(30);
 /// Minimum time for which an expired certificate stays listed. Exceeds any clock skew.
+#[doc(alias = "CERTIFICATE_RETENTION")]
 pub const CERTIFICATE_KEPT: Millis = Millis::days(1);
 /// Maximum number of skills per agent.
 pub const SKILLS_PER_AGENT_MAX: usize = 64;
@@ -207,10 +221,12 @@ pub const CUSTOMER_BYTES_MAX: usize = 128;
 /// ([`ATTRIBUTES_BYTES_MAX`]).
 pub const CUSTOMER_ATTRIBUTES_MAX: usize = 8;
 /// Number of reductions of audit log retention that the state records.
+#[doc(alias = "AUDIT_RETENTION_CUTS_MAX")]
 pub const SHORTENED_TRAILS_MAX: usize = 32;
 /// Maximum number of erased customers, 1 % of ten million: 5 MB at 50 B each.
 pub const ERASURES_MAX: usize = 100_000;
 /// Maximum number of customers erased by one command. A restore may have to erase many.
+#[doc(alias = "ERASURE_BATCH_MAX")]
 pub const ERASED_AT_ONCE_MAX: usize = 1_000;
 /// Maximum number of recordings listed in one erasure: 100 KB in a snapshot item.
 pub const ERASED_RECORDINGS_MAX: usize = 500;
@@ -222,6 +238,7 @@ pub const ERASED_CONTACTS_MAX: usize = 100;
 /// Connectors check every ten minutes. Beyond the limit, the oldest erasures lose their lists.
 pub const ERASED_RECORDINGS_KEPT: usize = 100_000;
 /// Number of rows and states at which interval statistics are written early: at most 6 MB.
+#[doc(alias = "STATS_ROWS_MAX")]
 pub const TALLY_MAX: usize = 10_000;
 /// Maximum number of a queue's customers tracked to detect repeat contacts: about 100 MB while a
 /// report runs.
@@ -230,11 +247,14 @@ pub const REPEAT_CUSTOMERS_MAX: usize = 2_000_000;
 pub const REPORT_ROWS_MAX: usize = 100_000;
 /// Maximum number of history events in the state per live contact: 3 KB each, 600 MB in the worst
 /// case. Earlier events are in the records.
+#[doc(alias = "HISTORY_ENTRIES_MAX")]
 pub const MOMENTS_MAX: usize = 64;
 /// Number of history events per chunk written to the records.
+#[doc(alias = "HISTORY_CHUNK_ENTRIES")]
 pub const PASSAGE_MOMENTS: usize = MOMENTS_MAX / 2;
 /// Maximum number of queues, agents or sites in the summary of a contact's recorded history chunks;
 /// more queues indicate a loop. Takes 20 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]).
+#[doc(alias = "CHUNK_SUMMARY_IDS_MAX")]
 pub const PASSED_MAX: usize = 100;
 /// Number of consecutive bridge timeouts after which a contact is stranded. With 30 s connect
 /// timeouts, this takes 90 s.
@@ -243,9 +263,11 @@ pub const BRIDGE_TIMEOUTS_MAX: usize = 3;
 pub const CALLBACK_ATTEMPTS_MAX: u8 = 20;
 /// Time for which agents at a site with unreachable phones get no calls from the site that saw the
 /// failure. One call, or a few simultaneous ones, then retry the link.
+#[doc(alias = "UNREACHABLE_SITE_BACKOFF")]
 pub const CUT_OFF_FOR: Millis = Millis::minutes(1);
 /// Time for which callbacks wait for their connector before another takes over. Longer than an
 /// Asterisk restart or the detection of a lost connector.
+#[doc(alias = "CALLBACK_TAKEOVER_DELAY")]
 pub const CALLBACKS_LEFT_AFTER: Millis = Millis::seconds(30);
 /// Time for which a callback placed by a lost connector is assumed to be in conversation before
 /// another connector retries it.
@@ -257,24 +279,30 @@ pub const CALLBACKS_LEFT_AFTER: Millis = Millis::seconds(30);
 /// The wait ends early once the call is reported as over: by the connector, if only Asterisk was
 /// lost; by another site's connector, when the leg to the agent's phone ends; or by an operator who
 /// declares the site lost.
+#[doc(alias = "ORPHANED_CALLBACK_TIMEOUT")]
 pub const CALLED_BACK_FOR: Millis = Millis::hours(1);
 /// Delay before a callback is retried when no trunk channel was free, or when a connector lost
 /// during the call has returned.
+#[doc(alias = "NO_TRUNK_RETRY_DELAY")]
 pub const NO_LINE_FOR: Millis = Millis::minutes(1);
 /// Interval at which a callback is rechecked while its customer is on another call. A hang-up
 /// usually makes it due sooner.
+#[doc(alias = "BUSY_CUSTOMER_RECHECK_INTERVAL")]
 pub const ON_THE_LINE_FOR: Millis = Millis::minutes(10);
 /// Time for which a customer is not called back after an agent ends their conversation, to allow
 /// for a post-call survey.
+#[doc(alias = "SURVEY_GRACE_PERIOD")]
 pub const SURVEY_FOR: Millis = Millis::minutes(1);
 /// Duration of the lease by which an ingress reports a customer as on the line. Connectors renew it
 /// every minute, and one renewal may be lost.
+#[doc(alias = "OPEN_LINE_LEASE")]
 pub const OPEN_LINE_FOR: Millis = Millis(150_000);
 /// Maximum number of calls in which customers are neither waiting nor talking to an agent. Enough
 /// for a few hundred PBXs.
 pub const OPEN_LINES_MAX: usize = 10_000;
 /// Time for the agent and then the customer to answer an outbound call. Telephone networks ring for
 /// one or two minutes.
+#[doc(alias = "OUTBOUND_ANSWER_TIMEOUT")]
 pub const CALLING_FOR: Millis = Millis::minutes(2);
 /// Maximum number of contacts per reattachment. 1,000 × (128 + 9) bytes fit in one message.
 pub const REATTACH_CONTACTS_MAX: usize = 1_000;
@@ -304,6 +332,7 @@ pub const DRILL_MAX: Millis = Millis::hours(1);
 pub const DRILL_LOGS_MAX: usize = 16;
 /// Minimum number of contacts that must have finished waiting before a drill's service level is
 /// evaluated.
+#[doc(alias = "DRILL_SAMPLE_SIZE_MIN")]
 pub const DRILL_JUDGED_MIN: u32 = 20;
 
 // -- Islands ------------------------------------------------------------------------------------
@@ -315,21 +344,27 @@ pub const DRILL_JUDGED_MIN: u32 = 20;
 pub const ISLAND_PART_BYTES: usize = 8 * 1_024;
 /// Time for which the cluster keeps the queue positions of callers at a lost site that may be an
 /// island. Longer than a link repair takes.
+#[doc(alias = "ISLAND_HOLD_TIMEOUT")]
 pub const ISLAND_FOR: Millis = Millis::hours(12);
 /// The furthest that an event is backdated when an ingress reports it late.
 pub const EVENT_AGE_MAX: Millis = Millis::hours(1);
 /// Time for which an island's calls are still kept after its site returns to service. The merge
 /// takes less than a minute.
+#[doc(alias = "ISLAND_MERGE_TIMEOUT")]
 pub const ISLAND_BACK_WITHIN: Millis = Millis::minutes(10);
 /// Interval at which each call kept for an island is rechecked.
+#[doc(alias = "KEPT_CALL_RECHECK_INTERVAL")]
 pub const KEPT_CALL_SEEN_AFTER: Millis = Millis::minutes(1);
 /// Time within which a drained site has either learned of the drain or been declared lost.
 /// Detection takes three seconds, or twice that if the leader is lost too.
+#[doc(alias = "DRAIN_PROPAGATION_TIMEOUT")]
 pub const DRAIN_HEARD_WITHIN: Millis = Millis::seconds(15);
 /// Time for which a merge is remembered, because a node that was down in the meantime may repeat
 /// it.
+#[doc(alias = "MERGE_RETENTION")]
 pub const GIVEN_BACK_KEPT: Millis = Millis::days(400);
 /// Maximum number of merges remembered: 100 KB at 100 B each.
+#[doc(alias = "MERGES_MAX")]
 pub const GIVEN_BACK_MAX: usize = 1_000;
 
 // -- Elevations and alarms ------------------------------------------------------------------------
@@ -354,8 +389,10 @@ pub const SHELVED_MAX: Millis = Millis::days(7);
 
 /// Maximum number of closed contacts remembered: 5 minutes at 330 per second, or 20 MB at about 200
 /// B each.
+#[doc(alias = "CLOSED_CONTACTS_MAX")]
 pub const REMEMBERED_MAX: usize = 100_000;
 /// Maximum time for which a closed contact is remembered.
+#[doc(alias = "CLOSED_CONTACT_RETENTION")]
 pub const REMEMBERED_FOR: Millis = Millis::minutes(5);
 /// Maximum number of stored replies to administrative requests.
 ///
@@ -382,11 +419,13 @@ pub const REQUEST_WINDOW: Millis = Millis::minutes(10);
 
 /// The highest feature level that this binary supports ([`crate::rules`]). A new cluster starts at
 /// this level, or at 1 if its first command names none.
+#[doc(alias = "FEATURE_LEVEL_MAX")]
 pub const CLUSTER_VERSION_MAX: u32 = crate::rules::LEVEL_5;
 
 // -- Time -------------------------------------------------------------------------------------
 
 /// Maximum finite retention period of records.
+#[doc(alias = "RECORD_RETENTION_MAX")]
 pub const RECORDS_KEPT_MAX: Millis = Millis::days(36_600);
 
 /// Maximum number of deadlines fired per entry. The rest fire at the start of the next.
@@ -394,8 +433,10 @@ pub const DEADLINES_PER_ENTRY_MAX: u32 = 1_000;
 /// Maximum configurable duration.
 pub const DURATION_MAX: Millis = Millis::days(400);
 /// Maximum timeout of a CRM lookup, during which the caller hears only ringing.
+#[doc(alias = "LOOKUP_TIMEOUT_MAX")]
 pub const LOOK_UP_WITHIN_MAX: Millis = Millis::seconds(5);
 /// Maximum retention period of recordings. Some laws require ten years.
+#[doc(alias = "RECORDING_RETENTION_MAX")]
 pub const RECORDINGS_KEPT_MAX: Millis = Millis::days(3_660);
 /// Maximum log timestamp, in the year 2999.
 pub const STAMP_MAX: u64 = 32_472_144_000_000;

@@ -8,14 +8,14 @@ use crate::agent::Agent;
 use crate::channel::Medium;
 use crate::config::{Phone, PhoneName};
 use crate::contact::Contact;
+use crate::customer_id::{canonical, plain};
 use crate::ids::SiteId;
-use crate::naming::{canonical, plain};
 use crate::rules;
 use crate::table::Slot;
 
 /// Live calls, indexed by hashes of their customers' names.
 #[derive(Clone, Default)]
-pub(crate) struct Calls {
+pub(crate) struct LiveCalls {
     /// Index by the plain form of each name.
     plain: CallIndex,
     /// Index by the canonical form, where that differs.
@@ -53,7 +53,7 @@ pub(crate) fn customer_index_hash(name: &str) -> u64 {
     hash(&plain(name))
 }
 
-impl Calls {
+impl LiveCalls {
     pub(crate) fn add(&mut self, slot: Slot<Contact>, contact: &Contact) {
         for name in customer_index_keys(contact) {
             self.plain.insert((hash(&name), slot));
@@ -104,13 +104,13 @@ pub(crate) struct PhoneIndex {
 }
 
 /// Returns whether two values denote the same phone.
-pub(crate) fn is_same(one: &Phone, other: &Phone) -> bool {
+pub(crate) fn is_same_phone(one: &Phone, other: &Phone) -> bool {
     key(one) == key(other)
 }
 
 /// Returns a phone's index key. An external number is the same phone from every site.
 fn key(phone: &Phone) -> (PhoneName, Option<SiteId>) {
-    (phone.name.clone(), (!phone.is_outside()).then(|| phone.site.clone()))
+    (phone.name.clone(), (!phone.is_external()).then(|| phone.site.clone()))
 }
 
 impl PhoneIndex {

@@ -143,7 +143,7 @@ pub struct Recovery {
 
 /// A voter candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Seat<'a> {
+pub struct VoterCandidate<'a> {
     /// The node's id.
     pub node: NodeId,
     /// The node's site.
@@ -151,14 +151,17 @@ pub struct Seat<'a> {
     /// Whether the node is already a voter.
     pub votes: bool,
 }
+#[deprecated(since = "0.1.5", note = "renamed to `VoterCandidate`")]
+pub use self::VoterCandidate as Seat;
 
 /// Chooses the voters among the candidates and returns them in id order.
 ///
 /// If possible, chooses five or three such that no site has a quorum, preferring current voters and
 /// then low ids. Otherwise, with one or two sites, chooses the largest odd number such that one
 /// site has a quorum, so that the cluster survives losing the link to the other.
-pub fn spread(seats: &[Seat<'_>]) -> Vec<NodeId> {
-    spread_replacing(seats, &[])
+#[doc(alias = "select_voters")]
+pub fn spread(candidates: &[VoterCandidate<'_>]) -> Vec<NodeId> {
+    spread_replacing(candidates, &[])
 }
 
 /// Chooses the voters like [`spread`] while some voters are being retired. `vacated` lists the site
@@ -167,28 +170,33 @@ pub fn spread(seats: &[Seat<'_>]) -> Vec<NodeId> {
 /// A vacated vote stays at its site if possible: the site's newest node, which is the replacement
 /// machine, takes precedence over spares and witnesses elsewhere. The number of voters is the same
 /// as with [`spread`].
-pub fn spread_replacing(seats: &[Seat<'_>], vacated: &[&SiteId]) -> Vec<NodeId> {
+pub fn spread_replacing(candidates: &[VoterCandidate<'_>], vacated: &[&SiteId]) -> Vec<NodeId> {
     let mut heirs = Vec::new();
     for site in vacated {
-        let there = seats.iter().filter(|seat| seat.site == *site).map(|seat| seat.node);
-        let newest = there.filter(|node| !heirs.contains(node)).max();
+        let at_site = candidates
+            .iter()
+            .filter(|candidate| candidate.site == *site)
+            .map(|candidate| candidate.node);
+        let newest = at_site.filter(|node| !heirs.contains(node)).max();
         heirs.extend(newest);
     }
-    let mut seats = seats.to_vec();
-    seats.sort_by_key(|seat| (!heirs.contains(&seat.node), !seat.votes, seat.node));
-    let mut sites: BTreeMap<&SiteId, Vec<&Seat<'_>>> = BTreeMap::new();
-    for seat in &seats {
-        sites.entry(seat.site).or_default().push(seat);
+    let mut candidates = candidates.to_vec();
+    candidates.sort_by_key(|candidate| {
+        (!heirs.contains(&candidate.node), !candidate.votes, candidate.node)
+    });
+    let mut sites: BTreeMap<&SiteId, Vec<&VoterCandidate<'_>>> = BTreeMap::new();
+    for candidate in &candidates {
+        sites.entry(candidate.site).or_default().push(candidate);
     }
     for count in [VOTERS_MAX, 3] {
         let per_site = (count - 1) / 2;
         let mut taken: BTreeMap<&SiteId, usize> = BTreeMap::new();
-        let chosen = seats.iter().filter(|seat| {
-            let here = taken.entry(seat.site).or_default();
+        let chosen = candidates.iter().filter(|candidate| {
+            let here = taken.entry(candidate.site).or_default();
             *here += 1;
             *here <= per_site
         });
-        let chosen: Vec<_> = chosen.take(count).map(|seat| seat.node).collect();
+        let chosen: Vec<_> = chosen.take(count).map(|candidate| candidate.node).collect();
         if chosen.len() == count {
             return sorted(chosen);
         }
@@ -196,22 +204,29 @@ pub fn spread_replacing(seats: &[Seat<'_>], vacated: &[&SiteId]) -> Vec<NodeId> 
     // The site with the most candidates. Ties go to the most current voters, then the lowest node
     // id.
     let home = sites.values().max_by(|a, b| {
-        let voting = |seats: &[&Seat<'_>]| seats.iter().filter(|seat| seat.votes).count();
-        let first = |seats: &[&Seat<'_>]| seats.iter().map(|seat| seat.node).min();
+        let voting = |candidates: &[&VoterCandidate<'_>]| {
+            candidates.iter().filter(|candidate| candidate.votes).count()
+        };
+        let first = |candidates: &[&VoterCandidate<'_>]| {
+            candidates.iter().map(|candidate| candidate.node).min()
+        };
         (a.len(), voting(a)).cmp(&(b.len(), voting(b))).then(first(b).cmp(&first(a)))
     });
     let Some(home) = home else { return Vec::new() };
-    let most = seats.len().min(VOTERS_MAX);
+    let most = candidates.len().min(VOTERS_MAX);
     let odd = (1..=most).rev().filter(|count| count % 2 == 1);
     let at_home = |count: usize| count / 2 + 1;
     let count = odd.into_iter().find(|count| {
-        let others = seats.len() - home.len();
+        let others = candidates.len() - home.len();
         home.len() >= at_home(*count) && home.len().min(*count) + others >= *count
     });
     let Some(count) = count else { return Vec::new() };
-    let others = seats.iter().filter(|seat| !home.iter().any(|at| at.node == seat.node));
-    let others: Vec<_> = others.take(count - at_home(count)).map(|seat| seat.node).collect();
-    let mut chosen: Vec<_> = home.iter().map(|seat| seat.node).take(count - others.len()).collect();
+    let others =
+        candidates.iter().filter(|candidate| !home.iter().any(|at| at.node == candidate.node));
+    let others: Vec<_> =
+        others.take(count - at_home(count)).map(|candidate| candidate.node).collect();
+    let mut chosen: Vec<_> =
+        home.iter().map(|candidate| candidate.node).take(count - others.len()).collect();
     chosen.extend(others);
     sorted(chosen)
 }
@@ -223,6 +238,7 @@ fn sorted(mut nodes: Vec<NodeId>) -> Vec<NodeId> {
 
 /// The site losses that a set of voters tolerates.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "FaultTolerance")]
 pub struct Survival {
     /// Whether the cluster keeps quorum after the loss of any one site.
     pub automatic: bool,
@@ -233,15 +249,19 @@ pub struct Survival {
 }
 
 /// Evaluates the fault tolerance of a cluster, given the site of each voter.
+#[doc(alias = "fault_tolerance")]
 pub fn survival<'a>(voters: impl IntoIterator<Item = &'a SiteId>) -> Survival {
     let mut sites: BTreeMap<&SiteId, usize> = BTreeMap::new();
     for site in voters {
         *sites.entry(site).or_default() += 1;
     }
     let total: usize = sites.values().sum();
-    let stops_all = |here: &usize| (total - here) * 2 <= total;
-    let needed: Vec<SiteId> =
-        sites.iter().filter(|(_, here)| stops_all(here)).map(|(site, _)| (*site).clone()).collect();
+    let stops_all = |at_site: &usize| (total - at_site) * 2 <= total;
+    let needed: Vec<SiteId> = sites
+        .iter()
+        .filter(|(_, at_site)| stops_all(at_site))
+        .map(|(site, _)| (*site).clone())
+        .collect();
     let names: Vec<&SiteId> = sites.keys().copied().collect();
     let why = match (needed.as_slice(), names.as_slice()) {
         (_, []) => String::from("nobody votes"),

@@ -204,7 +204,7 @@ impl QueueCounters {
     }
 
     /// Counts an answered contact.
-    pub(crate) fn answer(&mut self, waited: Millis, target: Millis) {
+    pub(crate) fn count_answered(&mut self, waited: Millis, target: Millis) {
         add(&mut self.offered, 1);
         add(&mut self.answered, 1);
         add(&mut self.answered_in_target, u32::from(waited <= target));
@@ -215,7 +215,7 @@ impl QueueCounters {
     }
 
     /// Counts an abandoned contact.
-    pub(crate) fn abandon(&mut self, waited: Millis, target: Millis, short: Millis) {
+    pub(crate) fn count_abandoned(&mut self, waited: Millis, target: Millis, short: Millis) {
         add(&mut self.offered, 1);
         add(&mut self.abandoned, 1);
         add(&mut self.abandoned_in_target, u32::from(waited <= target));
@@ -236,7 +236,7 @@ impl QueueCounters {
     }
 
     /// Counts a contact that overflowed to another queue.
-    pub(crate) fn overflow(&mut self, waited: Millis, was_closed: bool) {
+    pub(crate) fn count_overflowed(&mut self, waited: Millis, was_closed: bool) {
         self.count_other_wait_end(waited, WaitEnd::Overflowed);
         add(&mut self.closed, u32::from(was_closed));
     }
@@ -249,7 +249,7 @@ impl QueueCounters {
         target: ServiceTarget,
     ) {
         match outcome {
-            Outcome::Abandoned => self.abandon(waited, target.within, target.short_abandon),
+            Outcome::Abandoned => self.count_abandoned(waited, target.within, target.short_abandon),
             Outcome::WaitedTooLong
             | Outcome::TurnedAwayClosed
             | Outcome::TurnedAwayFull
@@ -265,7 +265,7 @@ impl QueueCounters {
     }
 
     /// Counts a contact whose handling ended.
-    pub(crate) fn handle(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
+    pub(crate) fn count_handled(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
         add(&mut self.handled, 1);
         add_millis(&mut self.talk_ms, talk);
         add_millis(&mut self.hold_ms, hold);
@@ -273,38 +273,45 @@ impl QueueCounters {
     }
 
     /// Adds the wrap-up of a contact whose handling was already counted.
-    pub(crate) fn wrap_up(&mut self, spent: Millis) {
+    pub(crate) fn add_wrap_up(&mut self, spent: Millis) {
         add_millis(&mut self.wrap_up_ms, spent);
     }
 
     /// Counts a contact that became a callback. Its wait continues.
-    pub(crate) fn become_callback(&mut self, overflow: bool) {
+    pub(crate) fn count_callback(&mut self, overflow: bool) {
         add(&mut self.callbacks, 1);
         add(&mut self.overflowed, u32::from(overflow));
     }
 
-    pub(crate) fn transfer(&mut self) {
+    pub(crate) fn count_transferred(&mut self) {
         add(&mut self.transferred, 1);
     }
 
-    pub(crate) fn decline(&mut self) {
+    pub(crate) fn count_declined(&mut self) {
         add(&mut self.declined, 1);
     }
 
-    pub(crate) fn ring_in_vain(&mut self) {
+    pub(crate) fn count_missed(&mut self) {
         add(&mut self.rona, 1);
     }
 
     /// Returns whether the sample is large enough for a meaningful service level.
-    pub fn is_telling(&self) -> bool {
+    pub fn is_significant(&self) -> bool {
         self.served() >= JUDGED_MIN
+    }
+
+    /// Former name of [`Self::is_significant`].
+    #[deprecated(since = "0.1.5", note = "renamed to `is_significant`")]
+    pub fn is_telling(&self) -> bool {
+        self.is_significant()
     }
 
     /// Returns the counters for the current service level: those of the current interval, plus
     /// those of the previous one until the sample is large enough.
+    #[doc(alias = "recent")]
     pub fn lately(running: &Self, before: &Self) -> Self {
         let mut lately = *running;
-        if !running.is_telling() {
+        if !running.is_significant() {
             lately.merge(before);
         }
         lately
@@ -312,6 +319,7 @@ impl QueueCounters {
 
     /// Returns the number of contacts offered while the queue was open, on which the service level
     /// is based.
+    #[doc(alias = "offered_while_open")]
     pub fn served(&self) -> u32 {
         self.offered.saturating_sub(self.closed)
     }
@@ -420,11 +428,11 @@ pub struct AgentCounters {
 }
 
 impl AgentCounters {
-    pub(crate) fn answer(&mut self) {
+    pub(crate) fn count_answered(&mut self) {
         add(&mut self.answered, 1);
     }
 
-    pub(crate) fn handle(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
+    pub(crate) fn count_handled(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
         add(&mut self.handled, 1);
         add_millis(&mut self.talk_ms, talk);
         add_millis(&mut self.hold_ms, hold);
@@ -432,19 +440,19 @@ impl AgentCounters {
     }
 
     /// Adds the wrap-up of a contact whose handling was already counted.
-    pub(crate) fn wrap_up(&mut self, spent: Millis) {
+    pub(crate) fn add_wrap_up(&mut self, spent: Millis) {
         add_millis(&mut self.wrap_up_ms, spent);
     }
 
-    pub(crate) fn transfer(&mut self) {
+    pub(crate) fn count_transferred(&mut self) {
         add(&mut self.transferred, 1);
     }
 
-    pub(crate) fn decline(&mut self) {
+    pub(crate) fn count_declined(&mut self) {
         add(&mut self.declined, 1);
     }
 
-    pub(crate) fn ring_in_vain(&mut self) {
+    pub(crate) fn count_missed(&mut self) {
         add(&mut self.rona, 1);
     }
 
@@ -453,7 +461,7 @@ impl AgentCounters {
         add_millis(&mut self.available_ms, available);
     }
 
-    pub(crate) fn work(&mut self, otherwise: Millis) {
+    pub(crate) fn add_other_work(&mut self, otherwise: Millis) {
         add_millis(&mut self.at_work_ms, otherwise);
     }
 
@@ -489,6 +497,7 @@ impl Counters for AgentCounters {
 
 /// Outbound call counters of a queue or an agent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(alias = "OutboundCounters")]
 pub struct OutgoingCounters {
     /// Calls placed.
     pub calls: u32,
@@ -511,15 +520,15 @@ impl OutgoingCounters {
         add_millis(&mut self.talk_ms, Millis(*talk_ms));
     }
 
-    pub(crate) fn call(&mut self) {
+    pub(crate) fn count_call(&mut self) {
         add(&mut self.calls, 1);
     }
 
-    pub(crate) fn reach(&mut self) {
+    pub(crate) fn count_reached(&mut self) {
         add(&mut self.reached, 1);
     }
 
-    pub(crate) fn handle(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
+    pub(crate) fn count_handled(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
         add_millis(&mut self.talk_ms, talk);
         for spent in [talk, hold, wrap_up] {
             add_millis(&mut self.handling_ms, spent);
@@ -527,7 +536,7 @@ impl OutgoingCounters {
     }
 
     /// Adds the wrap-up of an agent who transferred the customer.
-    pub(crate) fn wrap_up(&mut self, spent: Millis) {
+    pub(crate) fn add_wrap_up(&mut self, spent: Millis) {
         add_millis(&mut self.handling_ms, spent);
     }
 }

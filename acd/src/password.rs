@@ -112,10 +112,10 @@ mod tests {
         assert_eq!(hash.as_str(), text);
         assert!(!format!("{hash:?}").contains("AAAA"));
         let long = format!("{text}{}", "B".repeat(limits::PASSWORD_HASH_BYTES_MAX));
-        for wrong in ["", "secret", "$argon2i$v=19$m=8$A$B", "$argon2id$ $A$B", long.as_str()] {
-            let refused = PasswordHash::new(wrong).unwrap_err();
+        for invalid in ["", "secret", "$argon2i$v=19$m=8$A$B", "$argon2id$ $A$B", long.as_str()] {
+            let refused = PasswordHash::new(invalid).unwrap_err();
             assert_eq!(refused.code(), "malformed");
-            assert!(wrong.is_empty() || !refused.to_string().contains(wrong));
+            assert!(invalid.is_empty() || !refused.to_string().contains(invalid));
         }
     }
 }

@@ -10,14 +10,14 @@
 //! A preview costs one clone, 5 ms for 100,000 contacts (`benches/snapshots.rs`), plus the
 //! commands.
 
-mod newcomers;
+mod arrivals;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use self::newcomers::AdmissionOutcomes;
-pub use self::newcomers::Newcomers;
-use crate::board::{AgentTally, Board};
+use self::arrivals::AdmissionOutcomes;
+pub use self::arrivals::Newcomers;
+use crate::board::{AgentStateCounts, Board};
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::command::Submission;
@@ -41,32 +41,38 @@ pub struct Preview {
     pub before: Board,
     /// The centre after the commands.
     pub centre: Centre,
-    doors_before: AdmissionOutcomes,
+    admissions_before: AdmissionOutcomes,
 }
 
 /// The predicted outcome for a contact.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Fate {
+pub struct ContactPrediction {
     /// The queue that the contact would be in, or last have been in.
     pub queue: QueueId,
     /// Whether the customer would be called back.
     pub is_callback: bool,
     /// The contact's predicted state.
-    pub state: FateState,
+    pub state: PredictedState,
 }
+
+/// Former name of [`ContactPrediction`].
+#[deprecated(since = "0.1.5", note = "renamed to `ContactPrediction`")]
+pub type Fate = ContactPrediction;
 
 /// The predicted state of a contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum FateState {
+pub enum PredictedState {
     /// Live, in the [stage](crate::contact::Stage::word) with this name.
     Live(&'static str),
     /// Closed.
     Over(Outcome),
 }
+#[deprecated(since = "0.1.5", note = "renamed to `PredictedState`")]
+pub use self::PredictedState as FateState;
 
 /// The predicted outcome for an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AgentFate {
+pub struct AgentPrediction {
     /// The agent.
     pub agent: AgentId,
     /// The [name](crate::agent::Presence::word) of the agent's presence.
@@ -77,15 +83,19 @@ pub struct AgentFate {
     pub left: u32,
 }
 
+/// Former name of [`AgentPrediction`].
+#[deprecated(since = "0.1.5", note = "renamed to `AgentPrediction`")]
+pub type AgentFate = AgentPrediction;
+
 /// A queue's agents before and after the commands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Staffing {
     /// The queue.
     pub queue: QueueId,
     /// Agent counts before the commands.
-    pub before: AgentTally,
+    pub before: AgentStateCounts,
     /// Agent counts after the commands.
-    pub after: AgentTally,
+    pub after: AgentStateCounts,
 }
 
 impl Centre {
@@ -108,12 +118,12 @@ impl Centre {
                 break;
             }
         }
-        let (before, doors_before) = (self.board(), self.admission_outcomes());
+        let (before, admissions_before) = (self.board(), self.admission_outcomes());
         let mut events = Vec::new();
         let submissions = submissions.into_iter();
         let answers =
             submissions.map(|submission| self.apply(index, now, submission, &mut events)).collect();
-        Preview { answers, events, before, centre: self, doors_before }
+        Preview { answers, events, before, centre: self, admissions_before }
     }
 }
 
@@ -145,8 +155,8 @@ impl Preview {
         if !self.events.iter().any(of_agent) {
             return Vec::new(); // No roster change, so skip the counting.
         }
-        let (before, then) = (self.before.staff(), self.centre.board());
-        let queues = then.staff().into_iter().map(|(queue, after)| {
+        let (before, then) = (self.before.agents_by_queue(), self.centre.board());
+        let queues = then.agents_by_queue().into_iter().map(|(queue, after)| {
             let before = before.get(queue).copied().unwrap_or_default();
             Staffing { queue: queue.clone(), before, after }
         });
@@ -154,8 +164,8 @@ impl Preview {
     }
 
     /// Returns the outcome for each agent in the events, sorted by id.
-    pub fn agents(&self) -> Vec<AgentFate> {
-        let told = self.events.iter().filter_map(|event| match event {
+    pub fn agents(&self) -> Vec<AgentPrediction> {
+        let emitted = self.events.iter().filter_map(|event| match event {
             Event::Agent { agent, .. } => Some(agent),
             _ => None,
         });
@@ -163,65 +173,73 @@ impl Preview {
             let stage = self.centre.contacts.get(**slot).stage;
             matches!(stage, Stage::Connected { .. } | Stage::Held { .. })
         };
-        let fates = told.collect::<BTreeSet<_>>().into_iter().filter_map(|id| {
+        let outcomes = emitted.collect::<BTreeSet<_>>().into_iter().filter_map(|id| {
             let agent = self.centre.agent(id)?;
             let conversations = agent.work.iter().filter(is_conversation).count() as u32;
-            Some(AgentFate {
+            Some(AgentPrediction {
                 agent: id.clone(),
                 presence: agent.presence.word(),
                 once_free: agent.pending.is_some(),
                 left: if agent.live_session().is_none() { conversations } else { 0 },
             })
         });
-        fates.collect()
+        outcomes.collect()
     }
 
     /// Groups the contacts in the events by predicted outcome. A queue closure includes all
     /// customers in that queue.
-    pub fn fates(&self) -> BTreeMap<Fate, Vec<&ContactId>> {
-        let mut contacts: BTreeMap<&ContactId, Fate> = BTreeMap::new();
+    #[doc(alias = "predictions")]
+    pub fn fates(&self) -> BTreeMap<ContactPrediction, Vec<&ContactId>> {
+        let mut contacts: BTreeMap<&ContactId, ContactPrediction> = BTreeMap::new();
         for event in &self.events {
             match event {
                 Event::Contact { contact, what } => {
-                    contacts.extend(self.fate(contact, what).map(|fate| (contact, fate)));
+                    contacts.extend(
+                        self.contact_outcome(contact, what).map(|outcome| (contact, outcome)),
+                    );
                 }
                 Event::QueueClosed { queue, .. } => {
-                    contacts.extend(self.customers_in(queue).map(|it| (&it.id, self.live(it))));
+                    contacts
+                        .extend(self.customers_in(queue).map(|it| (&it.id, self.live_outcome(it))));
                 }
                 _ => {}
             }
         }
-        let mut fates: BTreeMap<Fate, Vec<&ContactId>> = BTreeMap::new();
-        for (contact, fate) in contacts {
-            fates.entry(fate).or_default().push(contact);
+        let mut outcomes: BTreeMap<ContactPrediction, Vec<&ContactId>> = BTreeMap::new();
+        for (contact, outcome) in contacts {
+            outcomes.entry(outcome).or_default().push(contact);
         }
-        fates
+        outcomes
     }
 
     /// Returns a contact's outcome, or `None` if the event amends a closed contact or closes a
     /// consultation.
-    fn fate(&self, contact: &ContactId, what: &ContactEvent) -> Option<Fate> {
+    fn contact_outcome(
+        &self,
+        contact: &ContactId,
+        what: &ContactEvent,
+    ) -> Option<ContactPrediction> {
         if let ContactEvent::Closed(record) = what {
-            return record.consult_of.is_none().then(|| Fate {
+            return record.consult_of.is_none().then(|| ContactPrediction {
                 queue: record.queue.clone(),
                 is_callback: record.channel == Channel::Callback,
-                state: FateState::Over(record.outcome),
+                state: PredictedState::Over(record.outcome),
             });
         }
-        self.centre.contact(contact).map(|contact| self.live(contact))
+        self.centre.contact(contact).map(|contact| self.live_outcome(contact))
     }
 
-    fn live(&self, contact: &Contact) -> Fate {
-        Fate {
+    fn live_outcome(&self, contact: &Contact) -> ContactPrediction {
+        ContactPrediction {
             queue: self.centre.tables().queue(contact.queue).id().clone(),
             is_callback: contact.waits_as() == Channel::Callback,
-            state: FateState::Live(contact.stage.word()),
+            state: PredictedState::Live(contact.stage.word()),
         }
     }
 
     fn customers_in(&self, queue: &QueueId) -> impl Iterator<Item = &Contact> {
-        let (queue, rules) = (self.centre.queues.find(queue.as_str()), self.centre.version);
+        let (queue, level) = (self.centre.queues.find(queue.as_str()), self.centre.feature_level);
         let contacts = self.centre.contacts.iter();
-        contacts.filter(move |it| Some(it.queue) == queue && it.is_customer(rules))
+        contacts.filter(move |it| Some(it.queue) == queue && it.is_customer(level))
     }
 }

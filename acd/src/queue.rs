@@ -3,7 +3,7 @@
 use alloc::{boxed::Box, sync::Arc, vec::Vec};
 
 use crate::config::{
-    CallbackRules, CardRules, HeadStart, Overflow, QueueConfig, QueueOptions, RecordingRules,
+    CallbackRules, HeadStart, Overflow, QueueConfig, QueueOptions, RecordingRules, ScreenPopRules,
     ServiceTarget, SitePolicy, Step, WholeQueue,
 };
 use crate::digest::Digest;
@@ -50,7 +50,7 @@ pub struct Queue {
     /// Recording rules, or `None` if conversations are not recorded.
     pub recording: Option<RecordingRules>,
     /// Screen pop rules: the CRM page and lookup for the queue's customers.
-    pub card: CardRules,
+    pub card: ScreenPopRules,
     /// Configuration fields added in later releases.
     pub options: QueueOptions,
     /// Counters for the current interval, the previous interval and the day.
@@ -77,7 +77,7 @@ impl Queue {
             current_site: None,
             callbacks: CallbackRules::default(),
             recording: None,
-            card: CardRules::default(),
+            card: ScreenPopRules::default(),
             options: QueueOptions::default(),
             metrics: Block::default(),
             outgoing: None,
@@ -118,7 +118,7 @@ impl Queue {
         self.length
     }
 
-    pub(crate) fn review(&self) -> Option<LogTime> {
+    pub(crate) fn next_review(&self) -> Option<LogTime> {
         self.closure.map(|c| c.until)
     }
 }
@@ -247,7 +247,7 @@ impl Entity for Queue {
         if let Some(outgoing) = outgoing {
             outgoing.digest(out.str("outgoing"));
         }
-        if *card != CardRules::default() {
+        if *card != ScreenPopRules::default() {
             card.digest(out.str("card"));
         }
         if let Some(options) = options.to_bytes() {

@@ -6,31 +6,33 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::audit_log::AuditLink;
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::command::{Command, Request};
 use crate::config::{PhoneNumber, Priority, ServiceTarget};
 use crate::contact::Origin;
+use crate::customer_id::{canonical, is_withheld, plain};
 use crate::event::{AgentEvent, ContactEvent, Event, NotReadyReason};
+use crate::event_history::{ChunkSummary, HistoryChunk, HistoryEntry, HistoryEvent, HistorySlice};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId};
 use crate::limits;
-use crate::naming::{canonical, is_withheld, plain};
 use crate::rejection::Rejection;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::text::{Attributes, Label, Notes};
 use crate::time::{LogTime, Millis};
-use crate::trail::AuditLink;
-use crate::way::{Happened, Moment, Part, Passage, Passages};
 
 /// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
-pub enum TurnedAway {
+pub enum RejectReason {
     /// The queue is closed.
     Closed = 0,
     /// The queue is full.
     Full = 1,
 }
+#[deprecated(since = "0.1.5", note = "renamed to `RejectReason`")]
+pub use self::RejectReason as TurnedAway;
 
 /// Outcome of a contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -111,7 +113,7 @@ pub struct ContactRecord {
     /// Hold time across all agents.
     pub hold: Millis,
     /// Wrap-up time across all agents. For an agent still wrapping up after a transfer, this counts
-    /// only until the contact closed; the [`Tally`] has the full duration.
+    /// only until the contact closed; the [`IntervalStats`] has the full duration.
     pub wrap_up: Millis,
     /// Number of transfers by agents.
     pub transfers: u8,
@@ -128,12 +130,12 @@ pub struct ContactRecord {
     /// Attributes as enqueued, with phone numbers completed by the [number
     /// plan](crate::config::NumberPlan).
     pub attributes: Attributes,
-    /// The history before `way`, which is stored in [history chunks](Passage). `None` if `way` is
+    /// The history before `way`, which is stored in [history chunks](HistoryChunk). `None` if `way` is
     /// the whole history.
-    pub passages: Option<Box<Passages>>,
+    pub passages: Option<Box<ChunkSummary>>,
     /// The contact's history, in order. Empty if the contact only waited in its queue until it was
     /// closed, or if the record predates feature level 3.
-    pub way: Vec<Moment>,
+    pub way: Vec<HistoryEntry>,
     /// Agents' notes.
     pub notes: Option<Notes>,
     /// The initial channel and site, or `None` if they equal the final values.
@@ -162,8 +164,8 @@ impl ContactRecord {
     }
 
     /// Returns the last part of the history.
-    fn last_history_part(&self) -> Part<'_> {
-        Part::of(self.passages.as_deref(), &self.way)
+    fn last_history_part(&self) -> HistorySlice<'_> {
+        HistorySlice::of(self.passages.as_deref(), &self.way)
     }
 
     /// Returns whether the contact visited only its last queue, which is the common case.
@@ -173,7 +175,7 @@ impl ContactRecord {
 
     /// Returns the distinct queues that the contact visited, in order.
     pub fn queues(&self) -> Vec<&QueueId> {
-        let passed = self.passages.iter().flat_map(|passages| &passages.queues);
+        let passed = self.passages.iter().flat_map(|chunks| &chunks.queues);
         deduplicated(passed.chain(self.last_history_part().queues()).chain([&self.queue]))
     }
 
@@ -181,7 +183,7 @@ impl ContactRecord {
     /// agents.
     pub fn sites(&self) -> Vec<&SiteId> {
         let came_to = self.origin.iter().map(|origin| &origin.site).chain([&self.site]);
-        let passed = self.passages.iter().flat_map(|passages| &passages.sites);
+        let passed = self.passages.iter().flat_map(|chunks| &chunks.sites);
         deduplicated(
             came_to.chain(passed).chain(self.last_history_part().sites()).chain(&self.agent_site),
         )
@@ -213,41 +215,45 @@ impl ContactRecord {
         customer(self.channel, &self.attributes)
     }
 
-    /// Returns the distinct agents with a failed offer after the [history chunks](Self::passages),
+    /// Returns the distinct agents with a failed offer after the [history chunks](Self::history_chunks),
     /// in order.
+    #[doc(alias = "failed_offer_agents")]
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
         deduplicated(self.last_history_part().offered_in_vain())
     }
 
     /// Returns the distinct agents who answered the contact or had it last, in order.
     pub fn agents(&self) -> Vec<&AgentId> {
-        let passed = self.passages.iter().flat_map(|passages| &passages.agents);
+        let passed = self.passages.iter().flat_map(|chunks| &chunks.agents);
         deduplicated(passed.chain(self.last_history_part().agents()).chain(&self.agent))
     }
 }
 
 /// Returns the sites of the agents to whom the contact was offered in a history.
-pub fn sites_on(way: &[Moment]) -> impl Iterator<Item = &SiteId> {
-    way.iter().filter_map(|moment| match &moment.what {
-        Happened::Offered { site, .. } => Some(site),
+#[doc(alias = "sites_in_history")]
+pub fn sites_on(history: &[HistoryEntry]) -> impl Iterator<Item = &SiteId> {
+    history.iter().filter_map(|event| match &event.what {
+        HistoryEvent::Offered { site, .. } => Some(site),
         _ => None,
     })
 }
 
 /// Returns the queues that the contact entered in a history.
-pub fn queues_on(way: &[Moment]) -> impl Iterator<Item = &QueueId> {
-    way.iter().filter_map(|moment| match &moment.what {
-        Happened::Enqueued(queue)
-        | Happened::Transferred(queue)
-        | Happened::Overflowed { to: queue, .. } => Some(queue),
+#[doc(alias = "queues_in_history")]
+pub fn queues_on(history: &[HistoryEntry]) -> impl Iterator<Item = &QueueId> {
+    history.iter().filter_map(|event| match &event.what {
+        HistoryEvent::Enqueued(queue)
+        | HistoryEvent::Transferred(queue)
+        | HistoryEvent::Overflowed { to: queue, .. } => Some(queue),
         _ => None,
     })
 }
 
 /// Returns the agents who answered the contact in a history. Intended for clients that read
 /// records.
-pub fn agents_on(way: &[Moment]) -> impl Iterator<Item = &AgentId> {
-    Part::of(None, way).agents()
+#[doc(alias = "agents_in_history")]
+pub fn agents_on(history: &[HistoryEntry]) -> impl Iterator<Item = &AgentId> {
+    HistorySlice::of(None, history).agents()
 }
 
 /// Returns the identifiers of a contact's customer, in [canonical] form.
@@ -421,6 +427,7 @@ pub struct Amendment {
 
 /// The content of an `Amendment`.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "AmendmentKind")]
 pub enum Amended {
     /// Customer satisfaction score, 0–100.
     Csat(u8),
@@ -440,7 +447,7 @@ pub enum Amended {
     /// Notes written after the contact closed, to be [merged](Notes::and) with the existing notes.
     Notes(Notes),
     /// A history chunk recorded while the contact was live.
-    Passage(Box<Passage>),
+    Passage(Box<HistoryChunk>),
     /// An agent who had transferred the contact finished wrap-up after it closed.
     WrappedUp(AgentId),
 }
@@ -485,7 +492,7 @@ pub enum Record {
     /// A completed period in an agent state.
     Agent(Box<AgentRecord>),
     /// Interval statistics.
-    Tally(Box<Tally>),
+    Tally(Box<IntervalStats>),
 }
 
 impl Record {
@@ -499,12 +506,18 @@ impl Record {
     }
 
     /// Returns the contact's id and the chunk if this is a history chunk.
-    pub fn passage(&self) -> Option<(&ContactId, &Passage)> {
+    pub fn history_chunk(&self) -> Option<(&ContactId, &HistoryChunk)> {
         let Self::Amendment(amendment) = self else { return None };
         match &amendment.what {
-            Amended::Passage(passage) => Some((&amendment.contact, passage)),
+            Amended::Passage(chunk) => Some((&amendment.contact, chunk)),
             _ => None,
         }
+    }
+
+    /// Former name of [`Self::history_chunk`].
+    #[deprecated(since = "0.1.5", note = "renamed to `history_chunk`")]
+    pub fn passage(&self) -> Option<(&ContactId, &HistoryChunk)> {
+        self.history_chunk()
     }
 }
 
@@ -563,11 +576,11 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
         };
         records.push(Record::Amendment(Box::new(Amendment { contact: contact.clone(), what })));
     }
-    let passages = centre.passages.iter().cloned();
-    records.extend(passages.map(|passage| Record::Amendment(Box::new(passage))));
-    let tallies = centre.tallied.iter().flat_map(|tally| tally.split(centre.now()));
-    let tallies = tallies.filter(|tally| !tally.is_empty());
-    records.extend(tallies.map(|tally| Record::Tally(Box::new(tally))));
+    let chunks = centre.history_chunks.iter().cloned();
+    records.extend(chunks.map(|chunk| Record::Amendment(Box::new(chunk))));
+    let tallies = centre.completed_stats.iter().flat_map(|stats| stats.split(centre.now()));
+    let tallies = tallies.filter(|stats| !stats.is_empty());
+    records.extend(tallies.map(|stats| Record::Tally(Box::new(stats))));
     records
 }
 

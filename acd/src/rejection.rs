@@ -4,18 +4,19 @@
 //! A single list declares each rejection's code and message template. Client-facing errors,
 //! translations and the error reference are derived from that list.
 
-mod declared;
+mod macros;
 
 use alloc::{boxed::Box, string::String, vec::Vec};
 use core::fmt;
 
-use self::declared::{FREE_FORM_TEMPLATE, named, refusals};
+use self::macros::{FREE_FORM_TEMPLATE, named, refusals};
 use crate::ids::{ContactId, DrillId, NodeId, Revision};
 use crate::roles::Roles;
 use crate::time::LogTime;
 
 /// The current state of a contact, reported to a principal that sent a stale token.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "CurrentContactState")]
 pub enum ContactNow {
     /// Waiting, scheduled or stranded.
     Waiting,
@@ -504,18 +505,18 @@ mod tests {
 
     #[test]
     fn rejection_exposes_raw_template_values() {
-        let told = |refusal: Rejection| {
-            let values = refusal.values().into_iter();
+        let message = |rejection: Rejection| {
+            let values = rejection.values().into_iter();
             values.map(|(name, value)| alloc::format!("{name}={value}")).collect::<Vec<_>>()
         };
         let id = String::from("account number");
         let twice = Rejection::NamedTwice { what: "attribute", id };
         assert_eq!(twice.to_string(), "attribute account number is named twice");
-        assert_eq!(told(twice), ["kind=attribute", "text=account number"]);
+        assert_eq!(message(twice), ["kind=attribute", "text=account number"]);
         let bad = Rejection::InvalidId { kind: "queue", text: "a \"b\"".into() };
         assert_eq!(bad.to_string(), r#""a \"b\"" is not a queue id"#);
-        assert_eq!(told(bad), ["text=a \"b\"", "kind=queue"]);
-        assert_eq!(told(Rejection::NodeStays { node: NodeId(3) }), ["node=3"]);
+        assert_eq!(message(bad), ["text=a \"b\"", "kind=queue"]);
+        assert_eq!(message(Rejection::NodeStays { node: NodeId(3) }), ["node=3"]);
         assert!(Rejection::LastVoter.values().is_empty());
     }
 }

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::elevation::Elevation;
 use crate::ids::{ContactId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
-use crate::record::TurnedAway;
+use crate::record::RejectReason;
 use crate::time::{AttendedTime, LogTime};
 
 /// Stage of an agent's contact.
@@ -63,7 +63,7 @@ pub enum Reply {
     /// The contact was rejected on arrival and is already closed.
     TurnedAway {
         /// Whether the queue was closed or full.
-        why: TurnedAway,
+        why: RejectReason,
     },
     /// The agent accepted the offer.
     Accepted {

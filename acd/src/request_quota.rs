@@ -12,7 +12,8 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 
 use crate::command::{
-    ClusterCommand, Command, ConfigCommand, DutyCommand, IdentityCommand, Put, Request, SiteCommand,
+    ClusterCommand, Command, ConfigCommand, IdentityCommand, OperationsCommand, Put, Request,
+    SiteCommand,
 };
 use crate::ids::{PrincipalId, RequestId};
 use crate::limits;
@@ -66,7 +67,7 @@ fn is_urgent(command: &Command) -> bool {
         Command::Identity(command) => {
             matches!(command, I::Revoke { .. } | I::DeleteSshKey { .. } | I::DeletePassword { .. })
         }
-        Command::Duty(command) => !matches!(command, DutyCommand::Read { .. }),
+        Command::Duty(command) => !matches!(command, OperationsCommand::Read { .. }),
         Command::Drill(_) => true,
         Command::Agent(_) | Command::Contact(_) | Command::Work(_) => false,
     }

@@ -115,6 +115,7 @@ pub(crate) const CUSTOMER_ACTION_ROLES: Roles =
     Roles(1 << Role::Ingress as u8 | 1 << Role::Gateway as u8);
 /// The roles reserved for machines, which authenticate with certificates and API keys instead of
 /// signing in.
+#[doc(alias = "MACHINE_ROLES")]
 pub const OF_MACHINES: Roles = Roles(CUSTOMER_ACTION_ROLES.0 | 1 << Role::Wallboard as u8);
 /// The roles that may perform agent actions on a contact; any one suffices.
 pub(crate) const AGENT_ACTION_ROLES: Roles =
@@ -126,8 +127,9 @@ pub(crate) const UNSCOPED_ROLES: Roles =
 
 /// Returns the roles that permit `command`; any one suffices. See
 /// [`Terms::roles`](crate::command::Terms::roles).
+#[doc(alias = "required_roles")]
 pub fn needed(command: &Command) -> Roles {
-    command.terms().roles
+    command.metadata().roles
 }
 
 /// Like [`needed`], at a given feature level. Below level 5, a wallboard's API key is not permitted
@@ -135,7 +137,7 @@ pub fn needed(command: &Command) -> Roles {
 pub fn needed_at(command: &Command, level: u32) -> Roles {
     let needed = needed(command);
     match command {
-        Command::Duty(crate::command::DutyCommand::SignIn { .. })
+        Command::Duty(crate::command::OperationsCommand::SignIn { .. })
             if level < crate::rules::LEVEL_5 =>
         {
             Roles(needed.0 & !(1 << Role::Wallboard as u8))
@@ -146,5 +148,5 @@ pub fn needed_at(command: &Command, level: u32) -> Roles {
 
 /// Returns whether `command` is administrative and therefore audited, whatever its outcome.
 pub fn is_administration(command: &Command) -> bool {
-    command.terms().is_administration()
+    command.metadata().is_administration()
 }

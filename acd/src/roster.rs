@@ -26,20 +26,20 @@ pub(crate) struct Profile {
 pub(crate) struct Profiles {
     known: BTreeSet<Arc<Profile>>,
     /// Size at which unused profiles are pruned.
-    full: usize,
+    prune_at: usize,
 }
 
 impl Profiles {
     /// Minimum size at which pruning is worthwhile.
     const PRUNE_SIZE_MIN: usize = 64;
 
-    fn share(&mut self, profile: Profile) -> Arc<Profile> {
-        if let Some(known) = self.known.get(&profile) {
-            return known.clone();
+    fn intern(&mut self, profile: Profile) -> Arc<Profile> {
+        if let Some(existing) = self.known.get(&profile) {
+            return existing.clone();
         }
-        if self.known.len() >= self.full {
+        if self.known.len() >= self.prune_at {
             self.known.retain(|profile| Arc::strong_count(profile) > 1);
-            self.full = (2 * self.known.len()).max(Self::PRUNE_SIZE_MIN);
+            self.prune_at = (2 * self.known.len()).max(Self::PRUNE_SIZE_MIN);
         }
         let profile = Arc::new(profile);
         self.known.insert(profile.clone());
@@ -57,14 +57,14 @@ pub struct RosterEntry {
     pub(crate) name: Label,
     pub(crate) home_site: SiteId,
     pub(crate) profile: Arc<Profile>,
-    whole: OnceBox<AgentConfig>,
+    config: OnceBox<AgentConfig>,
 }
 
 impl RosterEntry {
     pub(crate) fn new(config: AgentConfig, profiles: &mut Profiles) -> Self {
         let AgentConfig { id, name, home_site, skills, queues, capacity } = config;
-        let profile = profiles.share(Profile { skills, queues, capacity });
-        Self { id, name, home_site, profile, whole: OnceBox::new() }
+        let profile = profiles.intern(Profile { skills, queues, capacity });
+        Self { id, name, home_site, profile, config: OnceBox::new() }
     }
 
     /// Returns a copy of the original configuration.
@@ -85,7 +85,7 @@ impl Deref for RosterEntry {
     type Target = AgentConfig;
 
     fn deref(&self) -> &AgentConfig {
-        self.whole.get_or_init(|| Box::new(self.to_config()))
+        self.config.get_or_init(|| Box::new(self.to_config()))
     }
 }
 
@@ -102,7 +102,7 @@ impl Clone for RosterEntry {
             name: self.name.clone(),
             home_site: self.home_site.clone(),
             profile: self.profile.clone(),
-            whole: OnceBox::new(),
+            config: OnceBox::new(),
         }
     }
 }
@@ -144,14 +144,14 @@ mod tests {
     #[test]
     fn unused_profiles_are_dropped() {
         let mut profiles = Profiles::default();
-        let kept = entry(&mut profiles, 0, 10);
+        let retained = entry(&mut profiles, 0, 10);
         for number in 0..10_000 {
             // Vary the capacity so that every profile is distinct.
-            let mut config = kept.to_config();
+            let mut config = retained.to_config();
             config.capacity.max = [number as u8, (number >> 8) as u8, 0, 1];
             drop(RosterEntry::new(config, &mut profiles));
         }
         assert!(profiles.known.len() <= 2 * Profiles::PRUNE_SIZE_MIN, "{}", profiles.known.len());
-        assert!(Arc::ptr_eq(&entry(&mut profiles, 1, 10).profile, &kept.profile));
+        assert!(Arc::ptr_eq(&entry(&mut profiles, 1, 10).profile, &retained.profile));
     }
 }

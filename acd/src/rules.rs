@@ -26,12 +26,16 @@ pub const LEVEL_5: u32 = 5;
 
 /// The highest feature level that a member supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Knows {
+pub struct SupportedLevel {
     /// Id of the member.
     pub node: NodeId,
     /// The highest supported level, or `None` if the member has not reported recently.
     pub rules: Option<u32>,
 }
+
+/// Former name of [`SupportedLevel`].
+#[deprecated(since = "0.1.5", note = "renamed to `SupportedLevel`")]
+pub type Knows = SupportedLevel;
 
 /// Progress of an upgrade.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,7 +47,7 @@ pub enum Upgrade {
         /// The next feature level.
         next: u32,
         /// The members that block the upgrade, ordered by id.
-        waits_for: Vec<Knows>,
+        waits_for: Vec<SupportedLevel>,
     },
     /// All members support the next level, so the upgrade can be finalised.
     Ready {
@@ -53,9 +57,9 @@ pub enum Upgrade {
 }
 
 /// Returns the upgrade status of a cluster at feature level `now`.
-pub fn upgrade(now: u32, members: &[Knows]) -> Upgrade {
+pub fn upgrade(now: u32, members: &[SupportedLevel]) -> Upgrade {
     let next = now.saturating_add(1);
-    let is_ready = |member: &&Knows| member.rules.is_some_and(|rules| rules >= next);
+    let is_ready = |member: &&SupportedLevel| member.rules.is_some_and(|level| level >= next);
     if !members.iter().any(|member| is_ready(&member)) {
         return Upgrade::None;
     }
@@ -75,12 +79,12 @@ mod tests {
 
     #[test]
     fn upgrade_is_ready_when_all_members_support_next_level() {
-        let knows = |node, rules| Knows { node: NodeId(node), rules };
-        let (old, new, silent) = (knows(1, Some(1)), knows(2, Some(2)), knows(3, None));
+        let knows = |node, level| SupportedLevel { node: NodeId(node), rules: level };
+        let (old, new, unreported) = (knows(1, Some(1)), knows(2, Some(2)), knows(3, None));
         assert_eq!(upgrade(1, &[]), Upgrade::None);
-        assert_eq!(upgrade(1, &[old, silent]), Upgrade::None, "no node runs the new binary");
-        let waits = Upgrade::Waits { next: 2, waits_for: vec![old, silent] };
-        assert_eq!(upgrade(1, &[silent, new, old]), waits);
+        assert_eq!(upgrade(1, &[old, unreported]), Upgrade::None, "no node runs the new binary");
+        let waits = Upgrade::Waits { next: 2, waits_for: vec![old, unreported] };
+        assert_eq!(upgrade(1, &[unreported, new, old]), waits);
         assert_eq!(upgrade(1, &[new, knows(4, Some(3))]), Upgrade::Ready { next: 2 });
         assert_eq!(upgrade(2, &[new]), Upgrade::None, "the upgrade is finalised");
     }

@@ -20,7 +20,7 @@
 use alloc::vec::Vec;
 
 use crate::agent::Agent;
-use crate::config::agent::unique;
+use crate::config::agent::check_unique;
 use crate::config::limit;
 use crate::digest::Digest;
 use crate::ids::{QueueId, SiteId, TeamId};
@@ -42,6 +42,7 @@ pub struct Scope {
 
 /// A scope that applies to a set of roles.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "RoleScope")]
 pub struct RoleLimit {
     /// The roles.
     pub roles: Roles,
@@ -51,6 +52,7 @@ pub struct RoleLimit {
 
 impl Scope {
     /// Returns `true` if the scope is unrestricted.
+    #[doc(alias = "is_unrestricted")]
     pub fn is_everything(&self) -> bool {
         self.teams.is_empty() && self.queues.is_empty() && self.sites.is_empty()
     }
@@ -67,9 +69,9 @@ impl Scope {
         limit("teams of a limit", self.teams.len(), SCOPE_NAMES_MAX)?;
         limit("queues of a limit", self.queues.len(), SCOPE_NAMES_MAX)?;
         limit("sites of a limit", self.sites.len(), SCOPE_NAMES_MAX)?;
-        unique("team", self.teams.iter().map(TeamId::as_str))?;
-        unique("queue", self.queues.iter().map(QueueId::as_str))?;
-        unique("site", self.sites.iter().map(SiteId::as_str))?;
+        check_unique("team", self.teams.iter().map(TeamId::as_str))?;
+        check_unique("queue", self.queues.iter().map(QueueId::as_str))?;
+        check_unique("site", self.sites.iter().map(SiteId::as_str))?;
         Ok(self)
     }
 
@@ -82,7 +84,7 @@ impl Scope {
     }
 
     /// Returns the total number of entries.
-    pub(crate) fn names(&self) -> usize {
+    pub(crate) fn entry_count(&self) -> usize {
         self.teams.len() + self.queues.len() + self.sites.len()
     }
 
@@ -97,13 +99,20 @@ impl Scope {
     }
 
     /// Returns whether `agent` and all their work are in scope, through their team or home site.
-    pub fn leads(&self, agent: &Agent) -> bool {
+    pub fn manages(&self, agent: &Agent) -> bool {
         self.is_everything()
             || agent.home_sites().any(|site| self.sites.binary_search(site).is_ok())
             || agent.teams.iter().any(|team| self.teams.binary_search(team).is_ok())
     }
 
+    /// Former name of [`Self::manages`].
+    #[deprecated(since = "0.1.5", note = "renamed to `manages`")]
+    pub fn leads(&self, agent: &Agent) -> bool {
+        self.manages(agent)
+    }
+
     /// Like `leads`, but ignores temporary loans of the agent.
+    #[doc(alias = "manages_permanently")]
     pub fn leads_for_good(&self, agent: &Agent) -> bool {
         self.is_everything()
             || self.sites.binary_search(&agent.config.home_site).is_ok()
@@ -112,12 +121,12 @@ impl Scope {
 
     /// Returns whether `agent` is in scope.
     pub fn has_agent(&self, agent: &Agent) -> bool {
-        self.leads(agent) || agent.all_queues().any(|served| self.has_queue(&served.queue))
+        self.manages(agent) || agent.all_queues().any(|served| self.has_queue(&served.queue))
     }
 
     /// Returns whether a contact in `queue` and assigned to `with` is in scope.
     pub fn has_contact(&self, queue: &QueueId, with: Option<&Agent>) -> bool {
-        self.has_queue(queue) || with.is_some_and(|agent| self.leads(agent))
+        self.has_queue(queue) || with.is_some_and(|agent| self.manages(agent))
     }
 
     pub(crate) fn digest(&self, out: &mut Digest) {

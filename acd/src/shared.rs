@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 /// Equivalent to [`Arc::make_mut`], but small enough to inline, which matters at about ten calls
 /// per command. There must be no weak references.
 #[inline]
-pub(crate) fn own<T: Clone>(shared: &mut Arc<T>) -> &mut T {
+pub(crate) fn make_mut<T: Clone>(shared: &mut Arc<T>) -> &mut T {
     if Arc::strong_count(shared) > 1 {
         copy(shared);
     }

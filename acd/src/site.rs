@@ -38,6 +38,7 @@ impl Drain {
 
 /// A site whose phones were unreachable from another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "UnreachableSite")]
 pub struct CutOff {
     /// The site of the phones.
     pub site: SiteId,
@@ -118,6 +119,7 @@ impl Site {
 
     /// Returns whether the site was shut down as planned: it was drained and none of its agents has
     /// a contact. Unlike an unplanned loss, this is not an emergency.
+    #[doc(alias = "is_shut_down")]
     pub fn is_off_as_planned(&self) -> bool {
         self.state == SiteState::Lost && self.drain.is_some() && self.engaged == 0
     }
@@ -163,12 +165,12 @@ impl Site {
 
     /// Returns the sites whose phones are unreachable from this site, ordered by id.
     pub(crate) fn unreachable_sites(&self) -> Vec<SiteId> {
-        self.cut_off.iter().map(|cut_off| cut_off.site.clone()).collect()
+        self.cut_off.iter().map(|link| link.site.clone()).collect()
     }
 
     /// Returns the site's next deadline: its return, its drain's deadline or expiry, a retry of an
     /// unreachable site, or `calls_over`.
-    pub(crate) fn review(&self) -> Option<LogTime> {
+    pub(crate) fn next_review(&self) -> Option<LogTime> {
         let returns = match self.state {
             SiteState::Returning { until } => until,
             _ => None,
@@ -177,8 +179,8 @@ impl Site {
         let drain = self.drain.filter(|d| !d.expired).map(|d| {
             if is_lost || d.deadline_passed { d.expiry } else { d.deadline.min(d.expiry) }
         });
-        let cut_off = self.cut_off.iter().map(|cut_off| cut_off.until).min();
-        [returns, drain, cut_off, self.calls_over].into_iter().flatten().min()
+        let link = self.cut_off.iter().map(|link| link.until).min();
+        [returns, drain, link, self.calls_over].into_iter().flatten().min()
     }
 }
 
@@ -201,7 +203,7 @@ impl Entity for Site {
             state,
             silent,
             drain,
-            cut_off,
+            cut_off: link,
             calls_over,
             island_until,
             metrics,
@@ -230,7 +232,7 @@ impl Entity for Site {
         metrics.digest(out);
         // These fields are hashed last and omitted when unset, so that hashes stay compatible with
         // releases that lack them.
-        for CutOff { site, until } in cut_off {
+        for CutOff { site, until } in link {
             out.str(site.as_str()).u64(until.0);
         }
         if let Some(at) = calls_over {

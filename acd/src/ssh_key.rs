@@ -32,9 +32,9 @@ const SECURE_KEY_TYPES: [&str; 7] = [
 ];
 
 /// The key type of an API key. It is followed by the SHA-256 of the secret, in hex.
-const PROGRAM: &str = "quorumcall-key";
+const API_KEY_TYPE: &str = "quorumcall-key";
 /// The key type of a sign-in session. It is followed by the SHA-256 of the secret, in hex.
-const SESSION: &str = "quorumcall-session";
+const SESSION_KEY_TYPE: &str = "quorumcall-session";
 /// The key type of an invitation. It is followed by the SHA-256 of the secret, in hex.
 const INVITATION_KEY_TYPE: &str = "quorumcall-invitation";
 /// Length of a SHA-256 hash.
@@ -53,7 +53,7 @@ impl PublicKey {
     /// text.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let is_key = |(kind, key): (&str, &str)| {
-            if [PROGRAM, SESSION, INVITATION_KEY_TYPE].contains(&kind) {
+            if [API_KEY_TYPE, SESSION_KEY_TYPE, INVITATION_KEY_TYPE].contains(&kind) {
                 let is_digit = |b: u8| matches!(b, b'0'..=b'9' | b'a'..=b'f');
                 return key.len() == 2 * HASH_BYTES && key.bytes().all(is_digit);
             }
@@ -76,13 +76,14 @@ impl PublicKey {
     }
 
     /// Creates an API key from the SHA-256 of its secret.
+    #[doc(alias = "from_api_key_hash")]
     pub fn of_program(hash: [u8; HASH_BYTES]) -> Self {
-        Self::with_secret_hash(PROGRAM, hash)
+        Self::with_secret_hash(API_KEY_TYPE, hash)
     }
 
     /// Creates a session key from the SHA-256 of its secret.
     pub fn of_session(hash: [u8; HASH_BYTES]) -> Self {
-        Self::with_secret_hash(SESSION, hash)
+        Self::with_secret_hash(SESSION_KEY_TYPE, hash)
     }
 
     /// Creates an invitation key from the SHA-256 of its secret.
@@ -96,13 +97,19 @@ impl PublicKey {
     }
 
     /// Returns `true` if this is an API key.
+    pub fn is_api_key(&self) -> bool {
+        self.kind() == API_KEY_TYPE
+    }
+
+    /// Former name of [`Self::is_api_key`].
+    #[deprecated(since = "0.1.5", note = "renamed to `is_api_key`")]
     pub fn is_program(&self) -> bool {
-        self.kind() == PROGRAM
+        self.is_api_key()
     }
 
     /// Returns `true` if this is a session key.
     pub fn is_session(&self) -> bool {
-        self.kind() == SESSION
+        self.kind() == SESSION_KEY_TYPE
     }
 
     /// Returns `true` if this is an invitation key. Any key that is not an API, session or
@@ -144,6 +151,7 @@ pub struct SshKey {
 
 impl SshKey {
     /// Returns whether the key is valid at `now`.
+    #[doc(alias = "is_valid")]
     pub fn is_good(&self, now: LogTime) -> bool {
         self.expires.is_none_or(|expires| now < expires)
     }
@@ -215,10 +223,10 @@ mod tests {
 
     #[test]
     fn key_with_surrounding_text_is_rejected() {
-        let good =
+        let valid =
             "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5";
-        assert_eq!(PublicKey::new(good).unwrap().as_str(), good);
-        for wrong in [
+        assert_eq!(PublicKey::new(valid).unwrap().as_str(), valid);
+        for invalid in [
             "",
             "ssh-ed25519",
             "ssh-dss AAAAC3NzaC1lZDI1NTE5AAAA",
@@ -229,26 +237,26 @@ mod tests {
             "ssh-ed25519 bm90IGEga2V5",
             "quorumcall-key AAAAC3NzaC1lZDI1NTE5AAAA",
         ] {
-            assert_eq!(PublicKey::new(wrong).unwrap_err().code(), "malformed", "{wrong}");
+            assert_eq!(PublicKey::new(invalid).unwrap_err().code(), "malformed", "{invalid}");
         }
-        assert!(!PublicKey::new(good).unwrap().is_program());
+        assert!(!PublicKey::new(valid).unwrap().is_api_key());
     }
 
     #[test]
     fn api_session_and_invitation_keys_hold_secret_hash() {
         let program = PublicKey::of_program([0x0f; 32]);
         assert_eq!(program.as_str(), format!("quorumcall-key {}", "0f".repeat(32)));
-        assert!(program.is_program() && !program.is_session());
+        assert!(program.is_api_key() && !program.is_session());
         let session = PublicKey::of_session([0x0f; 32]);
         assert_eq!(session.as_str(), format!("quorumcall-session {}", "0f".repeat(32)));
-        assert!(session.is_session() && !session.is_program());
+        assert!(session.is_session() && !session.is_api_key());
         let invitation = PublicKey::of_invitation([0x0f; 32]);
         assert_eq!(invitation.as_str(), format!("quorumcall-invitation {}", "0f".repeat(32)));
         assert!(invitation.is_invitation() && !invitation.is_session());
         for key in [program, session, invitation] {
             assert_eq!(PublicKey::new(key.as_str()).unwrap(), key);
-            let wrong = key.as_str().replace("0f", "0F");
-            assert_eq!(PublicKey::new(&wrong).unwrap_err().code(), "malformed");
+            let invalid = key.as_str().replace("0f", "0F");
+            assert_eq!(PublicKey::new(&invalid).unwrap_err().code(), "malformed");
         }
     }
 
@@ -257,6 +265,6 @@ mod tests {
         // As written by `ssh-keygen -t ed25519-sk`: the type, the key and `ssh:`.
         let key = "sk-ssh-ed25519@openssh.com AAAAGnNrLXNzaC1lZDI1NTE5QG9wZW5zc2guY29tAAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5AAAABHNzaDo=";
         let key = PublicKey::new(key).unwrap();
-        assert!(!key.is_program() && !key.is_session());
+        assert!(!key.is_api_key() && !key.is_session());
     }
 }

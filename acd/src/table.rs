@@ -19,7 +19,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::bits::DenseBits;
 use crate::digest::Digest;
-use crate::shared::own;
+use crate::shared::make_mut;
 
 /// Entities per page. A page of contacts is about 10 KiB: copying one takes a microsecond or
 /// two, and 100,000 contacts are 3,125 pointers to fork.
@@ -113,21 +113,21 @@ type Page<T> = Arc<[Option<T>; PAGE]>;
 
 /// Per-slot metadata, which forks do not need.
 #[derive(Clone, Copy, Default)]
-struct Notes {
+struct SlotMeta {
     /// Hash of the id, which other entities hash in place of the slot.
     key_hash: u64,
     /// The entity's hash as included in the sum, low half first, or 0 if not included. Split in
     /// halves to avoid padding.
-    counted: [u64; 2],
+    summed_hash: [u64; 2],
 }
 
-impl Notes {
-    fn counted(&self) -> u128 {
-        u128::from(self.counted[0]) | u128::from(self.counted[1]) << 64
+impl SlotMeta {
+    fn summed_hash(&self) -> u128 {
+        u128::from(self.summed_hash[0]) | u128::from(self.summed_hash[1]) << 64
     }
 
-    fn count(&mut self, hash: u128) {
-        self.counted = [hash as u64, (hash >> 64) as u64];
+    fn set_summed_hash(&mut self, hash: u128) {
+        self.summed_hash = [hash as u64, (hash >> 64) as u64];
     }
 }
 
@@ -144,7 +144,7 @@ pub struct Table<T: Entity> {
     unhashed: VecDeque<u32>,
     is_unhashed: DenseBits,
     /// Indexed by slot.
-    notes: Vec<Notes>,
+    meta: Vec<SlotMeta>,
     len: usize,
     /// Wrapping sum of the hashes of all entities.
     sum: u128,
@@ -159,7 +159,7 @@ impl<T: Entity> Default for Table<T> {
             changed: Vec::new(),
             unhashed: VecDeque::new(),
             is_unhashed: DenseBits::default(),
-            notes: Vec::new(),
+            meta: Vec::new(),
             len: 0,
             sum: 0,
         }
@@ -169,7 +169,7 @@ impl<T: Entity> Default for Table<T> {
 impl<T: Entity> Table<T> {
     /// Reserves capacity for `count` entities, to avoid a pause for index growth under load.
     pub(crate) fn reserve(&mut self, count: usize) {
-        let notes = &self.notes;
+        let notes = &self.meta;
         self.index.reserve(count, |number| notes[*number as usize].key_hash);
     }
 
@@ -191,8 +191,8 @@ impl<T: Entity> Table<T> {
     /// Like `find`, but accepts arbitrary bytes.
     pub(crate) fn find_bytes(&self, key: &[u8]) -> Option<Slot<T>> {
         let has_key = |value: &T| value.key().as_bytes() == key;
-        let is_it = |number: &u32| self.value(*number).is_some_and(has_key);
-        self.index.find(xxh3_64(key), is_it).map(|number| Slot::new(*number))
+        let is_match = |number: &u32| self.value(*number).is_some_and(has_key);
+        self.index.find(xxh3_64(key), is_match).map(|number| Slot::new(*number))
     }
 
     /// Returns the entity with id `key`.
@@ -207,7 +207,7 @@ impl<T: Entity> Table<T> {
 
     fn value_mut(&mut self, number: u32) -> &mut Option<T> {
         let number = number as usize;
-        &mut own(&mut self.pages[number / PAGE])[number % PAGE]
+        &mut make_mut(&mut self.pages[number / PAGE])[number % PAGE]
     }
 
     /// Returns the entity in `slot`.
@@ -244,7 +244,7 @@ impl<T: Entity> Table<T> {
     /// Marks a slot as changed. Checks only recent entries for duplicates, because a command writes
     /// few entities, mostly repeatedly.
     fn mark_changed(&mut self, number: u32) {
-        if !self.changed.iter().rev().take(4).any(|noted| *noted == number) {
+        if !self.changed.iter().rev().take(4).any(|recent| *recent == number) {
             self.changed.push(number);
         }
     }
@@ -254,16 +254,16 @@ impl<T: Entity> Table<T> {
         let key_hash = xxh3_64(value.key().as_bytes());
         debug_assert!(self.find(value.key()).is_none(), "the id must not already exist");
         let number = self.free.pop().unwrap_or_else(|| {
-            let number = self.notes.len();
+            let number = self.meta.len();
             if number.is_multiple_of(PAGE) {
                 self.pages.push(Arc::new([const { None }; PAGE]));
             }
-            self.notes.push(Notes::default());
+            self.meta.push(SlotMeta::default());
             number as u32
         });
         *self.value_mut(number) = Some(value);
-        self.notes[number as usize].key_hash = key_hash;
-        let notes = &self.notes;
+        self.meta[number as usize].key_hash = key_hash;
+        let notes = &self.meta;
         self.index.insert_unique(key_hash, number, |number| notes[*number as usize].key_hash);
         self.len += 1;
         self.mark_changed(number);
@@ -276,9 +276,9 @@ impl<T: Entity> Table<T> {
         let Some(value) = self.value_mut(number).take() else {
             unreachable!("a referenced slot must be occupied");
         };
-        let notes = &mut self.notes[number as usize];
-        self.sum = self.sum.wrapping_sub(notes.counted());
-        notes.count(0);
+        let notes = &mut self.meta[number as usize];
+        self.sum = self.sum.wrapping_sub(notes.summed_hash());
+        notes.set_summed_hash(0);
         if let Ok(entry) = self.index.find_entry(notes.key_hash, |other| *other == number) {
             entry.remove();
         }
@@ -309,9 +309,9 @@ impl<T: Entity> Table<T> {
                 continue; // Removed since the write; its hash was subtracted on removal.
             };
             let hash = entity_hash(value, names, digest);
-            let notes = &mut self.notes[number as usize];
-            self.sum = self.sum.wrapping_sub(notes.counted()).wrapping_add(hash);
-            notes.count(hash);
+            let notes = &mut self.meta[number as usize];
+            self.sum = self.sum.wrapping_sub(notes.summed_hash()).wrapping_add(hash);
+            notes.set_summed_hash(hash);
         }
     }
 
@@ -326,13 +326,13 @@ impl<T: Entity> Table<T> {
         let mut changed: Vec<u32> = self.changed.iter().filter(is_new).copied().collect();
         changed.sort_unstable();
         changed.dedup();
-        let (mut waiting, mut others) = (Vec::new(), self.sum);
+        let (mut pending, mut others) = (Vec::new(), self.sum);
         for number in self.unhashed.iter().chain(&changed) {
             let number = *number as usize;
-            others = others.wrapping_sub(self.notes[number].counted());
-            waiting.push((self.pages[number / PAGE].clone(), number % PAGE));
+            others = others.wrapping_sub(self.meta[number].summed_hash());
+            pending.push((self.pages[number / PAGE].clone(), number % PAGE));
         }
-        PartialHashSum { waiting, others }
+        PartialHashSum { pending, others }
     }
 
     /// Recomputes the sum from scratch, which detects corruption in unmodified entities.
@@ -358,7 +358,7 @@ impl<T: Entity> Table<T> {
 
 impl<T: Entity> KeyHashes<T> for Table<T> {
     fn key_hash(&self, slot: Slot<T>) -> u64 {
-        self.notes[slot.index()].key_hash
+        self.meta[slot.index()].key_hash
     }
 }
 
@@ -371,7 +371,7 @@ impl<T: Entity> Find<T> for Table<T> {
 /// A point-in-time sum of a table's hashes, with some entities still to be hashed.
 pub(crate) struct PartialHashSum<T: Entity> {
     /// Page and offset of each pending entity. The slot is empty if the entity was removed.
-    waiting: Vec<(Page<T>, usize)>,
+    pending: Vec<(Page<T>, usize)>,
     /// Wrapping sum of the hashes of all other entities.
     others: u128,
 }
@@ -379,7 +379,7 @@ pub(crate) struct PartialHashSum<T: Entity> {
 impl<T: Entity> PartialHashSum<T> {
     /// Returns the wrapping sum of all entities' hashes.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
-        let waiting = self.waiting.iter().filter_map(|(page, place)| page[*place].as_ref());
+        let waiting = self.pending.iter().filter_map(|(page, place)| page[*place].as_ref());
         waiting.fold(self.others, |sum, value| sum.wrapping_add(entity_hash(value, names, digest)))
     }
 }
@@ -458,12 +458,12 @@ mod tests {
     use super::*;
 
     #[derive(Clone)]
-    struct Thing {
+    struct TestEntity {
         id: String,
         value: u64,
     }
 
-    impl Entity for Thing {
+    impl Entity for TestEntity {
         type Names<'a> = ();
         const KIND: u8 = 0;
         const UNHASHED_MAX: usize = 512;
@@ -484,7 +484,7 @@ mod tests {
         let (mut table, mut digest) = (Table::default(), Digest::default());
         for command in 0..40 {
             for number in 0..50 {
-                table.insert(Thing { id: format!("{command}-{number}"), value: 0 });
+                table.insert(TestEntity { id: format!("{command}-{number}"), value: 0 });
             }
             let slots: Vec<_> = table.slots().collect();
             for slot in slots.iter().chain(&slots) {
@@ -499,12 +499,12 @@ mod tests {
                 sum,
                 "the sum matches before the command completes"
             );
-            let mut told = BTreeMap::new();
+            let mut reported = BTreeMap::new();
             table.drain_changed(|slot, thing| {
-                told.insert(slot, thing.is_some());
+                reported.insert(slot, thing.is_some());
             });
-            assert_eq!(told.len(), slots.len());
-            assert_eq!(told.values().filter(|is_there| **is_there).count(), table.len());
+            assert_eq!(reported.len(), slots.len());
+            assert_eq!(reported.values().filter(|exists| **exists).count(), table.len());
             assert_eq!(
                 table.sum((), &mut digest),
                 sum,
@@ -512,8 +512,8 @@ mod tests {
             );
             table.hash_oldest((), &mut digest);
             assert_eq!(table.sum((), &mut digest), sum);
-            assert!(table.unhashed.len() <= Thing::UNHASHED_MAX);
+            assert!(table.unhashed.len() <= TestEntity::UNHASHED_MAX);
         }
-        assert!(table.len() > Thing::UNHASHED_MAX, "some entries were hashed");
+        assert!(table.len() > TestEntity::UNHASHED_MAX, "some entries were hashed");
     }
 }

@@ -81,6 +81,7 @@ impl Notes {
     }
 
     /// Returns the notes, or `None` if they are empty.
+    #[doc(alias = "non_empty")]
     pub fn written(self) -> Option<Self> {
         Some(self).filter(|notes| !notes.0.is_empty())
     }
@@ -91,6 +92,7 @@ impl Notes {
     /// A line that extends an existing line replaces it, because agents send notes while still
     /// typing. Other new lines are appended. The caller must check the length of the result before
     /// storing it.
+    #[doc(alias = "merge")]
     pub fn and(&self, others: &Self) -> Self {
         let new: Vec<&str> = others.lines_not_in(self).collect();
         if new.is_empty() {
@@ -99,9 +101,10 @@ impl Notes {
         let mut lines: Vec<&str> = self.0.lines().collect();
         let mut below = Vec::new();
         for line in new {
-            let goes_on = |known: &&mut &str| !known.is_empty() && line.starts_with(**known);
-            match lines.iter_mut().find(goes_on) {
-                Some(known) => *known = line,
+            let is_extended =
+                |existing: &&mut &str| !existing.is_empty() && line.starts_with(**existing);
+            match lines.iter_mut().find(is_extended) {
+                Some(existing) => *existing = line,
                 None => below.push(line),
             }
         }
@@ -111,14 +114,16 @@ impl Notes {
 
     /// Returns the lines missing from `others`. A line is present if a line in `others` starts with
     /// it.
+    #[doc(alias = "difference")]
     pub fn beyond(&self, others: &Self) -> Self {
         let lines: Vec<&str> = self.lines_not_in(others).collect();
         Self(EcoString::from(lines.join("\n")))
     }
 
     fn lines_not_in<'a>(&'a self, others: &'a Self) -> impl Iterator<Item = &'a str> {
-        let has = move |line: &str| others.0.lines().any(|known| known.starts_with(line));
-        self.0.lines().filter(move |line| !line.trim().is_empty() && !has(line))
+        let contains =
+            move |line: &str| others.0.lines().any(|existing| existing.starts_with(line));
+        self.0.lines().filter(move |line| !line.trim().is_empty() && !contains(line))
     }
 }
 
@@ -212,11 +217,17 @@ impl Attributes {
     /// # Errors
     ///
     /// Fails like `Attributes::new` if the result exceeds the limits.
-    pub fn behind(&self, name: &str, value: &str) -> Result<Self, Rejection> {
+    pub fn with_prepended(&self, name: &str, value: &str) -> Result<Self, Rejection> {
         let first = v1::Attribute { name: name.into(), value: value.into() };
         let mut bytes = v1::Attributes { items: alloc::vec![first] }.encode_to_vec();
         bytes.extend_from_slice(self.as_bytes());
         Self::new(&bytes)
+    }
+
+    /// Former name of [`Self::with_prepended`].
+    #[deprecated(since = "0.1.5", note = "renamed to `with_prepended`")]
+    pub fn behind(&self, name: &str, value: &str) -> Result<Self, Rejection> {
+        self.with_prepended(name, value)
     }
 
     /// Returns a copy with one attribute appended.
@@ -224,10 +235,16 @@ impl Attributes {
     /// # Errors
     ///
     /// Fails like `Attributes::new` if the result exceeds the limits.
-    pub fn before(&self, name: &str, value: &str) -> Result<Self, Rejection> {
+    pub fn with_appended(&self, name: &str, value: &str) -> Result<Self, Rejection> {
         let last = v1::Attribute { name: name.into(), value: value.into() };
         let last = v1::Attributes { items: alloc::vec![last] }.encode_to_vec();
         Self::new(&[self.as_bytes(), &*last].concat())
+    }
+
+    /// Former name of [`Self::with_appended`].
+    #[deprecated(since = "0.1.5", note = "renamed to `with_appended`")]
+    pub fn before(&self, name: &str, value: &str) -> Result<Self, Rejection> {
+        self.with_appended(name, value)
     }
 
     /// Returns a copy in which each attribute selected by `is_wanted` has the value returned by
@@ -381,25 +398,27 @@ mod tests {
 
     #[test]
     fn attribute_can_be_prepended_or_appended() {
-        let known = Attributes::new(&encoded(&[("name", "Олена"), ("to", "112")])).unwrap();
+        let existing = Attributes::new(&encoded(&[("name", "Олена"), ("to", "112")])).unwrap();
         let all = encoded(&[("to", "+380441234567"), ("name", "Олена"), ("to", "112")]);
-        assert_eq!(known.behind("to", "+380441234567"), Attributes::new(&all));
+        assert_eq!(existing.with_prepended("to", "+380441234567"), Attributes::new(&all));
         let all = encoded(&[("name", "Олена"), ("to", "112"), ("to", "+380441234567")]);
-        assert_eq!(known.before("to", "+380441234567"), Attributes::new(&all));
+        assert_eq!(existing.with_appended("to", "+380441234567"), Attributes::new(&all));
         let many: Vec<(&str, &str)> = (0..32).map(|_| ("a", "b")).collect();
         let many = Attributes::new(&encoded(&many)).unwrap();
-        assert!(many.behind("to", "112").is_err() && many.before("to", "112").is_err());
+        assert!(
+            many.with_prepended("to", "112").is_err() && many.with_appended("to", "112").is_err()
+        );
     }
 
     #[test]
     fn changing_values_preserves_attribute_order() {
-        let known = Attributes::new(&encoded(&[("a", "1"), ("b", "1"), ("a", "2")])).unwrap();
+        let existing = Attributes::new(&encoded(&[("a", "1"), ("b", "1"), ("a", "2")])).unwrap();
         let change = |value: &str| (value == "1").then(|| "one".to_string());
-        let changed = known.with_changed(|name| name == "a", change);
+        let changed = existing.with_changed(|name| name == "a", change);
         assert_eq!(changed, Attributes::new(&encoded(&[("a", "one"), ("b", "1"), ("a", "2")])));
-        assert_eq!(known.with_changed(|name| name == "c", change), Ok(known.clone()));
+        assert_eq!(existing.with_changed(|name| name == "c", change), Ok(existing.clone()));
         let long = |_: &str| Some("x".repeat(4_096));
-        assert!(known.with_changed(|name| name == "a", long).is_err());
+        assert!(existing.with_changed(|name| name == "a", long).is_err());
     }
 
     #[test]
@@ -421,8 +440,8 @@ mod tests {
     #[test]
     fn address_requires_host_and_port() {
         let longest = alloc::format!("{}:65535", "h".repeat(253));
-        for good in ["127.0.0.1:7101", "[fd00::1]:7400", "kyiv-1.example:1", longest.as_str()] {
-            assert_eq!(Address::new(good).map(|a| a.as_str() == good), Ok(true), "{good}");
+        for valid in ["127.0.0.1:7101", "[fd00::1]:7400", "kyiv-1.example:1", longest.as_str()] {
+            assert_eq!(Address::new(valid).map(|a| a.as_str() == valid), Ok(true), "{valid}");
         }
         let too_long = alloc::format!("{}:65535", "h".repeat(254));
         for bad in ["", "kyiv", ":7400", "kyiv:", "kyiv:0", "kyiv:07", "kyiv:65536", "kyiv:+7"] {

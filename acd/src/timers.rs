@@ -80,9 +80,9 @@ impl Heap {
     /// Updates a deadline. Inlined because most deadlines are unchanged after a command.
     #[inline]
     fn set(&mut self, owner: DeadlineOwner, slot: u32, seq: Seq, due: Option<u64>) {
-        let known = self.deadlines[owner as usize].get(slot as usize).unwrap_or(&VACANT);
+        let current = self.deadlines[owner as usize].get(slot as usize).unwrap_or(&VACANT);
         let due = due.unwrap_or(NEVER);
-        if known.due != due || due != NEVER && known.seq != seq {
+        if current.due != due || due != NEVER && current.seq != seq {
             self.set_slow(owner, slot, seq, due);
         }
     }

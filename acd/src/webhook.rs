@@ -173,9 +173,9 @@ impl Webhook {
                 out.str(text.as_str());
             });
         }
-        out.option(*missed, |out, MissedEvents { from, to, told }| {
-            out.u64(from.0).u64(to.0).option(told, |out, told| {
-                out.u64(told.0);
+        out.option(*missed, |out, MissedEvents { from, to, told: delivered }| {
+            out.u64(from.0).u64(to.0).option(delivered, |out, delivered| {
+                out.u64(delivered.0);
             });
         });
         out.u64(revision.0).u64(reserved.0).finish()
@@ -196,8 +196,8 @@ mod tests {
         assert!(!format!("{secret:?}").contains("MfKQ"));
         let [short, long] =
             ["a".repeat(30) + "==", "a".repeat(88)].map(|code| format!("whsec_{code}"));
-        for wrong in ["", "whsec_", &text[6..], &text[..37], "whsec_====", &short, &long] {
-            let refused = WebhookSecret::new(wrong).expect_err("the input is rejected");
+        for invalid in ["", "whsec_", &text[6..], &text[..37], "whsec_====", &short, &long] {
+            let refused = WebhookSecret::new(invalid).expect_err("the input is rejected");
             assert!(!format!("{refused}").contains("MfKQ"), "{refused}");
         }
     }

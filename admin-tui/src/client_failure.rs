@@ -52,7 +52,7 @@ impl From<ClientError> for Failure {
 impl Failure {
     /// Converts a client error into a user-facing failure.
     pub(crate) fn from_error(error: &ClientError) -> Self {
-        let why = told(error);
+        let why = localised_message(error);
         let (code, what, remedy) = match error {
             ClientError::NoEndpoint | ClientError::BadEndpoint { .. } => {
                 (ErrorCode::NoEndpoint, tr!("client-no-endpoint"), tr!("client-no-endpoint-remedy"))
@@ -108,7 +108,7 @@ impl Failure {
 
 /// Returns an error's localised message. Text from a node is untrusted, so control characters are
 /// removed.
-pub(crate) fn told(error: &ClientError) -> String {
+pub(crate) fn localised_message(error: &ClientError) -> String {
     match error.refusal() {
         Some(refused) => rejection_message(&refused),
         None => received(&plain(&error.to_string())).into_owned(),

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Name of the standalone daemon binary installed by earlier releases.
-const ALONE: &str = "quorumcall-node";
+const LEGACY_BINARY: &str = "quorumcall-node";
 
 /// A binary that can run a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl Daemon {
     /// and spawn.
     pub fn command(&self, verb: &str) -> Command {
         let mut command = Command::new(&self.0);
-        if !self.0.ends_with(ALONE) {
+        if !self.0.ends_with(LEGACY_BINARY) {
             command.arg("node");
         }
         command.arg(verb);

@@ -5,9 +5,9 @@ use std::io::Write;
 use language::tr;
 
 use crate::cli::{Cli, Command};
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Output;
-use crate::output::for_programs;
+use crate::output::with_machine_output;
 use crate::reconcile;
 use crate::terminal::Terminal;
 
@@ -19,9 +19,9 @@ pub(crate) fn dispatch(
     cli: &Cli,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     match cli.options.output {
-        Output::Json => for_programs(|| run_command(cli, terminal, out)),
+        Output::Json => with_machine_output(|| run_command(cli, terminal, out)),
         Output::Table | Output::Markdown => run_command(cli, terminal, out),
     }
 }
@@ -30,7 +30,7 @@ fn run_command(
     cli: &Cli,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let options = &cli.options;
     if options.visit.is_some() && cli.command.touches_files() {
         return Err(Failure::new(
@@ -63,5 +63,5 @@ fn run_command(
         Command::Apply(args) => return reconcile::apply(options, args, terminal),
         Command::Diff(args) => return reconcile::diff(options, args, terminal),
     }
-    .map(Answer::from)
+    .map(CommandOutput::from)
 }

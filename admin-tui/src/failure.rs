@@ -134,14 +134,14 @@ impl fmt::Display for Failure {
 
 /// A command's output and its failure, if any.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Answer {
+pub struct CommandOutput {
     /// The text for standard output.
     pub text: String,
     /// Why the command did not complete.
     pub failure: Option<Failure>,
 }
 
-impl From<String> for Answer {
+impl From<String> for CommandOutput {
     fn from(text: String) -> Self {
         Self { text, failure: None }
     }

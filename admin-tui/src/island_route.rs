@@ -10,8 +10,8 @@ use proto::api::v1 as api;
 use proto::api::v1::islands_client::IslandsClient;
 use tokio::time::{sleep, timeout};
 
-use crate::cli::{ANSWER_WITHIN, AgentVerb, Command};
-use crate::conversation::ClusterConnection;
+use crate::cli::{AgentVerb, Command, QUERY_TIMEOUT};
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{IslandConnection, Options};
 
@@ -37,9 +37,10 @@ pub(crate) fn route(command: &Command, options: &Options) -> Option<Options> {
     // The command itself reports an unusable identity or endpoint.
     let members =
         ClusterConnection::open(&Options { knows_nodes: true, ..options.clone() }).ok()?;
-    let within = ANSWER_WITHIN.min(options.timeout);
-    let found = members
-        .ask(|client| async move { Ok::<_, Failure>(find_serving_island(&client, within).await) });
+    let within = QUERY_TIMEOUT.min(options.timeout);
+    let found = members.request(|client| async move {
+        Ok::<_, Failure>(find_serving_island(&client, within).await)
+    });
     Some(Options { island: Some(found.ok()??), ..options.clone() })
 }
 

@@ -10,7 +10,7 @@ use stored::{Channel, Medium, NodeRole, OfferEnd, Outcome, Role, SiteChoice, Str
 pub(crate) const UNKNOWN: &str = "unknown";
 
 /// Maps the `unspecified` label of [`client::record`] to `UNKNOWN`.
-pub(crate) fn known(word: String) -> String {
+pub(crate) fn or_unknown(word: String) -> String {
     if word == "unspecified" { UNKNOWN.to_owned() } else { word }
 }
 
@@ -63,19 +63,19 @@ pub(crate) struct NotReady {
 
 impl NotReady {
     pub(crate) fn of(stored: &stored::NotReadyReason) -> Self {
-        let (kind, said) = client::labels::not_ready(stored).unwrap_or((UNKNOWN, None));
-        Self { kind, said: said.map(str::to_owned) }
+        let (kind, detail) = client::labels::not_ready(stored).unwrap_or((UNKNOWN, None));
+        Self { kind, said: detail.map(str::to_owned) }
     }
 
     /// Returns the human-readable text.
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         match (self.kind, &self.said) {
             ("logged-in", _) => tr!("not-ready-logged-in-detail").into(),
             ("rona", _) => tr!("not-ready-missed-call").into(),
             ("phone-off", _) => tr!("not-ready-phone-off-detail").into(),
             ("other-call", _) => tr!("not-ready-other-call-detail").into(),
-            ("supervisor", Some(said)) => tr!("not-ready-by-supervisor", said),
-            (_, Some(said)) => said.clone(),
+            ("supervisor", Some(detail)) => tr!("not-ready-by-supervisor", said = detail),
+            (_, Some(detail)) => detail.clone(),
             (kind, None) => fixed(kind).into(),
         }
     }

@@ -29,8 +29,8 @@ pub mod centre_file;
 pub mod cli;
 mod client_failure;
 pub mod codes;
+mod connection;
 pub mod console;
-mod conversation;
 pub mod daemon;
 mod dispatch;
 mod failure;
@@ -59,28 +59,31 @@ use language::tr;
 use cli::Cli;
 pub use client_failure::{expired_identity, no_identity};
 use dispatch::dispatch;
-pub use failure::{Answer, ErrorCode, Failure};
+pub use failure::{CommandOutput, ErrorCode, Failure};
 pub use options::{Options, Output, ReadArgs};
 pub use output::{Printable, print, set_machine_readable, write};
 use terminal::StandardTerminal;
 pub use terminal::is_dumb;
 pub use usage::usage_error;
-use watch::Screen;
+use watch::DisplayMode;
 
 /// Runs a command interactively, writing output to `out` and errors to `err`.
 pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     if cli.is_output_unsupported() {
         return report_usage_error(ErrorKind::InvalidValue, no_markdown_message(), out, err);
     }
-    if cli.options.watch.is_some() && !cli.command.reads() {
-        let words =
-            if cli.command.changes() { watch_mutation_message() } else { watch_offline_message() };
+    if cli.options.watch.is_some() && !cli.command.is_query() {
+        let words = if cli.command.is_mutating() {
+            watch_mutation_message()
+        } else {
+            watch_offline_message()
+        };
         return report_usage_error(ErrorKind::ArgumentConflict, words, out, err);
     }
     let done = match cli.options.watch {
         Some(pause) => {
             let can_draw = io::stdout().is_terminal() && !is_dumb();
-            let screen = if can_draw { Screen::Redrawn } else { Screen::Appended };
+            let screen = if can_draw { DisplayMode::Redrawn } else { DisplayMode::Appended };
             watch::watch(cli, pause, screen, out, err).map(|()| String::new().into())
         }
         None => dispatch(&cli, &mut StandardTerminal, out),
@@ -115,7 +118,7 @@ pub fn report_usage_error(
 
 /// Prints a command's result and returns the exit code.
 pub fn finish(
-    done: Result<Answer, Failure>,
+    done: Result<CommandOutput, Failure>,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> ExitCode {

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use clap::builder::{EnumValueParser, PossibleValue, TypedValueParser};
 use clap::{Arg, Args, Command, ValueEnum};
-use client::ssh_login::Visit;
+use client::ssh_login::SshSession;
 use hours::{InvalidZone, Zone};
 use language::{Language, parse_language, received, tr};
 
-use crate::cli::Watched;
+use crate::cli::DrillObservation;
 use crate::output::choose_zone;
 use crate::values::parse_context;
 
@@ -51,7 +51,7 @@ pub struct Options {
         value_name = "DURATION",
         num_args = 0..=1,
         default_missing_value = "2s",
-        value_parser = parse_pause
+        value_parser = parse_interval
     )]
     pub watch: Option<Duration>,
     /// Language of human-readable output: en, uk or ru. Default: the locale's language on a
@@ -67,10 +67,10 @@ pub struct Options {
     pub elevation: Option<u64>,
     /// SSH session on a node's machine, which fixes the caller and the target node.
     #[arg(skip)]
-    pub visit: Option<Visit>,
+    pub visit: Option<SshSession>,
     /// The console's observations of a drill, for the drill report.
     #[arg(skip)]
-    pub watched: Option<Watched>,
+    pub watched: Option<DrillObservation>,
     /// Whether node discovery is handled outside individual commands; set by the console.
     #[arg(skip)]
     pub knows_nodes: bool,
@@ -202,7 +202,7 @@ fn parse_timeout(text: &str) -> Result<Duration, String> {
     }
 }
 
-fn parse_pause(text: &str) -> Result<Duration, String> {
+fn parse_interval(text: &str) -> Result<Duration, String> {
     let span: Option<crate::centre_file::Duration> = text.parse().ok();
     span.map(|span| Duration::from_millis(span.0.0))
         .filter(|pause| (Duration::from_millis(250)..=Duration::from_secs(3_600)).contains(pause))

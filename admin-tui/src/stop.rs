@@ -7,9 +7,9 @@ use tokio::sync::watch;
 
 /// Counts termination signals.
 #[derive(Clone)]
-pub struct Stop(watch::Receiver<u32>);
+pub struct StopSignals(watch::Receiver<u32>);
 
-impl Stop {
+impl StopSignals {
     /// Starts listening for the signals.
     pub fn listen() -> io::Result<Self> {
         let (mut interrupt, mut terminate) =
@@ -32,12 +32,12 @@ impl Stop {
     }
 
     /// Waits for the first signal.
-    pub async fn asked(&self) {
+    pub async fn requested(&self) {
         self.wait_for_signals(1).await;
     }
 
     /// Waits for the second signal.
-    pub async fn told(&self) {
+    pub async fn forced(&self) {
         self.wait_for_signals(2).await;
     }
 

@@ -33,28 +33,28 @@ pub(crate) trait Terminal {
 
     /// Returns the reason that the user gave for all current changes, or `None` to prompt each
     /// time.
-    fn usual_reason(&self) -> Option<Label> {
+    fn default_reason(&self) -> Option<Label> {
         None
     }
 
     /// Shows `text`, which may be empty, and prompts with `question`. Returns the trimmed answer,
     /// empty if there is none.
-    fn ask(&mut self, text: &str, question: &str) -> io::Result<String>;
+    fn prompt(&mut self, text: &str, question: &str) -> io::Result<String>;
 
     /// Prompts only a user who typed the command, because scripts written for earlier releases do
     /// not expect this prompt. Returns an empty string if there is no answer.
-    fn ask_typist(&mut self, question: &str) -> io::Result<String> {
-        if self.is_attended() { self.ask("", question) } else { Ok(String::new()) }
+    fn prompt_if_typed(&mut self, question: &str) -> io::Result<String> {
+        if self.is_attended() { self.prompt("", question) } else { Ok(String::new()) }
     }
 
     /// Prompts for a secret without echoing it.
-    fn ask_secret(&mut self, question: &str) -> io::Result<String> {
-        self.ask("", question)
+    fn prompt_secret(&mut self, question: &str) -> io::Result<String> {
+        self.prompt("", question)
     }
 
     /// Shows `text` and asks a yes/no question. Returns `true` for yes.
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
-        Ok(is_yes(&self.ask(text, &tr!("prompt-yes-no", question))?))
+        Ok(is_yes(&self.prompt(text, &tr!("prompt-yes-no", question))?))
     }
 
     /// Prints a line, even when non-interactive.
@@ -71,7 +71,7 @@ impl Terminal for StandardTerminal {
         io::stdin().is_terminal() && io::stderr().is_terminal()
     }
 
-    fn ask(&mut self, text: &str, question: &str) -> io::Result<String> {
+    fn prompt(&mut self, text: &str, question: &str) -> io::Result<String> {
         let mut err = io::stderr().lock();
         if !text.is_empty() {
             writeln!(err, "{text}")?;
@@ -83,13 +83,13 @@ impl Terminal for StandardTerminal {
         Ok(answer.trim().to_owned())
     }
 
-    fn ask_typist(&mut self, question: &str) -> io::Result<String> {
+    fn prompt_if_typed(&mut self, question: &str) -> io::Result<String> {
         language::ask_typist(question)
     }
 
-    fn ask_secret(&mut self, question: &str) -> io::Result<String> {
+    fn prompt_secret(&mut self, question: &str) -> io::Result<String> {
         let answer = {
-            let _hidden = EchoGuard::take()?;
+            let _hidden = EchoGuard::disable_echo()?;
             let mut err = io::stderr().lock();
             write!(err, "{question} ")?;
             err.flush()?;

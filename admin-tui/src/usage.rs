@@ -10,19 +10,19 @@ use language::{Language, received, tr};
 const USAGE_HEADING: &str = "Usage:";
 
 /// Creates the error for a command line that parses but is invalid.
-pub fn usage_error(mut command: clap::Command, kind: ErrorKind, words: &str) -> clap::Error {
-    let mut error = command.error(kind, words);
+pub fn usage_error(mut command: clap::Command, kind: ErrorKind, message: &str) -> clap::Error {
+    let mut error = command.error(kind, message);
     // clap embeds these in its rendered text, where they cannot be retrieved, so store them as
     // context too.
-    error.insert(ContextKind::Custom, ContextValue::String(words.trim_end().to_owned()));
+    error.insert(ContextKind::Custom, ContextValue::String(message.trim_end().to_owned()));
     error.insert(ContextKind::Usage, ContextValue::StyledStr(command.render_usage()));
     error
 }
 
 /// Returns the full error text: message, tips and usage.
 pub(crate) fn text(error: &clap::Error) -> String {
-    let Some(said) = said(error) else { return error.render().to_string() };
-    let mut text = tr!("usage-error", what = said);
+    let Some(message) = localised_error(error) else { return error.render().to_string() };
+    let mut text = tr!("usage-error", what = message);
     if let Some(ContextValue::StyledStr(usage)) = error.get(ContextKind::Usage) {
         let usage = usage.to_string();
         text += &format!(
@@ -36,22 +36,22 @@ pub(crate) fn text(error: &clap::Error) -> String {
 
 /// Returns the localised message and tips, or `None` in English or if only clap can render the
 /// error.
-pub(crate) fn said(error: &clap::Error) -> Option<String> {
+pub(crate) fn localised_error(error: &clap::Error) -> Option<String> {
     if Language::current() == Language::English {
         return None;
     }
-    let mut said = what(error)?;
+    let mut message = what(error)?;
     for (at, tip) in tips(error).into_iter().enumerate() {
-        said += if at == 0 { "\n\n  " } else { "\n  " };
-        said += &tr!("usage-tip", tip);
+        message += if at == 0 { "\n\n  " } else { "\n  " };
+        message += &tr!("usage-tip", tip);
     }
-    Some(said)
+    Some(message)
 }
 
 fn what(error: &clap::Error) -> Option<String> {
-    let first = |kind| all(error, kind).first();
-    if let Some(words) = first(ContextKind::Custom) {
-        return Some(words.clone());
+    let first = |kind| context_strings(error, kind).first();
+    if let Some(message) = first(ContextKind::Custom) {
+        return Some(message.clone());
     }
     let argument = || first(ContextKind::InvalidArg);
     let value = || first(ContextKind::InvalidValue);
@@ -69,7 +69,7 @@ fn what(error: &clap::Error) -> Option<String> {
                 true => tr!("usage-value-required", argument),
                 false => tr!("usage-invalid-value", value, argument),
             };
-            match &all(error, ContextKind::ValidValue).join(", ")[..] {
+            match &context_strings(error, ContextKind::ValidValue).join(", ")[..] {
                 "" => what,
                 values => format!("{what}\n  [{}]", tr!("usage-possible-values", values)),
             }
@@ -84,7 +84,7 @@ fn what(error: &clap::Error) -> Option<String> {
             tr!("usage-unexpected-value", value, argument)
         }
         ErrorKind::ArgumentConflict => {
-            let (argument, others) = (argument()?, all(error, ContextKind::PriorArg));
+            let (argument, others) = (argument()?, context_strings(error, ContextKind::PriorArg));
             match others {
                 [] => return None,
                 [other] if other == argument => {
@@ -97,12 +97,12 @@ fn what(error: &clap::Error) -> Option<String> {
             }
         }
         ErrorKind::MissingRequiredArgument => {
-            let missing = all(error, ContextKind::InvalidArg).join("\n  ");
+            let missing = context_strings(error, ContextKind::InvalidArg).join("\n  ");
             format!("{}\n  {missing}", tr!("usage-arguments-missing"))
         }
         ErrorKind::MissingSubcommand => {
             let what = tr!("usage-subcommand-required", command = command()?);
-            let commands = all(error, ContextKind::ValidSubcommand).join(", ");
+            let commands = context_strings(error, ContextKind::ValidSubcommand).join(", ");
             format!("{what}\n  [{}]", tr!("usage-subcommands", commands))
         }
         ErrorKind::InvalidUtf8 => tr!("usage-invalid-utf8").to_owned(),
@@ -114,7 +114,7 @@ fn what(error: &clap::Error) -> Option<String> {
 fn tips(error: &clap::Error) -> Vec<String> {
     let similar =
         [ContextKind::SuggestedSubcommand, ContextKind::SuggestedArg, ContextKind::SuggestedValue];
-    let similar = similar.into_iter().map(|kind| all(error, kind).join(", "));
+    let similar = similar.into_iter().map(|kind| context_strings(error, kind).join(", "));
     let similar = similar.filter(|names| !names.is_empty());
     let mut tips: Vec<_> = similar.map(|names| tr!("usage-did-you-mean", names)).collect();
     if let Some(ContextValue::StyledStrs(others)) = error.get(ContextKind::Suggested) {
@@ -125,7 +125,7 @@ fn tips(error: &clap::Error) -> Vec<String> {
 }
 
 /// Returns the error's context strings of one kind.
-fn all(error: &clap::Error, kind: ContextKind) -> &[String] {
+fn context_strings(error: &clap::Error, kind: ContextKind) -> &[String] {
     match error.get(kind) {
         Some(ContextValue::Strings(all)) => all,
         Some(ContextValue::String(one)) => slice::from_ref(one),
@@ -141,7 +141,7 @@ mod tests {
     use crate::cli::Cli;
 
     /// Returns the usage error for `line` in `language`.
-    fn printed(language: Language, line: &str) -> String {
+    fn rendered_error(language: Language, line: &str) -> String {
         language.within(|| match Cli::try_parse_from(line.split(' ')) {
             Ok(_) => panic!("{line} was parsed unexpectedly"),
             Err(error) => text(&error),
@@ -154,22 +154,22 @@ mod tests {
             ["quorumcall site drian", "quorumcall site show", "quorumcall queue list -o xml"]
         {
             let error = Cli::try_parse_from(line.split(' ')).expect_err("a usage error");
-            assert_eq!(printed(Language::English, line), error.to_string());
+            assert_eq!(rendered_error(Language::English, line), error.to_string());
         }
-        let words = "only some answer in Markdown\n";
-        let parsers = Cli::command().error(ErrorKind::InvalidValue, words).to_string();
-        let error = usage_error(Cli::command(), ErrorKind::InvalidValue, words);
+        let message = "only some answer in Markdown\n";
+        let parsers = Cli::command().error(ErrorKind::InvalidValue, message).to_string();
+        let error = usage_error(Cli::command(), ErrorKind::InvalidValue, message);
         assert_eq!(text(&error), parsers);
     }
 
     #[test]
     fn usage_error_is_localised_with_usage_and_tips() {
         let line = "quorumcall site show lviv --linear";
-        let english = printed(Language::English, line);
+        let english = rendered_error(Language::English, line);
         let (_, usage) = english.split_once(USAGE_HEADING).expect("a usage");
         let (usage, _) = usage.split_once("\n\n").expect("a line");
         assert_eq!(
-            printed(Language::Ukrainian, line),
+            rendered_error(Language::Ukrainian, line),
             format!(
                 "помилка: невідомий аргумент «--linear»\n\n  \
                  порада: можливо, малося на увазі --linearizable\n\n\
@@ -177,9 +177,9 @@ mod tests {
                  Докладніше: --help.\n"
             )
         );
-        let missing = printed(Language::Russian, "quorumcall site show");
-        let begins = "ошибка: не хватает обязательных аргументов:\n  <SITE>\n\nИспользование: ";
-        assert!(missing.starts_with(begins), "{missing}");
+        let missing = rendered_error(Language::Russian, "quorumcall site show");
+        let prefix = "ошибка: не хватает обязательных аргументов:\n  <SITE>\n\nИспользование: ";
+        assert!(missing.starts_with(prefix), "{missing}");
     }
 
     #[test]
@@ -206,10 +206,10 @@ mod tests {
             ),
         ] {
             for language in [Language::Ukrainian, Language::Russian] {
-                let text = printed(language, &format!("quorumcall {line}"));
-                let told = text.split(tr!("usage-heading")).next().expect("a part");
+                let text = rendered_error(language, &format!("quorumcall {line}"));
+                let message = text.split(tr!("usage-heading")).next().expect("a part");
                 for name in names {
-                    assert!(told.contains(name), "{line}: {text}");
+                    assert!(message.contains(name), "{line}: {text}");
                 }
                 for english in
                     ["error", "value", "argument", "tip", "For more", " is ", "digit", "syntax"]

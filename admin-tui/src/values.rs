@@ -35,18 +35,18 @@ pub(crate) fn parse_node_address(text: &str) -> Result<Address, String> {
 }
 
 /// Returns a description of the slug format, for error messages.
-pub(crate) fn slug() -> &'static str {
+pub(crate) fn slug_format() -> &'static str {
     tr!("value-id-invalid")
 }
 
 pub(crate) fn parse_site(text: &str) -> Result<SiteId, String> {
-    SiteId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
+    SiteId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
 }
 
 /// Parses a context name, which is a slug.
 pub(crate) fn parse_context(text: &str) -> Result<String, String> {
     // All slugs share one format.
-    let slug = acd::ids::SiteId::new(text).map_err(|_| slug().to_owned())?;
+    let slug = acd::ids::SiteId::new(text).map_err(|_| slug_format().to_owned())?;
     Ok(slug.as_str().to_owned())
 }
 
@@ -71,14 +71,14 @@ fn parse_enum<T: Copy + TryFrom<i32>>(
     text: &str,
     word: impl Fn(T) -> &'static str,
 ) -> Result<T, String> {
-    let mut words = Vec::new();
+    let mut labels = Vec::new();
     for one in all() {
         if word(one) == text {
             return Ok(one);
         }
-        words.push(word(one));
+        labels.push(word(one));
     }
-    Err(tr!("value-not-one-of", words = words.join(", ")))
+    Err(tr!("value-not-one-of", words = labels.join(", ")))
 }
 
 pub(crate) fn parse_channel(text: &str) -> Result<stored::Channel, String> {
@@ -102,15 +102,15 @@ pub(crate) fn parse_customer(text: &str) -> Result<String, String> {
 }
 
 pub(crate) fn parse_queue(text: &str) -> Result<QueueId, String> {
-    QueueId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
+    QueueId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
 }
 
 pub(crate) fn parse_skill(text: &str) -> Result<SkillId, String> {
-    SkillId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
+    SkillId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
 }
 
 pub(crate) fn parse_agent(text: &str) -> Result<AgentId, String> {
-    AgentId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
+    AgentId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
 }
 
 pub(crate) fn parse_phone(text: &str) -> Result<PhoneName, String> {

@@ -18,10 +18,10 @@ use tokio::time::sleep;
 
 use crate::cli::Cli;
 use crate::dispatch::dispatch;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Output;
 use crate::output::time;
-use crate::stop::Stop;
+use crate::stop::StopSignals;
 use crate::terminal::StandardTerminal;
 
 /// Assumed height of a terminal that does not report its size.
@@ -29,7 +29,7 @@ const DEFAULT_ROWS: u16 = 24;
 
 /// How results are displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Screen {
+pub(crate) enum DisplayMode {
     /// On a terminal, each result replaces the previous one.
     Redrawn,
     /// In a file or pipe, results are appended.
@@ -44,7 +44,7 @@ pub(crate) enum Screen {
 pub(crate) fn watch(
     cli: Cli,
     pause: Duration,
-    screen: Screen,
+    screen: DisplayMode,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> Result<(), Failure> {
@@ -61,16 +61,16 @@ pub(crate) fn watch(
     let mut view = WatchView::new(screen, cli.options.output);
     let cli = std::sync::Arc::new(cli);
     let watched = runtime.block_on(async {
-        let stop = Stop::listen().map_err(system)?;
+        let stop = StopSignals::listen().map_err(system)?;
         loop {
-            let asked = cli.clone();
+            let command = cli.clone();
             let read = tokio::task::spawn_blocking(move || {
                 // Reads print nothing before their result.
-                dispatch(&asked, &mut StandardTerminal, &mut io::sink())
+                dispatch(&command, &mut StandardTerminal, &mut io::sink())
             });
             let answer = tokio::select! {
                 biased;
-                () = stop.asked() => break,
+                () = stop.requested() => break,
                 answer = read => answer,
             };
             let answer = answer.map_err(|error| system(io::Error::other(error)))?;
@@ -78,7 +78,7 @@ pub(crate) fn watch(
                 Err(failure) if view.is_empty() && failure.code.exit_code() == 2 => {
                     return Err(failure);
                 }
-                answer => view.take(answer, now_ms()),
+                answer => view.record(answer, now_ms()),
             }
             match view.show(rows(), out, err) {
                 Err(error) if error.kind() == ErrorKind::BrokenPipe => break,
@@ -93,7 +93,7 @@ pub(crate) fn watch(
             }
             tokio::select! {
                 biased;
-                () = stop.asked() => break,
+                () = stop.requested() => break,
                 () = sleep(pause) => {}
             }
         }
@@ -120,21 +120,21 @@ fn rows() -> u16 {
 
 /// The latest result and any error since.
 struct WatchView {
-    screen: Screen,
+    mode: DisplayMode,
     output: Output,
     /// The latest result.
     text: Option<String>,
     /// The timestamped error since the latest result.
-    trouble: Option<String>,
+    last_error: Option<String>,
     /// Whether anything has been shown.
     drawn: bool,
 }
 
 impl WatchView {
-    fn new(screen: Screen, output: Output) -> Self {
+    fn new(mode: DisplayMode, output: Output) -> Self {
         // JSON results are never overwritten, since every one matters.
-        let screen = if output == Output::Json { Screen::Appended } else { screen };
-        Self { screen, output, text: None, trouble: None, drawn: false }
+        let mode = if output == Output::Json { DisplayMode::Appended } else { mode };
+        Self { mode, output, text: None, last_error: None, drawn: false }
     }
 
     fn is_empty(&self) -> bool {
@@ -142,27 +142,27 @@ impl WatchView {
     }
 
     /// Records a result. After a failure, the previous result stays on screen with the error.
-    fn take(&mut self, answer: Result<Answer, Failure>, now_ms: u64) {
+    fn record(&mut self, answer: Result<CommandOutput, Failure>, now_ms: u64) {
         let failure = match answer {
-            Ok(Answer { text, failure }) => {
+            Ok(CommandOutput { text, failure }) => {
                 self.text = Some(text);
                 failure
             }
             Err(failure) => {
-                if self.screen == Screen::Appended {
+                if self.mode == DisplayMode::Appended {
                     // The previous result was already printed.
                     self.text = None;
                 }
                 Some(failure)
             }
         };
-        self.trouble = failure.map(|failure| format!("{}: {failure}", time(now_ms)));
+        self.last_error = failure.map(|failure| format!("{}: {failure}", time(now_ms)));
     }
 
     fn show(&mut self, rows: u16, out: &mut impl Write, err: &mut impl Write) -> io::Result<()> {
-        match self.screen {
-            Screen::Redrawn => self.redraw(rows, out),
-            Screen::Appended => self.append(out, err),
+        match self.mode {
+            DisplayMode::Redrawn => self.redraw(rows, out),
+            DisplayMode::Appended => self.append(out, err),
         }
     }
 
@@ -182,9 +182,9 @@ impl WatchView {
             out.flush()?;
             self.drawn = true;
         }
-        if let Some(trouble) = &self.trouble {
+        if let Some(error) = &self.last_error {
             // Fails only if stderr is closed.
-            let _ = writeln!(err, "{trouble}");
+            let _ = writeln!(err, "{error}");
         }
         Ok(())
     }
@@ -193,10 +193,10 @@ impl WatchView {
     /// everything below. Nothing is cleared in advance, to avoid flicker.
     fn redraw(&mut self, rows: u16, out: &mut impl Write) -> io::Result<()> {
         let rows = usize::from(rows.max(2));
-        let trouble: Vec<&str> = self.trouble.iter().flat_map(|trouble| trouble.lines()).collect();
+        let error: Vec<&str> = self.last_error.iter().flat_map(|error| error.lines()).collect();
         let text: Vec<&str> = self.text.iter().flat_map(|text| text.lines()).collect();
         // Reserve the last row for the cursor, and one for the hidden line count.
-        let room = (rows - 1).saturating_sub(trouble.len());
+        let room = (rows - 1).saturating_sub(error.len());
         let more = match text.len() > room {
             true => Some(tr!("watch-more-lines", hidden = text.len() - room.saturating_sub(1))),
             false => None,
@@ -210,7 +210,7 @@ impl WatchView {
         }
         // Disable wrapping, so that long lines are clipped.
         frame.push_str("\u{1b}[?7l\u{1b}[H");
-        let lines = text.into_iter().take(shown).chain(more.as_deref()).chain(trouble);
+        let lines = text.into_iter().take(shown).chain(more.as_deref()).chain(error);
         for line in lines.take(rows - 1) {
             frame.push_str(line);
             frame.push_str("\u{1b}[K\r\n");
@@ -225,11 +225,11 @@ impl WatchView {
 mod tests {
     use super::*;
 
-    fn answer(text: &str) -> Result<Answer, Failure> {
-        Ok(Answer::from(text.to_owned()))
+    fn answer(text: &str) -> Result<CommandOutput, Failure> {
+        Ok(CommandOutput::from(text.to_owned()))
     }
 
-    fn trouble() -> Result<Answer, Failure> {
+    fn failed_read() -> Result<CommandOutput, Failure> {
         Err(Failure::new(
             ErrorCode::Unavailable,
             "the cluster does not answer",
@@ -248,18 +248,18 @@ mod tests {
 
     #[test]
     fn redraw_overwrites_without_clearing_first() {
-        let mut view = WatchView::new(Screen::Redrawn, Output::Table);
-        view.take(answer("a\nb\n"), 0);
+        let mut view = WatchView::new(DisplayMode::Redrawn, Output::Table);
+        view.record(answer("a\nb\n"), 0);
         shown(&mut view, 10);
-        view.take(answer("c\n"), 0);
+        view.record(answer("c\n"), 0);
         let (out, _) = shown(&mut view, 10);
         assert_eq!(out, "\u{1b}[?7l\u{1b}[Hc\u{1b}[K\r\n\u{1b}[J\u{1b}[?7h");
     }
 
     #[test]
     fn hidden_lines_are_counted() {
-        let mut view = WatchView::new(Screen::Redrawn, Output::Table);
-        view.take(answer(&"x\n".repeat(30)), 0);
+        let mut view = WatchView::new(DisplayMode::Redrawn, Output::Table);
+        view.record(answer(&"x\n".repeat(30)), 0);
         shown(&mut view, 10);
         let (out, _) = shown(&mut view, 10);
         assert_eq!((out.matches('x').count(), out.matches("\r\n").count()), (8, 9));
@@ -269,31 +269,31 @@ mod tests {
 
     #[test]
     fn last_result_stays_after_failure() {
-        let mut view = WatchView::new(Screen::Redrawn, Output::Table);
-        view.take(answer("queues\n"), 0);
-        view.take(trouble(), 1_801_476_000_000);
+        let mut view = WatchView::new(DisplayMode::Redrawn, Output::Table);
+        view.record(answer("queues\n"), 0);
+        view.record(failed_read(), 1_801_476_000_000);
         let (out, _) = shown(&mut view, 24);
         assert!(out.contains("queues"), "{out}");
         assert!(out.contains("2027-02-01 10:00:00Z: error E-UNAVAILABLE"), "{out}");
-        view.take(answer("queues again\n"), 0);
+        view.record(answer("queues again\n"), 0);
         assert!(!shown(&mut view, 24).0.contains("E-UNAVAILABLE"));
     }
 
     #[test]
     fn piped_results_are_appended_with_one_json_per_line() {
-        let mut view = WatchView::new(Screen::Appended, Output::Table);
-        view.take(answer("a\n"), 0);
+        let mut view = WatchView::new(DisplayMode::Appended, Output::Table);
+        view.record(answer("a\n"), 0);
         assert_eq!(shown(&mut view, 0).0, "a\n");
         assert_eq!(shown(&mut view, 0).0, "\na\n");
-        view.take(trouble(), 0);
+        view.record(failed_read(), 0);
         let (out, err) = shown(&mut view, 0);
         assert!(out.is_empty() && err.starts_with("1970-01-01 00:00:00Z: error"), "{out}{err}");
 
-        let mut view = WatchView::new(Screen::Redrawn, Output::Json);
+        let mut view = WatchView::new(DisplayMode::Redrawn, Output::Json);
         let document =
             serde_json::json!({ "name": " two  words\n next", "list": [1, { "a": null }] });
         let pretty = serde_json::to_string_pretty(&document).expect("JSON");
-        view.take(answer(&format!("{pretty}\n")), 0);
+        view.record(answer(&format!("{pretty}\n")), 0);
         let (out, _) = shown(&mut view, 0);
         assert_eq!(out.lines().count(), 1);
         assert_eq!(serde_json::from_str::<serde_json::Value>(&out).expect("JSON"), document);

@@ -11,9 +11,9 @@ use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
 use node::config::{LogSettings, NodeConfig, Profile};
 use node::drill::Fence;
-use node::founding::{BootstrapConfig, NewCluster, Plan, PlannedNode};
+use node::founding::{BootstrapConfig, ClusterPlan, NewCluster, PlannedNode};
 use node::identity::{Credentials, Identity, NewKey, SecretStore as _, Validity, sha256};
-use node::peers::{Directory, Patience, Peers};
+use node::peers::{MemberDirectory, PeerTimeouts, Peers};
 use node::raft::Member;
 use node::replica::Observer;
 use node::rpc::Timer;
@@ -29,52 +29,53 @@ use rand::rngs::SmallRng;
 use self::machine::Machine;
 use crate::mutation::Mutation;
 use crate::sim::clock::START_MS;
-use crate::sim::faults::Subject;
+use crate::sim::faults::FaultTarget;
 use crate::sim::{
-    Host, Life, Network, NodeRuntime, SimDisk, SimIslands, SimLog, SimWallClock, World, lock,
+    Host, HostLifetime, Network, NodeRuntime, SimDisk, SimIslands, SimLog, SimWallClock, World,
+    lock,
 };
 
 pub(crate) const PORT: u16 = 7400;
 /// Principal of the first operator.
 pub const ADMIN: &str = "admin";
 /// Interval at which replicas compare state hashes.
-const CHECKPOINT_EVERY: Duration = Duration::from_secs(5);
+const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(5);
 const YEAR_MS: u64 = 365 * 86_400_000;
 
 /// Returns limits so small that rare events, such as snapshots, occur every few seconds.
-fn small() -> (LogSettings, node::config::Limits) {
+fn small_limits() -> (LogSettings, node::config::Limits) {
     let log = LogSettings { snapshot_after_bytes: 24 << 10, kept_entries: 24 };
     let limits = node::config::Limits { watch_events: 400, ..Default::default() };
     (log, limits)
 }
 
 /// Factory that creates an observer each time a node starts.
-pub type Observers = Arc<dyn Fn(u64) -> Arc<dyn Observer> + Send + Sync>;
+pub type ObserverFactory = Arc<dyn Fn(u64) -> Arc<dyn Observer> + Send + Sync>;
 
 /// The configuration of a node.
 #[derive(Clone)]
-pub(crate) struct Setup {
+pub(crate) struct NodeSetup {
     pub(crate) config: NodeConfig,
     pub(crate) credentials: Credentials,
     /// Bootstrap data, if the node is one of the initial members.
-    pub(crate) founding: Option<BootstrapConfig>,
+    pub(crate) bootstrap: Option<BootstrapConfig>,
     /// Members from the node's configuration, used until its log has a membership.
-    pub(crate) told: BTreeMap<u64, Member>,
+    pub(crate) seed_members: BTreeMap<u64, Member>,
 }
 
 /// A simulated cluster whose nodes can crash and restart.
 pub struct Cluster {
     world: World,
     network: Network,
-    founded: Mutex<NewCluster>,
+    new_cluster: Mutex<NewCluster>,
     /// Machines by node ID, including spares for nodes that join later.
     machines: BTreeMap<u64, Machine>,
-    setups: Mutex<BTreeMap<u64, Setup>>,
-    running: Mutex<BTreeMap<u64, (Life, Node<NodeRuntime>)>>,
+    setups: Mutex<BTreeMap<u64, NodeSetup>>,
+    running: Mutex<BTreeMap<u64, (HostLifetime, Node<NodeRuntime>)>>,
     starting: Mutex<BTreeSet<u64>>,
     /// Whether the membership may change.
-    moves: bool,
-    observers: Observers,
+    dynamic_membership: bool,
+    observers: ObserverFactory,
     mutation: Mutex<Option<Mutation>>,
     log: LogSettings,
 }
@@ -91,27 +92,27 @@ impl Cluster {
         network: &Network,
         sites: &[&str],
         profile: Profile,
-        observers: Observers,
+        observers: ObserverFactory,
     ) -> Self {
-        Self::found_with_room(world, network, sites, 0, profile, observers)
+        Self::bootstrap_with_spares(world, network, sites, 0, profile, observers)
     }
 
     /// Like [`found`](Self::found), with `more` spare machines for joining nodes. If there are
     /// spares, the first node holds the CA key.
-    pub fn found_with_room(
+    pub fn bootstrap_with_spares(
         world: &World,
         network: &Network,
         sites: &[&str],
         more: u64,
         profile: Profile,
-        observers: Observers,
+        observers: ObserverFactory,
     ) -> Self {
         let node = |(number, site): (u64, &&str)| PlannedNode {
             site: SiteId::new(site).expect("a valid site ID"),
             address: Host::Node(number).address(PORT),
             listen: Host::Node(number).address(PORT),
         };
-        let plan = Plan {
+        let plan = ClusterPlan {
             cluster: Label::new("simulated").expect("a valid name"),
             admin: PrincipalId::new(ADMIN).expect("a valid principal"),
             profile,
@@ -119,31 +120,31 @@ impl Cluster {
             nodes: (1..).zip(sites).map(node).collect(),
         };
         let mut rng = SmallRng::seed_from_u64(world.seed());
-        let founded =
+        let new_cluster =
             NewCluster::from_plan(&plan, validity(), &mut rng).expect("the cluster bootstraps");
         let mut machines = BTreeMap::new();
         let mut setups = BTreeMap::new();
-        for (config, identity) in &founded.nodes {
+        for (config, identity) in &new_cluster.nodes {
             let node = config.node.0;
             let host = Host::Node(node);
             let clock = Arc::new(SimWallClock::new(world, host));
             let held = Credentials::new(identity.clone(), clock);
             let credentials = held.expect("the node's identity is valid");
             let machine = Machine::new(world, host);
-            let member = founded.founding.member(config.node).expect("a bootstrap member");
+            let member = new_cluster.bootstrap.member(config.node).expect("a bootstrap member");
             let marker = DiskIdentity {
-                cluster: founded.founding.cluster.0,
+                cluster: new_cluster.bootstrap.cluster.0,
                 node,
                 incarnation: member.incarnation,
                 site: member.site.as_str().to_owned(),
             };
             marker.create(&machine.disk).expect("the marker is written to an empty disk");
             machines.insert(node, machine);
-            let setup = Setup {
+            let setup = NodeSetup {
                 config: config.clone(),
                 credentials,
-                founding: Some(founded.founding.clone()),
-                told: founded.founding.raft_members(),
+                bootstrap: Some(new_cluster.bootstrap.clone()),
+                seed_members: new_cluster.bootstrap.raft_members(),
             };
             setups.insert(node, setup);
         }
@@ -152,26 +153,26 @@ impl Cluster {
             machines.insert(number, Machine::new(world, Host::Node(number)));
         }
         if more > 0 {
-            let kept = machines[&1].keeper.keep_authority(&founded.authority);
-            kept.expect("an in-memory write succeeds");
+            let stored = machines[&1].keeper.store_ca(&new_cluster.ca);
+            stored.expect("an in-memory write succeeds");
         }
         Self {
             world: world.clone(),
             network: network.clone(),
-            founded: Mutex::new(founded),
+            new_cluster: Mutex::new(new_cluster),
             machines,
             setups: Mutex::new(setups),
             running: Mutex::default(),
             starting: Mutex::default(),
-            moves: more > 0,
+            dynamic_membership: more > 0,
             observers,
             mutation: Mutex::default(),
-            log: small().0,
+            log: small_limits().0,
         }
     }
 
     /// Gives every node island storage, effective from its next start.
-    pub fn keep_islands(&mut self) {
+    pub fn enable_islands(&mut self) {
         for (number, machine) in &mut self.machines {
             let observer = (self.observers)(*number);
             let islands = SimIslands::new(&self.world, Host::Node(*number), observer);
@@ -180,7 +181,7 @@ impl Cluster {
     }
 
     /// Makes all logs retain every entry.
-    pub fn keep_everything(&mut self) {
+    pub fn retain_all_entries(&mut self) {
         self.log = LogSettings::default();
     }
 
@@ -188,7 +189,7 @@ impl Cluster {
     /// start.
     pub fn mutate(&self, mutation: Mutation) {
         for Machine { log, .. } in self.machines.values() {
-            log.set_mutations(mutation.of_log());
+            log.set_mutations(mutation.log_mutations());
         }
         *lock(&self.mutation) = Some(mutation);
     }
@@ -206,7 +207,7 @@ impl Cluster {
     /// Returns the intended members according to the leader, or all nodes if the membership is
     /// static or there is no leader.
     pub fn members(&self) -> Vec<u64> {
-        let leader = self.leader().filter(|_| self.moves);
+        let leader = self.leader().filter(|_| self.dynamic_membership);
         let members = leader.and_then(|leader| {
             self.read(leader, |centre| centre.nodes().map(|(node, _)| node.0).collect())
         });
@@ -222,24 +223,24 @@ impl Cluster {
     }
 
     /// Returns the SHA-256 hash of the CA certificate.
-    pub(crate) fn authority_hash(&self) -> [u8; 32] {
-        sha256(&[lock(&self.founded).authority.certificate()])
+    pub(crate) fn ca_hash(&self) -> [u8; 32] {
+        sha256(&[lock(&self.new_cluster).ca.certificate()])
     }
 
     /// Discards the bootstrap data, so that no node can bootstrap the cluster again.
-    pub(crate) fn close_founding(&self) {
+    pub(crate) fn discard_bootstrap(&self) {
         for setup in lock(&self.setups).values_mut() {
-            setup.founding = None;
+            setup.bootstrap = None;
         }
     }
 
     /// Provisions a machine as a node, ready to be started.
-    pub(crate) fn install(&self, number: u64, setup: Setup, incarnation: u128) {
-        self.mark(number, &setup, incarnation);
+    pub(crate) fn install(&self, number: u64, setup: NodeSetup, incarnation: u128) {
+        self.write_marker(number, &setup, incarnation);
         lock(&self.setups).insert(number, setup);
     }
 
-    fn mark(&self, number: u64, setup: &Setup, incarnation: u128) {
+    fn write_marker(&self, number: u64, setup: &NodeSetup, incarnation: u128) {
         let marker = DiskIdentity {
             cluster: self.cluster_id().0,
             node: number,
@@ -257,22 +258,22 @@ impl Cluster {
         let Machine { disk, log, keeper, .. } = &self.machines[&number];
         disk.wipe();
         log.wipe();
-        keeper.forget_authority().expect("an in-memory delete succeeds");
+        keeper.delete_ca().expect("an in-memory delete succeeds");
         let setup = lock(&self.setups)[&number].clone();
-        self.mark(number, &setup, incarnation);
+        self.write_marker(number, &setup, incarnation);
     }
 
     /// Kills a node's process.
-    pub(crate) fn end(&self, number: u64) {
+    pub(crate) fn kill_process(&self, number: u64) {
         self.world.kill(Host::Node(number));
         let last = lock(&self.running).remove(&number);
-        self.world.within(Host::Node(number), || drop(last));
+        self.world.run_on(Host::Node(number), || drop(last));
     }
 
     /// Returns the nodes whose process is running.
     pub fn running(&self) -> Vec<u64> {
         let running = lock(&self.running);
-        let alive = running.iter().filter(|(_, (life, _))| self.world.is_alive(*life));
+        let alive = running.iter().filter(|(_, (lifetime, _))| self.world.is_alive(*lifetime));
         alive.map(|(number, _)| *number).collect()
     }
 
@@ -285,10 +286,10 @@ impl Cluster {
         let mut rng = SmallRng::seed_from_u64(self.world.seed());
         // Signature length can vary with the key, which would make a seed non-deterministic.
         let key = NewKey::generate().expect("the machine has entropy");
-        let (founded, subject) =
-            (lock(&self.founded), node::identity::Subject::Client(principal.clone()));
-        founded
-            .authority
+        let (new_cluster, subject) =
+            (lock(&self.new_cluster), node::identity::Subject::Client(principal.clone()));
+        new_cluster
+            .ca
             .issue(&key, &subject, validity(), &mut rng)
             .expect("a certificate is issued for any non-node subject")
     }
@@ -297,17 +298,18 @@ impl Cluster {
     /// the member `to`. Used to deliver messages that the node sent earlier.
     pub fn peers_of(&self, number: u64, to: u64, from: Host) -> (Peers<NodeRuntime>, Member) {
         let marker = DiskIdentity::open(&self.machines[&number].disk).expect("the data was synced");
-        let Setup { credentials, told, .. } = lock(&self.setups)[&number].clone();
-        let (member, directory) = (told[&to].clone(), Directory::new(marker, told));
+        let NodeSetup { credentials, seed_members, .. } = lock(&self.setups)[&number].clone();
+        let (member, directory) =
+            (seed_members[&to].clone(), MemberDirectory::new(marker, seed_members));
         let connector = Arc::new(self.network.connector(from));
         let second = Duration::from_secs(1);
-        let patience = Patience { connect: second, keep_alive: second, heartbeat: second };
+        let timeouts = PeerTimeouts { connect: second, keep_alive: second, heartbeat: second };
         let (timer, fence) = (Timer::start(), Fence::new(stopwatch::<NodeRuntime>()));
-        (Peers::new(directory, connector, credentials, timer, patience, fence), member)
+        (Peers::new(directory, connector, credentials, timer, timeouts, fence), member)
     }
 
     pub fn cluster_id(&self) -> node::identity::ClusterId {
-        lock(&self.founded).founding.cluster
+        lock(&self.new_cluster).bootstrap.cluster
     }
 
     /// Returns the leader, if exactly one running node considers itself leader.
@@ -324,17 +326,17 @@ impl Cluster {
     /// a restarted node that merely remembers its own vote.
     pub fn leaders(&self) -> Vec<u64> {
         let running = lock(&self.running).clone();
-        let leads = |(life, node): &&(Life, Node<NodeRuntime>)| {
+        let leads = |(lifetime, node): &&(HostLifetime, Node<NodeRuntime>)| {
             let state = node.raft().metrics().borrow_watched().state;
             state == ServerState::Leader
-                && self.world.is_alive(*life)
-                && !self.world.is_paused(life.host)
+                && self.world.is_alive(*lifetime)
+                && !self.world.is_paused(lifetime.host)
         };
         running.values().filter(leads).map(|(_, node)| node.number()).collect()
     }
 
     /// Returns the leader that a node follows.
-    pub fn follows(&self, number: u64) -> Option<u64> {
+    pub fn leader_of(&self, number: u64) -> Option<u64> {
         self.node(number)?.raft().metrics().borrow_watched().current_leader
     }
 
@@ -353,17 +355,19 @@ impl Cluster {
     pub async fn start_node(&self, number: u64) {
         let deps = self.deps(number);
         let host = Host::Node(number);
-        let life = self.world.life(host);
+        let lifetime = self.world.lifetime(host);
         let starting = self.world.spawn_on(host, Node::<NodeRuntime>::start(deps));
         match starting.await {
             Ok(Ok(node)) => {
                 // The node may have crashed right after starting.
-                if self.world.is_alive(life) {
-                    lock(&self.running).insert(number, (life, node));
+                if self.world.is_alive(lifetime) {
+                    lock(&self.running).insert(number, (lifetime, node));
                 }
             }
             Ok(Err(error)) => panic!("node {number} failed to start: {error}"),
-            Err(_) => self.world.event(format_args!("node {number} crashed while it started")),
+            Err(_) => {
+                self.world.record_event(format_args!("node {number} crashed while it started"))
+            }
         }
     }
 
@@ -387,14 +391,14 @@ impl Cluster {
     }
 
     /// Returns the members that a node knows at startup, determined as the daemon does.
-    fn known_members(&self, machine: &Machine, setup: &Setup) -> BTreeMap<u64, Member> {
+    fn known_members(&self, machine: &Machine, setup: &NodeSetup) -> BTreeMap<u64, Member> {
         // With static membership, the initial members are the only ones.
-        let stored = self.moves.then(|| machine.stored_members()).flatten();
+        let stored = self.dynamic_membership.then(|| machine.stored_members()).flatten();
         let Some(mut members) = stored.filter(|members| !members.is_empty()) else {
-            return setup.told.clone();
+            return setup.seed_members.clone();
         };
         if !members.contains_key(&setup.config.node.0) {
-            members.extend(setup.told.clone());
+            members.extend(setup.seed_members.clone());
         }
         members
     }
@@ -407,36 +411,36 @@ impl Cluster {
         let records = self.records(number).expect("no fault may corrupt records");
         let setup = lock(&self.setups)[&number].clone();
         let members = self.known_members(machine, &setup);
-        let Setup { mut config, credentials, founding, .. } = setup;
-        (config.log, config.limits) = (self.log, small().1);
+        let NodeSetup { mut config, credentials, bootstrap, .. } = setup;
+        (config.log, config.limits) = (self.log, small_limits().1);
         let listener = self
             .world
-            .within(host, || self.network.listen(host, PORT))
+            .run_on(host, || self.network.listen(host, PORT))
             .expect("the port of a node that is down is free");
         Deps {
             config,
-            marker: DiskIdentity::open(disk).expect("the marker was synced"),
+            disk_identity: DiskIdentity::open(disk).expect("the marker was synced"),
             members,
-            founding,
+            bootstrap,
             credentials,
-            keeper: keeper.clone(),
-            last_stamp: machine.last_stamp(),
+            secret_store: keeper.clone(),
+            last_timestamp: machine.last_stamp(),
             log: log.clone(),
             disk: Arc::new(disk.clone()),
             records: self.mutated(records),
-            wall: Arc::new(SimWallClock::new(&self.world, host)),
+            wall_clock: Arc::new(SimWallClock::new(&self.world, host)),
             connector: Arc::new(self.network.connector(host)),
             listener: Box::new(listener),
-            threshold: None,
+            local_acceptor: None,
             islands,
-            checkpoint_every: CHECKPOINT_EVERY,
-            rules: acd::limits::CLUSTER_VERSION_MAX,
+            checkpoint_interval: CHECKPOINT_INTERVAL,
+            max_feature_level: acd::limits::CLUSTER_VERSION_MAX,
             observer: Some((self.observers)(number)),
         }
     }
 }
 
-impl Subject for Cluster {
+impl FaultTarget for Cluster {
     async fn start(&self, number: u64) {
         let is_up = self.running().contains(&number);
         if is_up || !self.nodes().contains(&number) || !lock(&self.starting).insert(number) {
@@ -444,7 +448,7 @@ impl Subject for Cluster {
         }
         // Drop the old process, so that it holds nothing that the new one needs.
         let last = lock(&self.running).remove(&number);
-        self.world.within(Host::Node(number), || drop(last));
+        self.world.run_on(Host::Node(number), || drop(last));
         self.start_node(number).await;
         lock(&self.starting).remove(&number);
     }
@@ -453,21 +457,21 @@ impl Subject for Cluster {
         let leader = self.leader().and_then(|leader| self.node(leader));
         if let Some(leader) = leader.filter(|leader| leader.raft().voter_ids().any(|v| v == to)) {
             let host = Host::Node(leader.number());
-            let ask = self.world.spawn_on(host, async move {
+            let request = self.world.spawn_on(host, async move {
                 // The transfer may fail, which the cluster must tolerate.
                 let _ = leader.transfer_leadership_to(to).await;
             });
-            drop(ask);
+            drop(request);
         }
     }
 
     async fn snapshot(&self, number: u64) {
         if let Some(node) = self.node(number) {
-            let ask = self.world.spawn_on(Host::Node(number), async move {
+            let request = self.world.spawn_on(Host::Node(number), async move {
                 // Fails once Raft has stopped.
                 let _ = node.raft().trigger().snapshot().await;
             });
-            drop(ask);
+            drop(request);
         }
     }
 

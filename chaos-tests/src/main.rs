@@ -20,9 +20,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use chaos_tests::checks::Verdict;
-use chaos_tests::layer1::{Mode, Outcome, islands, run_mutated};
+use chaos_tests::layer1::{Mode, SeedOutcome, islands, run_mutated};
 use chaos_tests::layer2;
-use chaos_tests::layer2::failover::{self, How};
+use chaos_tests::layer2::failover::{self, LossKind};
 use chaos_tests::layer2::throughput;
 use chaos_tests::mutation::Mutation;
 use clap::{Parser, ValueEnum};
@@ -63,8 +63,8 @@ struct Arguments {
           value_parser = clap::value_parser!(u32).range(1..=1_000))]
     failover: Option<u32>,
     /// How the leader's city is lost then.
-    #[arg(long, value_enum, default_value_t = How::Kill, requires = "failover")]
-    how: How,
+    #[arg(long, value_enum, default_value_t = LossKind::Kill, requires = "failover")]
+    how: LossKind,
     /// Whose nodes are lost then: a `quorumcall`, or the `quorumcall-node` of an earlier release
     /// [default: this program].
     #[arg(long, value_name = "PROGRAM", requires = "failover")]
@@ -151,22 +151,22 @@ fn main() -> ExitCode {
             return ExitCode::FAILURE;
         }
         if let (Some(times), Some(seed)) = (arguments.failover, arguments.seed) {
-            return measure(&arguments, seed, times);
+            return measure_failover(&arguments, seed, times);
         }
-        return processes(&arguments, seeds);
+        return run_processes(&arguments, seeds);
     }
     let next = AtomicU64::new(seeds.start);
-    let mode = if arguments.members { Mode::Members } else { Mode::Founders };
+    let mode = if arguments.members { Mode::DynamicMembership } else { Mode::StaticMembership };
     let run = |seed| match arguments.islands {
-        true if arguments.whole => islands::run_whole(seed, mutation),
+        true if arguments.whole => islands::run_full_nodes(seed, mutation),
         true => islands::run(seed, mutation),
         false => run_mutated(seed, mode, mutation),
     };
     let option = match mode {
         _ if arguments.whole => " --islands --whole",
         _ if arguments.islands => " --islands",
-        Mode::Members => " --members",
-        Mode::Founders => "",
+        Mode::DynamicMembership => " --members",
+        Mode::StaticMembership => "",
     };
     let totals = Mutex::new(Totals { option, ..Totals::default() });
     std::thread::scope(|scope| {
@@ -197,19 +197,19 @@ fn main() -> ExitCode {
 }
 
 /// Runs layer 2 seeds sequentially, so that each has the machine to itself.
-fn processes(arguments: &Arguments, seeds: Range<u64>) -> ExitCode {
+fn run_processes(arguments: &Arguments, seeds: Range<u64>) -> ExitCode {
     let mut totals = Totals::default();
     for seed in seeds {
         let settings = layer2::Settings {
             seed,
-            busy: Duration::from_secs_f64(arguments.minutes * 60.0),
+            fault_phase: Duration::from_secs_f64(arguments.minutes * 60.0),
             rtt_ms: arguments.rtt,
-            keep: arguments.keep.clone(),
+            history_dir: arguments.keep.clone(),
         };
         match layer2::run(&settings) {
             Ok(outcome) => totals.add(seed, &outcome, None, arguments.output),
-            Err(trouble) => {
-                eprintln!("seed {seed} cannot be run: {trouble}");
+            Err(error) => {
+                eprintln!("seed {seed} cannot be run: {error}");
                 return ExitCode::FAILURE;
             }
         }
@@ -221,20 +221,20 @@ fn processes(arguments: &Arguments, seeds: Range<u64>) -> ExitCode {
 }
 
 /// Measures failover time and checks the run's invariants.
-fn measure(arguments: &Arguments, seed: u64, times: u32) -> ExitCode {
+fn measure_failover(arguments: &Arguments, seed: u64, repetitions: u32) -> ExitCode {
     let settings = failover::Settings {
         seed,
-        times,
+        repetitions,
         rtt_ms: arguments.rtt.unwrap_or(0),
-        how: arguments.how,
+        loss_kind: arguments.how,
         contacts_per_second: failover::CONTACTS_PER_SECOND,
-        program: arguments.program.clone(),
-        keep: arguments.keep.clone(),
+        binary: arguments.program.clone(),
+        history_dir: arguments.keep.clone(),
     };
     let (measured, outcome) = match failover::measure(&settings) {
         Ok(measured) => measured,
-        Err(trouble) => {
-            eprintln!("failover cannot be measured: {trouble}");
+        Err(error) => {
+            eprintln!("failover cannot be measured: {error}");
             return ExitCode::FAILURE;
         }
     };
@@ -242,16 +242,17 @@ fn measure(arguments: &Arguments, seed: u64, times: u32) -> ExitCode {
         Format::Json => println!("{}", serde_json::to_string(&measured).unwrap_or_default()),
         Format::Text => {
             let ms = |time: Option<u64>| time.map_or("none".to_owned(), |ms| format!("{ms} ms"));
-            let failover::Measured { rtt_ms, profile, times, .. } = &measured;
+            let failover::FailoverMeasurement { rtt_ms, profile, times: repetitions, .. } =
+                &measured;
             println!(
                 "first offer elsewhere: worst {}, median {} of {} ({profile}, {rtt_ms} ms)",
-                ms(times.worst_ms),
-                ms(times.median_ms),
-                times.each_ms.len()
+                ms(repetitions.worst_ms),
+                ms(repetitions.median_ms),
+                repetitions.each_ms.len()
             );
-            let each: Vec<_> = times.each_ms.iter().map(|time| ms(*time)).collect();
+            let each: Vec<_> = repetitions.each_ms.iter().map(|time| ms(*time)).collect();
             println!("each: {}", each.join(", "));
-            let its: Vec<_> = times.its_agents_ms.iter().map(|time| ms(*time)).collect();
+            let its: Vec<_> = repetitions.its_agents_ms.iter().map(|time| ms(*time)).collect();
             println!(
                 "until all agents of the lost city had an offer elsewhere: {}",
                 its.join(", ")
@@ -267,20 +268,21 @@ fn measure(arguments: &Arguments, seed: u64, times: u32) -> ExitCode {
     if is_measured && totals.failed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn measure_throughput(arguments: &Arguments, lasts: Duration) -> ExitCode {
+fn measure_throughput(arguments: &Arguments, duration: Duration) -> ExitCode {
     let (rtt_ms, in_flight) = (arguments.rtt.unwrap_or(0), arguments.in_flight);
-    let settings = throughput::Settings { lasts, rtt_ms, in_flight };
+    let settings = throughput::Settings { duration, rtt_ms, in_flight };
     let measured = match throughput::measure(&settings) {
         Ok(measured) => measured,
-        Err(trouble) => {
-            eprintln!("throughput cannot be measured: {trouble}");
+        Err(error) => {
+            eprintln!("throughput cannot be measured: {error}");
             return ExitCode::FAILURE;
         }
     };
     match arguments.output {
         Format::Json => println!("{}", serde_json::to_string(&measured).unwrap_or_default()),
         Format::Text => {
-            let throughput::Measured { commands_per_second, p50_ms, p99_ms, .. } = measured;
+            let throughput::ThroughputMeasurement { commands_per_second, p50_ms, p99_ms, .. } =
+                measured;
             println!(
                 "{commands_per_second} commands/s with {in_flight} in flight over {rtt_ms} ms: p50 \
                  {p50_ms:.1} ms, p99 {p99_ms:.1} ms"
@@ -302,11 +304,17 @@ struct Totals {
     /// Seeds that detected the injected bug, if any.
     caught: Vec<u64>,
     /// Number of seeds that violated each invariant or ended early.
-    found: BTreeMap<String, u64>,
+    violations: BTreeMap<String, u64>,
 }
 
 impl Totals {
-    fn add(&mut self, seed: u64, outcome: &Outcome, mutation: Option<Mutation>, format: Format) {
+    fn add(
+        &mut self,
+        seed: u64,
+        outcome: &SeedOutcome,
+        mutation: Option<Mutation>,
+        format: Format,
+    ) {
         let report = &outcome.report;
         self.seeds += 1;
         self.acknowledged += report.operations_acknowledged;
@@ -326,14 +334,14 @@ impl Totals {
         }
         eprintln!("seed {seed} fails:");
         if let Some(why) = &report.stopped {
-            *self.found.entry("stopped".to_owned()).or_default() += 1;
+            *self.violations.entry("stopped".to_owned()).or_default() += 1;
             eprintln!("  the run was stopped: {why}");
         }
         for (invariant, verdict) in &outcome.verdicts {
             match verdict {
                 Verdict::True => {}
                 Verdict::False { why, at } => {
-                    *self.found.entry(invariant.to_string()).or_default() += 1;
+                    *self.violations.entry(invariant.to_string()).or_default() += 1;
                     eprintln!("  {invariant}: false at {at}: {why}");
                 }
                 Verdict::Unknown { why } => eprintln!("  {invariant}: unknown: {why}"),
@@ -358,7 +366,7 @@ impl Totals {
             self.acknowledged,
             faults.join(", ")
         );
-        let found: Vec<_> = self.found.iter().map(|(who, n)| format!("{who} {n}")).collect();
+        let found: Vec<_> = self.violations.iter().map(|(who, n)| format!("{who} {n}")).collect();
         if !found.is_empty() {
             println!("found by: {}; seeds: {:?}", found.join(", "), self.failed);
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 #[cfg(any(debug_assertions, feature = "mutations"))]
 use node::replica::VoterMutation;
 
-use crate::checks::{Bounds, Invariant, Verdict, judge_so_far};
+use crate::checks::{Bounds, Invariant, Verdict, check_so_far};
 use crate::history::History;
 use crate::report::Report;
 use crate::sim::log::Mutations;
@@ -55,32 +55,32 @@ pub enum Mutation {
 
 /// The symptom that a bug must produce. Any other failure may have an unrelated cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Catch {
+pub enum Symptom {
     /// The invariant is violated.
-    Fails(Invariant),
+    Violation(Invariant),
     /// A node halts with this message.
-    Stops(&'static str),
+    Halt(&'static str),
 }
 
-impl Catch {
+impl Symptom {
     /// Returns whether `report` shows this symptom. An unknown verdict does not count.
-    pub fn is_in(self, report: &Report) -> bool {
+    pub fn appears_in(self, report: &Report) -> bool {
         match self {
-            Self::Fails(invariant) => {
+            Self::Violation(invariant) => {
                 report.invariants.get(&invariant.to_string()) == Some(&"false")
             }
-            Self::Stops(words) => report.stopped.as_ref().is_some_and(|why| why.contains(words)),
+            Self::Halt(message) => report.stopped.as_ref().is_some_and(|why| why.contains(message)),
         }
     }
 }
 
 impl Mutation {
     /// Returns the symptoms that count as detecting this bug. Any one is sufficient.
-    pub fn caught_by(self) -> &'static [Catch] {
+    pub fn symptoms(self) -> &'static [Symptom] {
         use Invariant::{I4, I5, I6, I8, I9, I11, I12, J2, J3, J4, J7};
         match self {
             Self::RecordsNotWritten | Self::ReplyBeforeFsync | Self::LaterCommitTaken => {
-                &[Catch::Fails(I5)]
+                &[Symptom::Violation(I5)]
             }
             // A restarted node has a vote older than its log, and Raft halts as soon as the node
             // leads or follows with that vote. Two leaders in one term would require a restart
@@ -89,43 +89,43 @@ impl Mutation {
             Self::VoteNotPersisted => &[
                 // Raft reports this when debug assertions are enabled; otherwise a later step
                 // fails.
-                Catch::Stops("must GE last_leader_log_ids"),
-                Catch::Stops("no data to send"),
-                Catch::Stops("can not be owned by the installing leader"),
+                Symptom::Halt("must GE last_leader_log_ids"),
+                Symptom::Halt("no data to send"),
+                Symptom::Halt("can not be owned by the installing leader"),
             ],
-            Self::FenceNotChecked => &[Catch::Fails(I8)],
-            Self::ArrivalResetOnRequeue => &[Catch::Fails(I4)],
+            Self::FenceNotChecked => &[Symptom::Violation(I8)],
+            Self::ArrivalResetOnRequeue => &[Symptom::Violation(I4)],
             // A retry gets a different reply, or the restored state diverges.
-            Self::MemoryNotInSnapshot => &[Catch::Fails(I6), Catch::Fails(I9)],
-            Self::DeadlineInGap | Self::GapNotAnnounced => &[Catch::Fails(I11)],
-            Self::OtherOrder => &[Catch::Fails(I9)],
-            Self::VoteTooEarly | Self::FewerVoters => &[Catch::Fails(I12)],
-            Self::IslandNumbers | Self::TwoSides => &[Catch::Fails(J3)],
-            Self::IslandTally | Self::AdoptRepeats => &[Catch::Fails(J2)],
-            Self::PlacementIgnored | Self::ReturningSiteIdle => &[Catch::Fails(J7)],
+            Self::MemoryNotInSnapshot => &[Symptom::Violation(I6), Symptom::Violation(I9)],
+            Self::DeadlineInGap | Self::GapNotAnnounced => &[Symptom::Violation(I11)],
+            Self::OtherOrder => &[Symptom::Violation(I9)],
+            Self::VoteTooEarly | Self::FewerVoters => &[Symptom::Violation(I12)],
+            Self::IslandNumbers | Self::TwoSides => &[Symptom::Violation(J3)],
+            Self::IslandTally | Self::AdoptRepeats => &[Symptom::Violation(J2)],
+            Self::PlacementIgnored | Self::ReturningSiteIdle => &[Symptom::Violation(J7)],
             // Another site's call is closed twice or altered.
-            Self::OtherCalls => &[Catch::Fails(J2), Catch::Fails(J4)],
+            Self::OtherCalls => &[Symptom::Violation(J2), Symptom::Violation(J4)],
         }
     }
 
     /// Returns whether a run detected this bug.
     pub fn is_caught(self, report: &Report) -> bool {
-        self.caught_by().iter().any(|catch| catch.is_in(report))
+        self.symptoms().iter().any(|catch| catch.appears_in(report))
     }
 
     /// Returns whether the history of an unfinished run already shows this bug.
     pub fn shows_in(self, history: &History, bounds: Bounds) -> bool {
-        self.caught_by().iter().any(|catch| match catch {
-            Catch::Fails(invariant) => {
-                matches!(judge_so_far(*invariant, history, bounds), Verdict::False { .. })
+        self.symptoms().iter().any(|catch| match catch {
+            Symptom::Violation(invariant) => {
+                matches!(check_so_far(*invariant, history, bounds), Verdict::False { .. })
             }
             // A halt ends the run anyway.
-            Catch::Stops(_) => false,
+            Symptom::Halt(_) => false,
         })
     }
 
     /// Returns the part of the bug that applies to the logs of all nodes.
-    pub fn of_log(self) -> Mutations {
+    pub fn log_mutations(self) -> Mutations {
         match self {
             Self::ReplyBeforeFsync => Mutations { reply_before_fsync: true, ..Default::default() },
             Self::VoteNotPersisted => Mutations { vote_not_persisted: true, ..Default::default() },
@@ -135,26 +135,26 @@ impl Mutation {
 
     /// Returns the bandwidth of the links to joining nodes in bytes per second, or `None` for
     /// normal links. `VoteTooEarly` shows only if those nodes lag by many entries.
-    pub fn slow_lines(self) -> Option<u64> {
+    pub fn joiner_bandwidth(self) -> Option<u64> {
         (self == Self::VoteTooEarly).then_some(32_000)
     }
 
     /// Returns the duration of the fault phase, or `None` for the default. A bug that shows only at
     /// the end needs just a short run, since logs are purged every few seconds.
-    pub fn busy(self) -> Option<Duration> {
+    pub fn fault_phase(self) -> Option<Duration> {
         (self == Self::RecordsNotWritten).then_some(Duration::from_secs(10))
     }
 
     /// Returns whether the bug shows only when all nodes lose power at once. Otherwise a node's
     /// peers report what its disk has lost.
-    pub fn needs_a_cut_of_all(self) -> bool {
+    pub fn needs_full_power_cut(self) -> bool {
         self == Self::ReplyBeforeFsync
     }
 
     /// Returns the part of the bug that applies to the leader's voter selection. It shows only with
     /// membership changes.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub fn of_voters(self) -> Option<VoterMutation> {
+    pub fn voter_mutation(self) -> Option<VoterMutation> {
         match self {
             Self::VoteTooEarly => Some(VoterMutation::PromoteEarly),
             Self::FewerVoters => Some(VoterMutation::DemoteUnresponsive),
@@ -164,9 +164,9 @@ impl Mutation {
 
     /// Returns the part of the bug that applies to a node's state machine.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub fn of_centre(self, node: u64) -> Option<acd::Mutation> {
+    pub fn centre_mutation(self, node: u64) -> Option<acd::Mutation> {
         /// The node that diverges from the others.
-        const ODD: u64 = 2;
+        const DIVERGENT_NODE: u64 = 2;
         match self {
             Self::ReplyBeforeFsync
             | Self::VoteNotPersisted
@@ -182,7 +182,7 @@ impl Mutation {
             Self::ArrivalResetOnRequeue => Some(acd::Mutation::ArrivalResetOnRequeue),
             Self::MemoryNotInSnapshot => Some(acd::Mutation::MemoryNotInSnapshot),
             Self::DeadlineInGap => Some(acd::Mutation::DeadlineInGap),
-            Self::OtherOrder => (node == ODD).then_some(acd::Mutation::OtherOrder),
+            Self::OtherOrder => (node == DIVERGENT_NODE).then_some(acd::Mutation::OtherOrder),
             Self::IslandNumbers => Some(acd::Mutation::IslandNumbers),
             Self::IslandTally => Some(acd::Mutation::IslandTally),
             Self::OtherCalls => Some(acd::Mutation::OtherCalls),
@@ -194,11 +194,11 @@ impl Mutation {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::checks::judge;
+    use crate::checks::check_all;
 
     fn report(stopped: Option<&str>, fails: Option<Invariant>) -> Report {
         let history = History::default();
-        let verdicts = judge(&history, Default::default());
+        let verdicts = check_all(&history, Default::default());
         let mut report = Report::new(7, 1, Default::default(), &history, &verdicts);
         report.stopped = stopped.map(str::to_owned);
         if let Some(invariant) = fails {
@@ -209,22 +209,22 @@ mod tests {
 
     #[test]
     fn only_expected_invariant_counts_as_catch() {
-        let catch = Catch::Fails(Invariant::I5);
-        assert!(catch.is_in(&report(None, Some(Invariant::I5))));
-        assert!(catch.is_in(&report(Some("a panic"), Some(Invariant::I5))));
+        let catch = Symptom::Violation(Invariant::I5);
+        assert!(catch.appears_in(&report(None, Some(Invariant::I5))));
+        assert!(catch.appears_in(&report(Some("a panic"), Some(Invariant::I5))));
         assert!(
-            !catch.is_in(&report(None, Some(Invariant::I1))),
+            !catch.appears_in(&report(None, Some(Invariant::I1))),
             "a different invariant does not match"
         );
-        assert!(!catch.is_in(&report(Some("a panic"), None)), "a panic alone does not match");
-        assert!(!catch.is_in(&report(None, None)), "all verdicts are unknown");
+        assert!(!catch.appears_in(&report(Some("a panic"), None)), "a panic alone does not match");
+        assert!(!catch.appears_in(&report(None, None)), "all verdicts are unknown");
     }
 
     #[test]
     fn halt_counts_as_catch_only_with_expected_message() {
-        let catch = Catch::Stops("its vote is older");
-        assert!(catch.is_in(&report(Some("node 1 stopped: its vote is older"), None)));
-        assert!(!catch.is_in(&report(Some("index out of bounds"), Some(Invariant::I5))));
-        assert!(!catch.is_in(&report(None, None)));
+        let catch = Symptom::Halt("its vote is older");
+        assert!(catch.appears_in(&report(Some("node 1 stopped: its vote is older"), None)));
+        assert!(!catch.appears_in(&report(Some("index out of bounds"), Some(Invariant::I5))));
+        assert!(!catch.appears_in(&report(None, None)));
     }
 }

@@ -41,14 +41,14 @@ impl Report {
         history: &History,
         verdicts: &BTreeMap<Invariant, Verdict>,
     ) -> Self {
-        let words = verdicts.iter().map(|(which, verdict)| (which.to_string(), verdict.word()));
+        let labels = verdicts.iter().map(|(which, verdict)| (which.to_string(), verdict.label()));
         Self {
             seed,
             layer,
             operations_acknowledged: history.acknowledged(),
             faults,
             stopped: None,
-            invariants: words.collect(),
+            invariants: labels.collect(),
             history_hash: format!("{:032x}", history.hash()),
             history: None,
             judged_by: &Invariant::ALL,

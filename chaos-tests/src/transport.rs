@@ -14,8 +14,8 @@ use acd::command::{ClusterCommand, Command, ContactCommand, Submission};
 use acd::ids::{NodeId, PrincipalId};
 use futures::stream;
 use node::identity::{client_config, node_name};
-use node::replica::{Ended, Token};
-use node::rpc::{Channel, Dial, Timer};
+use node::replica::{WatchEnd, WatchToken};
+use node::rpc::{Channel, DialConfig, Timer};
 use node::submit::outcome_from_wire;
 use openraft_rt::{AsyncRuntime, Select2};
 use proto::api::v1::SubmitRequest;
@@ -24,8 +24,8 @@ use proto::api::v1::submit_request::Command as Sent;
 
 use crate::cluster::{Cluster, PORT};
 use crate::history::{Outcome, ResumeToken, contacts_of};
-use crate::sim::{Host, Life, Network, NodeRuntime, SimWallClock, World, lock};
-use crate::workload::{Seen, Transport, Watch};
+use crate::sim::{Host, HostLifetime, Network, NodeRuntime, SimWallClock, World, lock};
+use crate::workload::{Transport, Watch, WatchUpdate};
 
 /// Time limit for connecting to a node.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -80,7 +80,7 @@ impl SimTransport {
             return channel.clone();
         }
         let (host, tls) = self.client(principal);
-        let dial = Dial {
+        let dial = DialConfig {
             connector: Arc::new(self.network.connector(host)),
             address: Host::Node(node).address(PORT),
             server_name: node_name(self.cluster.cluster_id(), NodeId(node)),
@@ -106,13 +106,13 @@ impl SimTransport {
         within: Duration,
     ) -> Vec<Outcome> {
         let mut outcomes = vec![Outcome::Unknown; all.len()];
-        let asking = self.ask(node, island, all, &mut outcomes);
+        let asking = self.submit_batch(node, island, all, &mut outcomes);
         let _ = NodeRuntime::timeout(within, asking).await;
         outcomes
     }
 
     /// Submits commands and stores their outcomes until all are known or the connection is lost.
-    async fn ask(
+    async fn submit_batch(
         &self,
         node: u64,
         island: Option<u64>,
@@ -139,26 +139,29 @@ impl SimTransport {
             && let Ok(Some(response)) = responses.message().await
         {
             for (tag, answer) in response.outcomes.into_iter().map(outcome_from_wire) {
-                outcomes[tag as usize - 1] = Outcome::told(answer);
+                outcomes[tag as usize - 1] = Outcome::of_response(answer);
                 open -= 1;
             }
         }
     }
 
     /// Passes a command directly to a node, as if the node had authenticated the client.
-    async fn hand_over(&self, number: u64, submission: Submission) -> Outcome {
+    async fn submit_directly(&self, number: u64, submission: Submission) -> Outcome {
         let running =
             self.cluster.node(number).filter(|_| self.cluster.running().contains(&number));
         let Some(node) = running else { return Outcome::Unavailable };
         let call = async move { node.call(&submission).await };
         // The node may crash meanwhile.
-        self.world.spawn_on(Host::Node(number), call).await.map_or(Outcome::Unknown, Outcome::told)
+        self.world
+            .spawn_on(Host::Node(number), call)
+            .await
+            .map_or(Outcome::Unknown, Outcome::of_response)
     }
 }
 
 /// Returns whether a node must complete this command before proposing it, by adding an erased
 /// customer's hash or looking up a contact's recording.
-fn is_completed_by_nodes(command: &Command) -> bool {
+fn needs_node_completion(command: &Command) -> bool {
     matches!(
         command,
         Command::Cluster(ClusterCommand::Erase { .. })
@@ -170,66 +173,68 @@ impl Transport for SimTransport {
     type Watch = SimWatch;
 
     async fn submit(&self, node: u64, submission: Submission) -> Outcome {
-        if is_completed_by_nodes(&submission.command) {
-            return self.hand_over(node, submission).await;
+        if needs_node_completion(&submission.command) {
+            return self.submit_directly(node, submission).await;
         }
         let mut outcomes = [Outcome::Unknown];
-        self.ask(node, None, &[submission], &mut outcomes).await;
+        self.submit_batch(node, None, &[submission], &mut outcomes).await;
         let [outcome] = outcomes;
         outcome
     }
 
     async fn watch(&self, node: u64, from: Option<ResumeToken>) -> Option<Self::Watch> {
-        let life = self.world.life(Host::Node(node));
+        let lifetime = self.world.lifetime(Host::Node(node));
         let state = self.cluster.node(node)?.state().clone();
         let (inner, listed) = match from {
             None => {
                 let (contacts, watch) = state.watch(contacts_of);
-                let token = ours(watch.token());
-                (Ok(watch), Some(Seen::Listed { token, contacts }))
+                let token = resume_token(watch.token());
+                (Ok(watch), Some(WatchUpdate::Listed { token, contacts }))
             }
             Some(ResumeToken { epoch, index }) => {
-                (state.resume::<NodeRuntime>(Token { epoch, index }).await, None)
+                (state.resume::<NodeRuntime>(WatchToken { epoch, index }).await, None)
             }
         };
         let world = self.world.clone();
-        Some(SimWatch { world, life, inner, listed })
+        Some(SimWatch { world, lifetime, inner, listed })
     }
 }
 
-fn ours(token: Token) -> ResumeToken {
+fn resume_token(token: WatchToken) -> ResumeToken {
     ResumeToken { epoch: token.epoch, index: token.index }
 }
 
 /// A watch that ends with its node's life.
 pub struct SimWatch {
     world: World,
-    life: Life,
-    inner: Result<node::replica::Watch, Ended>,
-    listed: Option<Seen>,
+    lifetime: HostLifetime,
+    inner: Result<node::replica::Watch, WatchEnd>,
+    listed: Option<WatchUpdate>,
 }
 
 impl Watch for SimWatch {
-    async fn next(&mut self) -> Seen {
+    async fn next(&mut self) -> WatchUpdate {
         if let Some(listed) = self.listed.take() {
             return listed;
         }
         let watch = match &mut self.inner {
             Ok(watch) => watch,
-            Err(Ended::Compacted) => return Seen::Compacted,
-            Err(Ended::Behind | Ended::Closed) => return Seen::Ended,
+            Err(WatchEnd::Compacted) => return WatchUpdate::Compacted,
+            Err(WatchEnd::Behind | WatchEnd::Closed) => return WatchUpdate::Ended,
         };
         let next = {
-            let ended = pin!(self.world.ended(self.life));
+            let ended = pin!(self.world.wait_for_end(self.lifetime));
             let next = pin!(watch.next());
             NodeRuntime::select2(ended, next).await
         };
         match next {
-            Select2::First(()) | Select2::Second(Err(Ended::Behind | Ended::Closed)) => Seen::Ended,
-            Select2::Second(Err(Ended::Compacted)) => Seen::Compacted,
+            Select2::First(()) | Select2::Second(Err(WatchEnd::Behind | WatchEnd::Closed)) => {
+                WatchUpdate::Ended
+            }
+            Select2::Second(Err(WatchEnd::Compacted)) => WatchUpdate::Compacted,
             Select2::Second(Ok(entry)) => {
-                let token = ours(watch.token());
-                Seen::Entry { token, events: Arc::new(entry.events.clone()) }
+                let token = resume_token(watch.token());
+                WatchUpdate::Entry { token, events: Arc::new(entry.events.clone()) }
             }
         }
     }

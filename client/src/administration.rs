@@ -43,20 +43,21 @@ impl Client {
     ) -> Result<(Committed, Option<u64>), ClientError> {
         let command = ClusterCommand::TransferLeader { to: to.clone(), stays: None };
         let Some(Group::Cluster(stored::ClusterCommand {
-            command: Some(stored::cluster_command::Command::TransferLeader(wish)),
+            command: Some(stored::cluster_command::Command::TransferLeader(transfer)),
         })) = command_to_stored(&command.into()).command
         else {
-            return Err(no_administration());
+            return Err(not_administrative());
         };
         let id = request.id.clone();
-        let (request, reason) = (Some(self.sign(request)), reason.map(str::to_owned));
-        let ask = api::TransferLeaderRequest { request, reason, to: wish.to };
+        let (request, reason) = (Some(self.attach_elevation(request)), reason.map(str::to_owned));
+        let rpc_request = api::TransferLeaderRequest { request, reason, to: transfer.to };
         let leader = Mutex::new(None);
         let sent = self
             .command(|channel| {
-                let (ask, leader) = (ask.clone(), &leader);
+                let (rpc_request, leader) = (rpc_request.clone(), &leader);
                 async move {
-                    let answer = AdministrationClient::new(channel).transfer_leader(ask).await?;
+                    let answer =
+                        AdministrationClient::new(channel).transfer_leader(rpc_request).await?;
                     let answer = answer.into_inner();
                     *leader.lock().unwrap_or_else(PoisonError::into_inner) = answer.leader;
                     Ok(Response::new(answer.answer.unwrap_or_default()))
@@ -76,11 +77,11 @@ impl Client {
         request: stored::Request,
         reason: Option<&str>,
     ) -> Result<Committed, ClientError> {
-        let (request, reason) = (Some(self.sign(request)), reason.map(str::to_owned));
-        let ask = api::FinalizeUpgradeRequest { request, reason, to };
+        let (request, reason) = (Some(self.attach_elevation(request)), reason.map(str::to_owned));
+        let rpc_request = api::FinalizeUpgradeRequest { request, reason, to };
         self.command(|channel| {
-            let ask = ask.clone();
-            async move { AdministrationClient::new(channel).finalize_upgrade(ask).await }
+            let rpc_request = rpc_request.clone();
+            async move { AdministrationClient::new(channel).finalize_upgrade(rpc_request).await }
         })
         .await
     }
@@ -97,16 +98,16 @@ impl Client {
         reason: &str,
     ) -> Result<Committed, ClientError> {
         let id = request.id.clone();
-        let ask = api::PlayRecordingRequest {
-            request: Some(self.sign(request)),
+        let rpc_request = api::PlayRecordingRequest {
+            request: Some(self.attach_elevation(request)),
             reason: Some(reason.to_owned()),
             contact: contact.as_str().to_owned(),
             phone: phone.as_str().to_owned(),
             site: site.map(|site| site.as_str().to_owned()),
         };
         let sent = self.command(|channel| {
-            let ask = ask.clone();
-            async move { AdministrationClient::new(channel).play_recording(ask).await }
+            let rpc_request = rpc_request.clone();
+            async move { AdministrationClient::new(channel).play_recording(rpc_request).await }
         });
         self.look_up_outcome(id, sent.await).await
     }
@@ -121,14 +122,14 @@ impl Client {
         reason: Option<&str>,
     ) -> Result<Committed, ClientError> {
         let id = request.id.clone();
-        let ask = api::EraseCustomerRequest {
-            request: Some(self.sign(request)),
+        let rpc_request = api::EraseCustomerRequest {
+            request: Some(self.attach_elevation(request)),
             reason: reason.map(str::to_owned),
             customer: customer.to_owned(),
         };
         let sent = self.command(|channel| {
-            let ask = ask.clone();
-            async move { AdministrationClient::new(channel).erase_customer(ask).await }
+            let rpc_request = rpc_request.clone();
+            async move { AdministrationClient::new(channel).erase_customer(rpc_request).await }
         });
         self.look_up_outcome(id, sent.await).await
     }
@@ -154,7 +155,7 @@ impl Client {
         match self.administer_as(request, command, reason).await {
             // Clients may have advanced log time by more than ten minutes since it was last read.
             Err(ClientError::Refused { code, .. }) if code == REQUEST_TOO_OLD => {
-                self.clock.forget();
+                self.clock.reset();
                 let request = self.new_request().await;
                 (request.id.clone(), self.administer_as(request, command, reason).await)
             }
@@ -188,7 +189,7 @@ impl Client {
     ) -> Result<Committed, ClientError> {
         match sent {
             Err(ClientError::Unknown { last }) => match self.outcome_of(id).await {
-                Ok(Some(known)) => known,
+                Ok(Some(stored_outcome)) => stored_outcome,
                 Ok(None) => {
                     let last = format!("{last}; the cluster has no record of the request yet");
                     Err(ClientError::Unknown { last })
@@ -196,7 +197,7 @@ impl Client {
                 // A failed lookup says nothing about the command's outcome.
                 Err(_) => Err(ClientError::Unknown { last }),
             },
-            known => known,
+            stored_outcome => stored_outcome,
         }
     }
 
@@ -208,12 +209,12 @@ impl Client {
         &self,
         id: Bytes,
     ) -> Result<Option<Result<Committed, ClientError>>, ClientError> {
-        let ask = api::GetOutcomeRequest { linearizable: true, id };
-        let told = self.read(|channel| {
-            let ask = ask.clone();
-            async move { reads(channel).get_outcome(ask).await }
+        let rpc_request = api::GetOutcomeRequest { linearizable: true, id };
+        let response = self.read(|channel| {
+            let rpc_request = rpc_request.clone();
+            async move { reads(channel).get_outcome(rpc_request).await }
         });
-        Ok(known(told.await?))
+        Ok(stored_outcome(response.await?))
     }
 
     /// Like [`outcome_of`](Self::outcome_of), on behalf of the request's owner. Also updates the
@@ -223,14 +224,14 @@ impl Client {
         owner: &Bearer,
         id: Bytes,
     ) -> Result<Option<Result<Committed, ClientError>>, ClientError> {
-        let ask = api::GetOutcomeRequest { linearizable: true, id };
-        let told = self.read(|channel| {
-            let ask = owner.request(ask.clone());
-            async move { reads(channel).get_outcome(ask).await }
+        let rpc_request = api::GetOutcomeRequest { linearizable: true, id };
+        let response = self.read(|channel| {
+            let rpc_request = owner.request(rpc_request.clone());
+            async move { reads(channel).get_outcome(rpc_request).await }
         });
-        let told = told.await?;
-        self.clock.note(&told);
-        Ok(known(told))
+        let response = response.await?;
+        self.clock.observe(&response);
+        Ok(stored_outcome(response))
     }
 
     async fn send(
@@ -239,8 +240,8 @@ impl Client {
         command: &Command,
         reason: Option<&str>,
     ) -> Result<Committed, ClientError> {
-        let (request, reason) = (self.sign(request), reason.map(str::to_owned));
-        let command = command_to_stored(command).command.ok_or_else(no_administration)?;
+        let (request, reason) = (self.attach_elevation(request), reason.map(str::to_owned));
+        let command = command_to_stored(command).command.ok_or_else(not_administrative)?;
         let send = |channel| {
             administer_at(channel, None, request.clone(), reason.clone(), command.clone())
         };
@@ -285,13 +286,13 @@ pub async fn administer_at(
 }
 
 /// Extracts the stored outcome of a request, or `None` if the cluster does not know it (yet).
-fn known(told: api::GetOutcomeResponse) -> Option<Result<Committed, ClientError>> {
-    match told.answer.map(outcome) {
-        Some(Outcome::Known(known)) => Some(known),
-        Some(Outcome::Open { .. }) | None => None,
+fn stored_outcome(response: api::GetOutcomeResponse) -> Option<Result<Committed, ClientError>> {
+    match response.answer.map(outcome) {
+        Some(Outcome::Final(stored_outcome)) => Some(stored_outcome),
+        Some(Outcome::Unknown { .. }) | None => None,
     }
 }
 
-fn no_administration() -> ClientError {
+fn not_administrative() -> ClientError {
     ClientError::Failed { code: Code::InvalidArgument, message: NOT_ADMIN_COMMAND.to_owned() }
 }

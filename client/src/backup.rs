@@ -8,7 +8,7 @@ use proto::api::v1::backups_client::BackupsClient;
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Streaming};
 
-use super::{Client, ClientError, failed, is_elsewhere, is_too_early, words};
+use super::{Client, ClientError, can_retry_elsewhere, failed, format_status, is_retry_later};
 
 /// Timeout for the first chunk, which is long because the node first writes out its state.
 const FIRST_CHUNK_TIMEOUT: Duration = Duration::from_secs(150);
@@ -72,28 +72,28 @@ impl Client {
             are_all_too_early = true;
             for (endpoint, channel) in self.nodes() {
                 // Use a new request per node, so that each node's backup gets its own audit entry.
-                let ask = api::SaveBackupRequest {
+                let rpc_request = api::SaveBackupRequest {
                     passphrase: passphrase.map(str::to_owned),
-                    request: Some(self.sign(self.new_request().await)),
+                    request: Some(self.attach_elevation(self.new_request().await)),
                     reason: reason.map(str::to_owned),
                 };
                 let mut client = BackupsClient::new(channel.clone());
-                let begun = timeout(FIRST_CHUNK_TIMEOUT, async {
-                    let mut stream = client.save(ask).await?.into_inner();
+                let started = timeout(FIRST_CHUNK_TIMEOUT, async {
+                    let mut stream = client.save(rpc_request).await?.into_inner();
                     let first = stream.message().await?;
                     Ok((stream, first))
                 });
-                match begun.await {
+                match started.await {
                     Ok(Ok((stream, first))) => {
                         let first = first.map(|piece| piece.bytes);
                         return Ok(Backup { endpoint: endpoint.to_owned(), stream, first });
                     }
-                    Ok(Err(status)) if is_elsewhere(&status) => {
+                    Ok(Err(status)) if can_retry_elsewhere(&status) => {
                         let has_no_key = status.message().contains(NO_CA_KEY);
                         *lacks_key |= has_no_key;
                         // Another round would not help in either case.
-                        are_all_too_early &= has_no_key || is_too_early(status.metadata());
-                        last.push_str(&format!("{endpoint}: {}; ", words(&status)));
+                        are_all_too_early &= has_no_key || is_retry_later(status.metadata());
+                        last.push_str(&format!("{endpoint}: {}; ", format_status(&status)));
                     }
                     Ok(Err(status)) => return Err(failed(&status)),
                     Err(_) => {
@@ -121,6 +121,7 @@ impl Backup {
     }
 
     /// Returns the next chunk, or `None` once the backup is complete.
+    #[doc(alias = "next_chunk")]
     pub async fn piece(&mut self) -> Result<Option<Bytes>, ClientError> {
         if let Some(first) = self.first.take() {
             return Ok(Some(first));

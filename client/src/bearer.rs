@@ -6,8 +6,8 @@ use std::net::IpAddr;
 use acd::ssh_key::PublicKey;
 use tonic::Request;
 
-use super::ProgramKey;
-use super::program_key::{carried, derive_hex, is_secret, sha256};
+use super::ApiKey;
+use super::api_key::{bearer_request, derive_hex, is_secret, sha256};
 
 /// The prefix of session secrets.
 const PREFIX: &str = "qs_";
@@ -40,7 +40,7 @@ impl SessionSecret {
 
     /// Creates a request authenticated as the session's owner, to send over a gateway's connection.
     pub fn request<T>(&self, message: T) -> Request<T> {
-        carried(&self.0, message)
+        bearer_request(&self.0, message)
     }
 }
 
@@ -48,13 +48,13 @@ impl SessionSecret {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Bearer {
     /// An integration's API key.
-    Program(ProgramKey),
+    Program(ApiKey),
     /// A person's sign-in session.
     Person(SessionSecret),
 }
 
-impl From<&ProgramKey> for Bearer {
-    fn from(key: &ProgramKey) -> Self {
+impl From<&ApiKey> for Bearer {
+    fn from(key: &ApiKey) -> Self {
         Self::Program(key.clone())
     }
 }
@@ -82,6 +82,7 @@ impl Bearer {
 
     /// Attaches the address from which the owner called the gateway. Has no effect on a session,
     /// which already records its sign-in address.
+    #[doc(alias = "with_source_address")]
     pub fn used_from(self, address: IpAddr) -> Self {
         match self {
             Self::Program(key) => Self::Program(key.used_from(address)),
@@ -122,9 +123,9 @@ mod tests {
             request.metadata().get("authorization").unwrap(),
             &*format!("Bearer qs_{digits}")
         );
-        for wrong in ["", "qs_", "qs_a b", &format!("qc_{digits}"), &format!("qs_{digits}\n")] {
-            assert_eq!(SessionSecret::parse(wrong), None, "{wrong:?}");
+        for invalid in ["", "qs_", "qs_a b", &format!("qc_{digits}"), &format!("qs_{digits}\n")] {
+            assert_eq!(SessionSecret::parse(invalid), None, "{invalid:?}");
         }
-        assert_eq!(ProgramKey::parse(secret.reveal()), None);
+        assert_eq!(ApiKey::parse(secret.reveal()), None);
     }
 }

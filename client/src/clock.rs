@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-use super::rounds::ReadRetry;
+use super::retry::ReadRetry;
 use super::{Client, ClientError, Fresh, is_current, new_request, reads};
 
 /// Timeout for one node to report the time before the next node is queried.
@@ -35,14 +35,14 @@ pub(super) struct ClusterClock(Arc<Mutex<Option<i64>>>);
 
 impl ClusterClock {
     /// Updates the offset from a response that has just arrived.
-    pub(super) fn note(&self, answer: &impl Fresh) {
+    pub(super) fn observe(&self, answer: &impl Fresh) {
         if let Some(freshness) = answer.freshness().filter(|_| is_current(answer)) {
             let ahead = freshness.now_ms.cast_signed().wrapping_sub(wall_ms().cast_signed());
             *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(ahead);
         }
     }
 
-    pub(super) fn forget(&self) {
+    pub(super) fn reset(&self) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
 
@@ -71,11 +71,11 @@ impl Client {
     /// Uses the cluster's clock, or the local clock if clients control the cluster's time, as in a
     /// replay.
     pub async fn new_dated_request(&self) -> stored::Request {
-        let told = self.query_log_time(|node| async move {
-            let ask = api::GetClusterRequest { linearizable: false };
-            reads(node).get_cluster(ask).await
+        let response = self.query_log_time(|node| async move {
+            let query = api::GetClusterRequest { linearizable: false };
+            reads(node).get_cluster(query).await
         });
-        let cluster = told.await.and_then(|told| told.cluster);
+        let cluster = response.await.and_then(|response| response.cluster);
         match cluster.is_some_and(|cluster| cluster.replay) {
             true => new_request(),
             false => self.timestamped_request(),
@@ -85,8 +85,8 @@ impl Client {
     fn timestamped_request(&self) -> stored::Request {
         let (request, ahead) = (new_request(), self.clock.offset_ms().unwrap_or_default());
         let issued_at_ms = request.issued_at_ms.saturating_add_signed(ahead);
-        let id = match &self.act {
-            Some(act) => [&act[..], &request.id[act.len()..]].concat().into(),
+        let id = match &self.request_id_prefix {
+            Some(action) => [&action[..], &request.id[action.len()..]].concat().into(),
             None => request.id,
         };
         stored::Request { id, issued_at_ms, elevation: None }
@@ -99,30 +99,30 @@ impl Client {
             return;
         }
         // The cheapest read whose response carries freshness.
-        let told = self.query_log_time(|node| async move {
+        let response = self.query_log_time(|node| async move {
             reads(node).list_drills(api::ListDrillsRequest::default()).await
         });
-        drop(told.await);
+        drop(response.await);
     }
 
     /// Queries each node once for log time. Returns the first response that carries it, if any.
-    async fn query_log_time<T, F>(&self, ask: impl Fn(Channel) -> F) -> Option<T>
+    async fn query_log_time<T, F>(&self, query: impl Fn(Channel) -> F) -> Option<T>
     where
         T: Fresh,
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        let begun = Instant::now();
+        let started = Instant::now();
         let mut reading = ReadRetry::new(self);
-        while begun.elapsed() < CLOCK_SYNC_TIMEOUT
+        while started.elapsed() < CLOCK_SYNC_TIMEOUT
             && let Ok(Some((node, until))) = reading.next_node()
         {
             let until = until.min(Instant::now() + CLOCK_QUERY_TIMEOUT);
-            match reading.answer(until, ask(node)).await {
-                Some(Ok(told)) => {
-                    let told = told.into_inner();
-                    self.clock.note(&told);
+            match reading.answer(until, query(node)).await {
+                Some(Ok(response)) => {
+                    let response = response.into_inner();
+                    self.clock.observe(&response);
                     if self.clock.offset_ms().is_some() {
-                        return Some(told);
+                        return Some(response);
                     }
                 }
                 // Try the next node.
@@ -140,7 +140,7 @@ impl Client {
             return ClientError::Refused { code, message };
         }
         self.sync_clock().await;
-        let said = match self.clock.offset_ms() {
+        let description = match self.clock.offset_ms() {
             // The clocks agree, so the request really is that old.
             Some(ahead) if ahead.unsigned_abs() < CLOCK_OFFSET_MS_MIN => {
                 return ClientError::Refused { code, message };
@@ -152,6 +152,6 @@ impl Client {
             }
             None => "compare this machine's clock with the cluster's".to_owned(),
         };
-        ClientError::Refused { code, message: format!("{message}; {said}") }
+        ClientError::Refused { code, message: format!("{message}; {description}") }
     }
 }

@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 use tonic::transport::Channel;
 use tonic::{Response, Status, Streaming};
 
-use super::{Client, ClientError, Committed, failed, is_elsewhere, words};
+use super::{Client, ClientError, Committed, can_retry_elsewhere, failed, format_status};
 
 /// Maximum number of commands in flight on one stream. At this limit the node applies backpressure.
 pub const IN_FLIGHT_MAX: usize = 4_096;
@@ -113,7 +113,9 @@ impl Outcomes {
                 Ok(outcomes.map(|o| (o.tag, o.answer.unwrap_or_default())).collect())
             }
             Ok(None) => Err(stream_ended_error("the node closed the command stream".to_owned())),
-            Err(status) if is_elsewhere(&status) => Err(stream_ended_error(words(&status))),
+            Err(status) if can_retry_elsewhere(&status) => {
+                Err(stream_ended_error(format_status(&status)))
+            }
             Err(status) => Err(failed(&status)),
         }
     }

@@ -12,6 +12,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 /// Rounds a ratio to four decimal places. Returns `None` if there is no data.
+#[doc(alias = "fraction")]
 pub fn share(ratio: Ratio) -> Option<f64> {
     ratio.scaled(10_000).map(|scaled| scaled as f64 / 10_000.0)
 }

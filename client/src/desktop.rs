@@ -25,8 +25,8 @@ use tonic::{Status, Streaming};
 
 use super::endpoint::{self, Endpoint, EndpointState, PlacementFeed, STALLED_REASON};
 use super::islands::{NodeAdvice, Placement};
-use super::outbox::{Outbox, StreamId, has_room};
-use super::{ClientError, Committed, SessionSecret, answer_bytes_max, words};
+use super::outbox::{Outbox, StreamId, wait_for_capacity};
+use super::{ClientError, Committed, SessionSecret, answer_bytes_max, format_status};
 
 /// Maximum number of requests in flight, matching a node's limit per session.
 const IN_FLIGHT_MAX: usize = 64;
@@ -40,7 +40,7 @@ const SESSION_MOVE_DELAY: Duration = Duration::from_secs(3);
 
 /// An event from a `Desktop`.
 #[derive(Debug)]
-pub enum DesktopNews {
+pub enum DesktopUpdate {
     /// A session was opened, or the node resent the full state. Replaces all earlier state.
     Opened {
         /// Log index of this state.
@@ -111,7 +111,7 @@ struct OpenedSession {
     requests: mpsc::Sender<api::DesktopRequest>,
     events: Streaming<api::DesktopEvent>,
     index: u64,
-    all: Opened,
+    opened: Opened,
 }
 
 /// A session that is being opened.
@@ -123,7 +123,7 @@ struct OpeningSession {
     is_advised: bool,
     /// Whether the node was a relay when the login was sent.
     is_relayed: bool,
-    begun: BoxFuture<'static, Result<OpenedSession, String>>,
+    future: BoxFuture<'static, Result<OpenedSession, String>>,
 }
 
 /// An agent desktop client.
@@ -134,11 +134,11 @@ pub struct Desktop {
     endpoints: Vec<EndpointState>,
     placement: PlacementFeed,
     session: Option<Session>,
-    sessions_had: u64,
+    session_count: u64,
     opening: Option<OpeningSession>,
-    is_over: bool,
+    is_ended: bool,
     outbox: Outbox<Request>,
-    news: VecDeque<DesktopNews>,
+    updates: VecDeque<DesktopUpdate>,
 }
 
 impl Desktop {
@@ -146,18 +146,18 @@ impl Desktop {
     ///
     /// [`next`](Self::next) opens the first session, at the first endpoint that works. After an
     /// unresponsive endpoint, another site is tried.
-    pub fn new(agent: &str, endpoints: Vec<Endpoint>, patience: Duration) -> Self {
+    pub fn new(agent: &str, endpoints: Vec<Endpoint>, request_timeout: Duration) -> Self {
         Self {
             agent: agent.to_owned(),
             secret: None,
             endpoints: endpoints.into_iter().map(EndpointState::new).collect(),
             placement: PlacementFeed::default(),
             session: None,
-            sessions_had: 0,
+            session_count: 0,
             opening: None,
-            is_over: false,
-            outbox: Outbox::new(patience, IN_FLIGHT_MAX, PENDING_MAX),
-            news: VecDeque::new(),
+            is_ended: false,
+            outbox: Outbox::new(request_timeout, IN_FLIGHT_MAX, PENDING_MAX),
+            updates: VecDeque::new(),
         }
     }
 
@@ -181,6 +181,7 @@ impl Desktop {
 
     /// Cancels a request before its timeout, so that it is not sent again, and returns its outcome.
     /// Returns `None` if [`next`](Self::next) has reported or will report the outcome.
+    #[doc(alias = "cancel")]
     pub fn give_up(&mut self, tag: u64) -> Option<Result<Committed, ClientError>> {
         self.outbox.give_up(tag).map(|(_, _, result)| result)
     }
@@ -210,7 +211,7 @@ impl Desktop {
 
     /// Switches to other nodes, from the cluster to an [island](crate::islands) or back. Drops the
     /// session immediately and resends unanswered requests in the next session.
-    pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
+    pub fn switch_endpoints(&mut self, endpoints: Vec<Endpoint>) {
         self.opening = None;
         if let Some(session) = self.session.take() {
             self.outbox.lost(session.id, "the desktop switched to other nodes");
@@ -219,14 +220,20 @@ impl Desktop {
         self.placement.invalidate();
     }
 
+    /// Former name of [`Self::switch_endpoints`].
+    #[deprecated(since = "0.1.5", note = "renamed to `switch_endpoints`")]
+    pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
+        self.switch_endpoints(endpoints)
+    }
+
     /// Allows a new session after one has ended.
     pub fn reopen(&mut self) {
-        self.is_over = false;
+        self.is_ended = false;
     }
 
     /// Waits for the next event. This future also drives the session and sends requests, so it must
     /// be polled. Cancel safe.
-    pub async fn next(&mut self) -> DesktopNews {
+    pub async fn next(&mut self) -> DesktopUpdate {
         loop {
             if self.placement.apply(&mut self.endpoints) {
                 self.leave_stalled_nodes();
@@ -235,29 +242,29 @@ impl Desktop {
                         self.endpoints[session.endpoint].advice == NodeAdvice::Relay;
                 }
             }
-            if let Some(news) = self.news.pop_front() {
+            if let Some(news) = self.updates.pop_front() {
                 return news;
             }
             let now = Instant::now();
             if let Some((tag, request, result)) = self.outbox.expired(now) {
-                return DesktopNews::Answered { tag, request, result };
+                return DesktopUpdate::Answered { tag, request, result };
             }
-            if self.silent_at().is_some_and(|at| at <= now) {
+            if self.response_deadline().is_some_and(|at| at <= now) {
                 self.drop_broken_session("the node is not responding".to_owned());
                 continue;
             }
             let may_open = self.open_session(now).or_else(|| self.follow_placement_advice(now));
             self.send(now);
-            let silent_at = self.silent_at();
+            let silent_at = self.response_deadline();
             let wake = self.outbox.next_due().into_iter().chain(may_open).chain(silent_at).min();
             let is_full = self.session.is_some() && self.outbox.next(now).is_some();
             let (session, opening) = (&mut self.session, &mut self.opening);
             let requests = session.as_ref().map(|session| session.requests.clone());
             tokio::select! {
                 message = next_message(session) => self.handle_message(message),
-                begun = next_opened_session(opening) => self.begun(begun),
+                opened = next_opened_session(opening) => self.on_opened(opened),
                 () = self.placement.changed() => {}
-                () = has_room(requests), if is_full => {}
+                () = wait_for_capacity(requests), if is_full => {}
                 () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
             }
         }
@@ -269,14 +276,14 @@ impl Desktop {
     /// response is outstanding or there is no other node.
     ///
     /// The next session has a new epoch, which fences late requests if the node resumes.
-    fn silent_at(&self) -> Option<Instant> {
+    fn response_deadline(&self) -> Option<Instant> {
         let session = self.session.as_ref().filter(|_| self.endpoints.len() > 1)?;
         self.outbox.silent_at(session.id)
     }
 
     /// Opens a session if there is none. Returns the retry time if all endpoints are in backoff.
     fn open_session(&mut self, now: Instant) -> Option<Instant> {
-        if self.session.is_some() || self.opening.is_some() || self.is_over {
+        if self.session.is_some() || self.opening.is_some() || self.is_ended {
             return None;
         }
         match endpoint::next(&self.endpoints, now) {
@@ -285,8 +292,9 @@ impl Desktop {
                 None
             }
             None => {
-                let usable = self.endpoints.iter().filter(|tried| !tried.is_stalled());
-                usable.map(|tried| tried.not_before).min()
+                let usable =
+                    self.endpoints.iter().filter(|endpoint_state| !endpoint_state.is_stalled());
+                usable.map(|endpoint_state| endpoint_state.not_before).min()
             }
         }
     }
@@ -314,9 +322,11 @@ impl Desktop {
             return None;
         }
         let endpoints = self.endpoints.iter().enumerate();
-        let preferred = endpoints.filter(|(_, tried)| tried.advice.is_preferred());
-        let (endpoint, tried) = preferred.min_by_key(|(_, tried)| tried.not_before)?;
-        let due = tried.not_before.max(session.opened_at + SESSION_MOVE_DELAY);
+        let preferred =
+            endpoints.filter(|(_, endpoint_state)| endpoint_state.advice.is_preferred());
+        let (endpoint, endpoint_state) =
+            preferred.min_by_key(|(_, endpoint_state)| endpoint_state.not_before)?;
+        let due = endpoint_state.not_before.max(session.opened_at + SESSION_MOVE_DELAY);
         if now < due {
             return Some(due);
         }
@@ -328,8 +338,8 @@ impl Desktop {
         let channel = self.endpoints[endpoint].node.channel.clone();
         let open = Request::Open(Open { agent: self.agent.clone() });
         let secret = self.secret.clone();
-        let says_within = endpoint::patience(&self.endpoints, endpoint);
-        let begun = async move {
+        let says_within = endpoint::first_response_timeout(&self.endpoints, endpoint);
+        let opened = async move {
             let (requests, waiting) = mpsc::channel(IN_FLIGHT_MAX);
             let first = api::DesktopRequest { tag: 0, request: Some(open) };
             requests.try_send(first).map_err(|error| error.to_string())?;
@@ -344,14 +354,15 @@ impl Desktop {
                 DesktopClient::new(channel).max_decoding_message_size(answer_bytes_max());
             // The response headers arrive immediately, even if the login is queued.
             let events = timeout(says_within, client.session(sent)).await;
-            let events =
-                events.map_err(|_| "the node did not respond")?.map_err(|status| words(&status))?;
+            let events = events
+                .map_err(|_| "the node did not respond")?
+                .map_err(|status| format_status(&status))?;
             let mut events = events.into_inner();
-            let first = events.message().await.map_err(|status| words(&status))?;
+            let first = events.message().await.map_err(|status| format_status(&status))?;
             let first = first.ok_or("the node closed the session immediately")?;
             match first.event {
                 Some(Event::Opened(all)) => {
-                    Ok(OpenedSession { requests, events, index: first.index, all })
+                    Ok(OpenedSession { requests, events, index: first.index, opened: all })
                 }
                 Some(Event::Ended(Ended { why, .. })) => {
                     Err(format!("the session ended immediately: {}", decode_why(why).as_str_name()))
@@ -359,28 +370,28 @@ impl Desktop {
                 _ => Err("unexpected first message from the node".to_owned()),
             }
         };
-        let begun = timeout(OPEN_TIMEOUT, begun)
-            .map(|begun| begun.unwrap_or_else(|_| Err("timed out".to_owned())));
+        let opened = timeout(OPEN_TIMEOUT, opened)
+            .map(|opened| opened.unwrap_or_else(|_| Err("timed out".to_owned())));
         self.opening = Some(OpeningSession {
             endpoint,
             since: Instant::now(),
             is_advised,
             is_relayed: self.endpoints[endpoint].advice == NodeAdvice::Relay,
-            begun: begun.boxed(),
+            future: opened.boxed(),
         });
     }
 
-    fn begun(&mut self, begun: Result<OpenedSession, String>) {
+    fn on_opened(&mut self, opened: Result<OpenedSession, String>) {
         let Some(OpeningSession { endpoint, since, is_advised, is_relayed, .. }) =
             self.opening.take()
         else {
             return;
         };
-        match begun {
-            Ok(OpenedSession { requests, events, index, all }) => {
-                endpoint::found(&mut self.endpoints);
-                self.sessions_had += 1;
-                let id = StreamId(self.sessions_had);
+        match opened {
+            Ok(OpenedSession { requests, events, index, opened: all }) => {
+                endpoint::reset_failures(&mut self.endpoints);
+                self.session_count += 1;
+                let id = StreamId(self.session_count);
                 let session = Session {
                     id,
                     endpoint,
@@ -392,8 +403,8 @@ impl Desktop {
                 if let Some(before) = self.session.replace(session) {
                     self.outbox.lost(before.id, "replaced by another session");
                 }
-                self.is_over = false;
-                self.news.push_back(DesktopNews::Opened { index, endpoint, all });
+                self.is_ended = false;
+                self.updates.push_back(DesktopUpdate::Opened { index, endpoint, all });
             }
             Err(why) => {
                 self.endpoints[endpoint].not_opened(since.elapsed());
@@ -401,7 +412,7 @@ impl Desktop {
                     return;
                 }
                 let address = self.endpoints[endpoint].node.address.clone();
-                self.news.push_back(DesktopNews::Broken { endpoint: address, why });
+                self.updates.push_back(DesktopUpdate::Broken { endpoint: address, why });
             }
         }
     }
@@ -412,10 +423,10 @@ impl Desktop {
         self.outbox.lost(session.id, &why);
         self.endpoints[session.endpoint].failed(Instant::now());
         let address = self.endpoints[session.endpoint].node.address.clone();
-        self.news.push_back(DesktopNews::Broken { endpoint: address, why });
+        self.updates.push_back(DesktopUpdate::Broken { endpoint: address, why });
     }
 
-    fn ended(&mut self, why: Why, by: Option<String>) {
+    fn on_ended(&mut self, why: Why, by: Option<String>) {
         match why {
             Why::Unspecified | Why::Lost | Why::NodeEnding => {
                 self.drop_broken_session(format!("the session has ended: {}", why.as_str_name()));
@@ -430,8 +441,8 @@ impl Desktop {
                 if let Some(session) = self.session.take() {
                     self.outbox.lost(session.id, "the session has ended");
                 }
-                self.is_over = true;
-                self.news.push_back(DesktopNews::Over { why, by });
+                self.is_ended = true;
+                self.updates.push_back(DesktopUpdate::Over { why, by });
             }
         }
     }
@@ -459,7 +470,7 @@ impl Desktop {
         let (index, event) = match message {
             Ok(Some(api::DesktopEvent { index, event })) => (index, event),
             Ok(None) => return self.drop_broken_session("the node closed the session".to_owned()),
-            Err(status) => return self.drop_broken_session(words(&status)),
+            Err(status) => return self.drop_broken_session(format_status(&status)),
         };
         let news = match event {
             Some(Event::Answered(Answered { tag, answer })) => {
@@ -473,21 +484,23 @@ impl Desktop {
                     return;
                 };
                 let is_out = matches!(request, Request::LogOut(_)) && result.is_ok();
-                self.news.push_back(DesktopNews::Answered { tag, request, result });
+                self.updates.push_back(DesktopUpdate::Answered { tag, request, result });
                 if is_out {
-                    self.ended(Why::LoggedOut, None);
+                    self.on_ended(Why::LoggedOut, None);
                 }
                 return;
             }
-            Some(Event::Opened(all)) => DesktopNews::Opened { index, endpoint, all },
-            Some(Event::Changed(item)) => DesktopNews::Changed { index, item },
-            Some(Event::Gone(gone)) => DesktopNews::Gone { index, gone },
-            Some(Event::Standing(standing)) => DesktopNews::Standing { index, standing },
-            Some(Event::Ended(Ended { why, by })) => return self.ended(decode_why(why), by),
+            Some(Event::Opened(all)) => DesktopUpdate::Opened { index, endpoint, all },
+            Some(Event::Changed(item)) => DesktopUpdate::Changed { index, item },
+            Some(Event::Gone(gone)) => DesktopUpdate::Gone { index, gone },
+            Some(Event::Standing(presence)) => {
+                DesktopUpdate::Standing { index, standing: presence }
+            }
+            Some(Event::Ended(Ended { why, by })) => return self.on_ended(decode_why(why), by),
             // Ignore events from a newer API version.
             None => return,
         };
-        self.news.push_back(news);
+        self.updates.push_back(news);
     }
 }
 
@@ -506,7 +519,7 @@ async fn next_opened_session(
     opening: &mut Option<OpeningSession>,
 ) -> Result<OpenedSession, String> {
     match opening {
-        Some(opening) => opening.begun.as_mut().await,
+        Some(opening) => opening.future.as_mut().await,
         None => std::future::pending().await,
     }
 }

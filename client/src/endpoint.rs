@@ -45,7 +45,7 @@ pub(super) struct EndpointState {
     /// End of the backoff.
     pub not_before: Instant,
     /// Time at which the node was last unresponsive. Cleared when any stream opens.
-    silent_at: Option<Instant>,
+    unresponsive_at: Option<Instant>,
     /// The latest placement advice for the node.
     pub advice: NodeAdvice,
 }
@@ -56,7 +56,7 @@ impl EndpointState {
             node,
             failures: 0,
             not_before: Instant::now(),
-            silent_at: None,
+            unresponsive_at: None,
             advice: NodeAdvice::Neutral,
         }
     }
@@ -80,7 +80,7 @@ impl EndpointState {
         let now = Instant::now();
         self.failed(now);
         if took >= UNRESPONSIVE_THRESHOLD {
-            self.silent_at = Some(now);
+            self.unresponsive_at = Some(now);
         }
     }
 
@@ -112,10 +112,12 @@ impl PlacementFeed {
         let changed = self.0.as_mut().filter(|feed| feed.has_changed().unwrap_or(false));
         let Some(feed) = changed else { return false };
         let placement = feed.borrow_and_update();
-        let advice = |tried: &EndpointState| placement.advice(&tried.node.address);
-        let applies = endpoints.iter().any(|tried| advice(tried).is_preferred());
-        for tried in endpoints {
-            tried.advice = if applies { advice(tried) } else { NodeAdvice::Neutral };
+        let advice =
+            |endpoint_state: &EndpointState| placement.advice(&endpoint_state.node.address);
+        let applies = endpoints.iter().any(|endpoint_state| advice(endpoint_state).is_preferred());
+        for endpoint_state in endpoints {
+            endpoint_state.advice =
+                if applies { advice(endpoint_state) } else { NodeAdvice::Neutral };
         }
         true
     }
@@ -136,24 +138,34 @@ impl PlacementFeed {
 /// Preferred endpoints come first. Ties go to the first endpoint at a responsive site, then to the
 /// site that was unresponsive least recently.
 pub(super) fn next(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
-    let city_silent_at = |site: &str| {
-        endpoints.iter().filter(|tried| tried.node.site == site).filter_map(|t| t.silent_at).max()
+    let site_silent_at = |site: &str| {
+        endpoints
+            .iter()
+            .filter(|endpoint_state| endpoint_state.node.site == site)
+            .filter_map(|t| t.unresponsive_at)
+            .max()
     };
     let rested = (0..endpoints.len()).filter(|at| endpoints[*at].is_rested(now));
     rested.filter(|at| !endpoints[*at].is_stalled()).min_by_key(|at| {
-        let tried = &endpoints[*at];
-        let is_fallback = !tried.advice.is_preferred();
-        (is_fallback, city_silent_at(&tried.node.site), tried.silent_at, *at)
+        let endpoint_state = &endpoints[*at];
+        let is_fallback = !endpoint_state.advice.is_preferred();
+        (
+            is_fallback,
+            site_silent_at(&endpoint_state.node.site),
+            endpoint_state.unresponsive_at,
+            *at,
+        )
     })
 }
 
 /// Returns the timeout for an endpoint's first response.
-pub(super) fn patience(endpoints: &[EndpointState], at: usize) -> Duration {
+pub(super) fn first_response_timeout(endpoints: &[EndpointState], at: usize) -> Duration {
     let failed = |site: &str| {
-        let mut there = endpoints.iter().filter(|tried| tried.node.site == site);
-        there.any(|tried| tried.failures > 0)
+        let mut same_site =
+            endpoints.iter().filter(|endpoint_state| endpoint_state.node.site == site);
+        same_site.any(|endpoint_state| endpoint_state.failures > 0)
     };
-    let is_better = |tried: &EndpointState| !failed(&tried.node.site);
+    let is_better = |endpoint_state: &EndpointState| !failed(&endpoint_state.node.site);
     match failed(&endpoints[at].node.site) && endpoints.iter().any(is_better) {
         true => SAME_SITE_RESPONSE_TIMEOUT,
         false => FIRST_RESPONSE_TIMEOUT,
@@ -162,9 +174,9 @@ pub(super) fn patience(endpoints: &[EndpointState], at: usize) -> Duration {
 
 /// Resets all failure history after a stream has opened, so that the next search starts from the
 /// first endpoint.
-pub(super) fn found(endpoints: &mut [EndpointState]) {
-    for tried in endpoints {
-        tried.worked();
-        tried.silent_at = None;
+pub(super) fn reset_failures(endpoints: &mut [EndpointState]) {
+    for endpoint_state in endpoints {
+        endpoint_state.worked();
+        endpoint_state.unresponsive_at = None;
     }
 }

@@ -82,7 +82,7 @@ pub enum ClientError {
 }
 
 /// Returns whether the call can be retried on another node.
-pub(super) fn is_elsewhere(status: &Status) -> bool {
+pub(super) fn can_retry_elsewhere(status: &Status) -> bool {
     let is_unavailable = matches!(
         status.code(),
         Code::Unavailable
@@ -95,7 +95,7 @@ pub(super) fn is_elsewhere(status: &Status) -> bool {
 }
 
 /// Returns whether the response metadata asks the client to retry later.
-pub(super) fn is_too_early(metadata: &MetadataMap) -> bool {
+pub(super) fn is_retry_later(metadata: &MetadataMap) -> bool {
     metadata.contains_key(proto::RETRY_AFTER)
 }
 
@@ -125,7 +125,7 @@ pub(super) fn failed(status: &Status) -> ClientError {
     if let Some(over) = cause::<SessionEnded>(status) {
         return ClientError::KeyNotGood { message: over.to_string() };
     }
-    let message = words(status);
+    let message = format_status(status);
     match status.code() {
         Code::PermissionDenied => ClientError::NotPermitted { message },
         Code::Unauthenticated => ClientError::KeyNotGood { message },
@@ -136,15 +136,15 @@ pub(super) fn failed(status: &Status) -> ClientError {
 
 /// Formats a status with its source chain, because tonic's own message is often just "transport
 /// error".
-pub(super) fn words(status: &Status) -> String {
+pub(super) fn format_status(status: &Status) -> String {
     match std::error::Error::source(status) {
-        Some(source) => format!("{}: {}", status.message(), chain(source)),
+        Some(source) => format!("{}: {}", status.message(), format_chain(source)),
         None => status.message().to_owned(),
     }
 }
 
 /// Formats an error with its source chain.
-pub(super) fn chain(error: &dyn std::error::Error) -> String {
+pub(super) fn format_chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut next = error.source();
     while let Some(cause) = next {

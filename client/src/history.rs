@@ -6,7 +6,7 @@ use proto::api::v1::history_client::HistoryClient;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
-use super::fresh::ResponseQuality;
+use super::response_freshness::ResponseQuality;
 use super::{ANSWER_BYTES_MAX, Client, ClientError};
 
 fn new_history_client(channel: Channel) -> HistoryClient<Channel> {
@@ -26,24 +26,26 @@ fn elsewhere(status: Status) -> Status {
 
 impl Client {
     /// Returns the dashboard snapshot at a given log time, or `None` if no node has it.
+    #[doc(alias = "dashboard_snapshot")]
     pub async fn screen(&self, at_ms: u64) -> Result<Option<api::Screen>, ClientError> {
-        let ask = |channel| async move {
+        let call = |channel| async move {
             let request = api::GetScreenRequest { at_ms };
             new_history_client(channel).get_screen(request).await.map_err(elsewhere)
         };
         let worth = |answer: &api::GetScreenResponse| match answer.screen {
-            Some(_) => ResponseQuality::Whole,
+            Some(_) => ResponseQuality::Complete,
             None => ResponseQuality::Stale,
         };
-        Ok(self.read_preferring(ask, worth, |_, _| false).await?.screen)
+        Ok(self.read_preferring(call, worth, |_, _| false).await?.screen)
     }
 
     /// Returns a time series of a few metrics, oldest first.
+    #[doc(alias = "time_series")]
     pub async fn curve(&self, request: api::GetCurveRequest) -> Result<Vec<Point>, ClientError> {
-        let ask = |channel| async move {
+        let call = |channel| async move {
             new_history_client(channel).get_curve(request).await.map_err(elsewhere)
         };
-        Ok(self.read(ask).await?.points)
+        Ok(self.read(call).await?.points)
     }
 
     /// Returns past events, newest first.
@@ -51,10 +53,10 @@ impl Client {
         &self,
         request: &api::ListEventsRequest,
     ) -> Result<api::ListEventsResponse, ClientError> {
-        let ask = |channel| {
+        let call = |channel| {
             let request = request.clone();
             async move { new_history_client(channel).list_events(request).await.map_err(elsewhere) }
         };
-        self.read(ask).await
+        self.read(call).await
     }
 }

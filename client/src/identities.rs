@@ -10,10 +10,11 @@ use tokio::time::{Instant, sleep, timeout_at};
 use tonic::Code;
 use tonic::transport::Channel;
 
-use super::silence::{PATIENCE, until_silent};
+use super::liveness::{PROBE_DELAY, until_silent};
 use super::{
-    Client, ClientError, Heard, Identity, NO_ANSWER, Outcome, PAUSE, channel, failed, is_elsewhere,
-    may_have_started, outcome, slow, timeout_error, words,
+    Client, ClientError, Identity, LastResponses, NO_RESPONSE, Outcome, RETRY_DELAY,
+    can_retry_elsewhere, channel, failed, format_status, may_have_started, outcome, slow_nodes,
+    timeout_error,
 };
 
 /// Maximum number of additional nodes to try on referral from other nodes.
@@ -31,34 +32,34 @@ impl Client {
     pub async fn issue(
         &self,
         identity: &Identity,
-        ask: &api::IssueCertificateRequest,
+        query: &api::IssueCertificateRequest,
     ) -> Result<api::IssuedCertificate, ClientError> {
         let until = Instant::now() + self.deadline;
-        let request = ask.request.clone().map(|request| self.sign(request));
-        let ask = api::IssueCertificateRequest { request, ..ask.clone() };
-        let mut heard = Heard::default();
+        let request = query.request.clone().map(|request| self.attach_elevation(request));
+        let query = api::IssueCertificateRequest { request, ..query.clone() };
+        let mut responses = LastResponses::default();
         let mut nodes: Vec<(String, Channel)> = self.nodes.clone();
         let mut may_be_done = false;
         loop {
             // Number of nodes in this round that declined only because they lack the CA key.
             let mut keyless = 0;
             let mut round: VecDeque<(String, Channel)> =
-                slow::in_order(&nodes).into_iter().cloned().collect();
+                slow_nodes::in_order(&nodes).into_iter().cloned().collect();
             while let Some(node) = round.pop_front() {
                 let mut client = IdentitiesClient::new(node.1.clone());
                 let others: Vec<_> = round.iter().collect();
-                let silent = until_silent(&node, &others, PATIENCE);
+                let unresponsive = until_silent(&node, &others, PROBE_DELAY);
                 let answer = tokio::select! {
                     biased;
-                    answer = client.issue(ask.clone()) => Ok(answer),
-                    other = timeout_at(self.attempt_deadline(until), silent) => Err(other.ok()),
+                    answer = client.issue(query.clone()) => Ok(answer),
+                    other = timeout_at(self.attempt_deadline(until), unresponsive) => Err(other.ok()),
                 };
                 let endpoint = &node.0;
                 let answer = match answer {
                     Ok(answer) => answer,
                     Err(other) => {
                         may_be_done = true;
-                        heard.note(endpoint, NO_ANSWER.into());
+                        responses.record(endpoint, NO_RESPONSE.into());
                         // Try the node that responded next.
                         let next = other.and_then(|other| round.remove(other));
                         next.into_iter().for_each(|next| round.push_front(next));
@@ -67,47 +68,47 @@ impl Client {
                 };
                 match answer.map(|answer| answer.into_inner().result) {
                     Ok(Some(Issue::Issued(issued))) => return Ok(issued),
-                    Ok(Some(Issue::Elsewhere(elsewhere))) => {
-                        keyless += usize::from(elsewhere.key_missing);
-                        heard.note(endpoint, elsewhere.why);
-                        for address in elsewhere.addresses {
-                            let is_known = nodes.iter().any(|(known, _)| *known == address);
+                    Ok(Some(Issue::Elsewhere(redirect))) => {
+                        keyless += usize::from(redirect.key_missing);
+                        responses.record(endpoint, redirect.why);
+                        for address in redirect.addresses {
+                            let is_known = nodes.iter().any(|(listed, _)| *listed == address);
                             if is_known || nodes.len() >= self.nodes.len() + REFERRALS_MAX {
                                 continue;
                             }
                             // A referral may not be a valid address.
-                            if let Ok(there) = channel(identity, &address) {
-                                nodes.push((address.clone(), there.clone()));
-                                round.push_back((address, there));
+                            if let Ok(node_channel) = channel(identity, &address) {
+                                nodes.push((address.clone(), node_channel.clone()));
+                                round.push_back((address, node_channel));
                             }
                         }
                     }
                     Ok(Some(Issue::Answer(answer))) => match outcome(answer) {
-                        Outcome::Known(Err(error)) => {
+                        Outcome::Final(Err(error)) => {
                             return Err(self.add_clock_offset(error).await);
                         }
-                        Outcome::Known(Ok(_)) => return Err(no_certificate()),
-                        Outcome::Open { may_be_done: maybe, why } => {
+                        Outcome::Final(Ok(_)) => return Err(missing_certificate_error()),
+                        Outcome::Unknown { maybe_applied: maybe, reason } => {
                             may_be_done |= maybe;
-                            heard.note(endpoint, why);
+                            responses.record(endpoint, reason);
                         }
                     },
-                    Ok(None) => return Err(no_certificate()),
-                    Err(status) if is_elsewhere(&status) => {
+                    Ok(None) => return Err(missing_certificate_error()),
+                    Err(status) if can_retry_elsewhere(&status) => {
                         may_be_done |= may_have_started(&status);
-                        heard.note(endpoint, words(&status));
+                        responses.record(endpoint, format_status(&status));
                     }
                     Err(status) => return Err(failed(&status)),
                 }
             }
             if keyless == nodes.len() {
-                let why = Rejection::AuthorityElsewhere;
-                let (code, message) = (why.code().to_owned(), why.to_string());
+                let reason = Rejection::AuthorityElsewhere;
+                let (code, message) = (reason.code().to_owned(), reason.to_string());
                 return Err(ClientError::Refused { code, message });
             }
-            sleep(PAUSE).await;
+            sleep(RETRY_DELAY).await;
             if Instant::now() >= until {
-                return Err(timeout_error(may_be_done, self.deadline, heard.words()));
+                return Err(timeout_error(may_be_done, self.deadline, responses.summary()));
             }
         }
     }
@@ -115,13 +116,13 @@ impl Client {
     /// Returns a page of identities.
     pub async fn identities(
         &self,
-        ask: api::ListIdentitiesRequest,
+        query: api::ListIdentitiesRequest,
     ) -> Result<api::ListIdentitiesResponse, ClientError> {
-        self.ask(ask).await
+        self.ask(query).await
     }
 }
 
-fn no_certificate() -> ClientError {
+fn missing_certificate_error() -> ClientError {
     let message = "the node's response contains no certificate".into();
     ClientError::Failed { code: Code::Internal, message }
 }

@@ -13,9 +13,9 @@ use pem::{EncodeConfig, LineEnding, Pem};
 use rustls_pki_types::CertificateDer;
 use webpki::EndEntityCert;
 
+use crate::api_key::derive_hex;
 use crate::known_nodes;
-use crate::program_key::derive_hex;
-use crate::ssh_login::Visit;
+use crate::ssh_login::SshSession;
 use crate::tls::{Credential, SharedCredential};
 
 /// Maximum size of an identity file.
@@ -37,19 +37,19 @@ pub struct Identity {
     pub endpoints: Vec<String>,
     /// The certificate and key for new connections, or `None` for an SSH session.
     pub(super) credential: Option<SharedCredential>,
-    pub(super) authority_der: Vec<u8>,
+    pub(super) ca_der: Vec<u8>,
     /// The private key as first loaded, in PEM. Derived secrets stay stable when the identity is reloaded.
     pub(super) key: String,
     /// Set if the identity is an SSH login at the local node, without a certificate.
-    pub(super) visit: Option<Visit>,
+    pub(super) ssh_session: Option<SshSession>,
     /// Nodes discovered from the cluster, used when those in `endpoints` do not respond.
-    pub(super) known: Arc<Mutex<Vec<String>>>,
+    pub(super) cached_nodes: Arc<Mutex<Vec<String>>>,
     /// The identity file. Discovered nodes are cached next to it.
     pub(super) path: Option<PathBuf>,
     /// The local address to connect from, or `None` to let the OS choose.
     pub(super) source: Option<IpAddr>,
     /// The epoch of the island to address, or `None` to address the cluster.
-    pub(super) island: Option<u64>,
+    pub(super) island_epoch: Option<u64>,
 }
 
 /// An error from loading an identity.
@@ -83,7 +83,7 @@ impl Identity {
     /// Loads an identity file, as written by `quorumcall-node bootstrap` and `issue`.
     pub fn load(path: &Path) -> Result<Self, IdentityError> {
         let mut identity = Self::parse(&read_private(path)?)?;
-        identity.known = Arc::new(known_nodes::read(path, &identity.cluster).into());
+        identity.cached_nodes = Arc::new(known_nodes::read(path, &identity.cluster).into());
         identity.path = Some(path.to_owned());
         Ok(identity)
     }
@@ -91,18 +91,17 @@ impl Identity {
     pub(super) fn parse(text: &str) -> Result<Self, IdentityError> {
         // Discard the parser's error, which may quote the key.
         let parts = pem::parse_many(text).map_err(|_| malformed("the file is not valid PEM"))?;
-        let [certificate, authority, key] = &parts[..] else {
+        let [certificate, ca, key] = &parts[..] else {
             return Err(malformed("the file must contain two certificates and a private key"));
         };
-        let tags = [certificate.tag(), authority.tag(), key.tag()];
+        let tags = [certificate.tag(), ca.tag(), key.tag()];
         if tags != ["CERTIFICATE", "CERTIFICATE", "PRIVATE KEY"] {
             return Err(malformed(
                 "the file must contain two certificates and a private key, in that order",
             ));
         }
-        let credential =
-            Credential::new(certificate.contents(), key.contents(), authority.contents());
-        let ((cluster, principal, serial), credential) = holder(certificate.contents())
+        let credential = Credential::new(certificate.contents(), key.contents(), ca.contents());
+        let ((cluster, principal, serial), credential) = parse_subject(certificate.contents())
             .zip(credential)
             .ok_or_else(|| malformed("the certificate is unreadable or has no subject name"))?;
         let endpoints = text.lines().filter_map(|line| line.strip_prefix("endpoint: "));
@@ -115,31 +114,32 @@ impl Identity {
             serial,
             endpoints: endpoints.map(|endpoint| endpoint.trim().to_owned()).collect(),
             credential: Some(SharedCredential::new(credential)),
-            authority_der: authority.contents().to_vec(),
+            ca_der: ca.contents().to_vec(),
             key: encode(key),
-            visit: None,
-            known: Arc::default(),
+            ssh_session: None,
+            cached_nodes: Arc::default(),
             path: None,
             source: None,
-            island: None,
+            island_epoch: None,
         })
     }
 
     /// Creates the identity of a person who logged in over SSH.
-    pub fn of_visit(visit: Visit) -> Self {
+    #[doc(alias = "from_ssh_session")]
+    pub fn of_visit(ssh_session: SshSession) -> Self {
         Self {
-            cluster: visit.cluster.clone(),
-            principal: visit.principal.clone(),
+            cluster: ssh_session.cluster.clone(),
+            principal: ssh_session.principal.clone(),
             serial: None,
             endpoints: Vec::new(),
             credential: None,
-            authority_der: visit.authority.clone(),
+            ca_der: ssh_session.authority.clone(),
             key: String::new(),
-            known: visit.known.clone(),
-            visit: Some(visit),
+            cached_nodes: ssh_session.cached_nodes.clone(),
+            ssh_session: Some(ssh_session),
             path: None,
             source: None,
-            island: None,
+            island_epoch: None,
         }
     }
 
@@ -159,13 +159,13 @@ impl Identity {
             serial: self.serial,
             endpoints: self.endpoints.clone(),
             credential: self.credential.clone(),
-            authority_der: self.authority_der.clone(),
+            ca_der: self.ca_der.clone(),
             key: self.key.clone(),
-            visit: self.visit.clone(),
-            known: Arc::default(),
+            ssh_session: self.ssh_session.clone(),
+            cached_nodes: Arc::default(),
             path: None,
             source: self.source,
-            island: Some(epoch),
+            island_epoch: Some(epoch),
         }
     }
 
@@ -176,8 +176,9 @@ impl Identity {
     }
 
     /// Returns the CA certificate in DER form.
+    #[doc(alias = "ca_der")]
     pub fn authority_der(&self) -> &[u8] {
-        &self.authority_der
+        &self.ca_der
     }
 
     /// Returns the name that every node certificate in the cluster contains.
@@ -198,7 +199,7 @@ pub(super) fn read_private(path: &Path) -> Result<String, IdentityError> {
 }
 
 /// Extracts the cluster, principal and serial number from a certificate.
-pub(super) fn holder(certificate: &[u8]) -> Option<(String, PrincipalId, Option<u128>)> {
+pub(super) fn parse_subject(certificate: &[u8]) -> Option<(String, PrincipalId, Option<u128>)> {
     let certificate = CertificateDer::from(certificate);
     let parsed = EndEntityCert::try_from(&certificate).ok()?;
     let mut names = parsed.valid_uri_names();
@@ -227,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_others_may_read_is_refused() {
+    fn file_readable_by_others_is_rejected() {
         use std::os::unix::fs::PermissionsExt;
         let path = std::env::temp_dir().join(format!("quorumcall-exposed-{}", std::process::id()));
         std::fs::write(&path, "").expect("a temporary file");

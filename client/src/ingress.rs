@@ -34,11 +34,14 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 use tonic::Status;
 
-use self::streams::{First, Opened, Opening, Position, Stream, next_message, next_opened, open};
+use self::streams::{
+    EventCursor, FirstMessage, IngressStream, OpenedStream, OpeningStream, next_message,
+    next_opened, open,
+};
 use super::endpoint::{Endpoint, EndpointState, PlacementFeed, STALLED_REASON};
 use super::islands::Placement;
-use super::outbox::{Done, Outbox, StreamId, has_room};
-use super::{ClientError, Committed, words};
+use super::outbox::{Completion, Outbox, StreamId, wait_for_capacity};
+use super::{ClientError, Committed, format_status};
 
 /// Maximum number of commands in flight, matching a node's limit per stream.
 const IN_FLIGHT_MAX: usize = 4_096;
@@ -47,13 +50,13 @@ const PENDING_MAX: usize = 65_536;
 /// Maximum number of contacts listed in one `attach` or `reattach` message.
 const ATTACH_CONTACTS_MAX: usize = 1_000;
 /// An event reported within this time counts as on time.
-const LATE_AFTER: Duration = Duration::from_millis(500);
+const LATE_THRESHOLD: Duration = Duration::from_millis(500);
 
 /// Returns the age in milliseconds to send when reporting an event, or `None` if the report is on
 /// time.
 pub fn event_age_ms(happened: Instant) -> Option<u64> {
     let age = happened.elapsed();
-    (age >= LATE_AFTER).then(|| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
+    (age >= LATE_THRESHOLD).then(|| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
 }
 
 /// An event from an `Ingress`.
@@ -62,7 +65,7 @@ pub fn event_age_ms(happened: Instant) -> Option<u64> {
     clippy::large_enum_variant,
     reason = "most updates are events, which are the large variant"
 )]
-pub enum IngressNews {
+pub enum IngressUpdate {
     /// A stream was opened.
     Attached {
         /// Address of the node.
@@ -109,13 +112,13 @@ pub enum IngressNews {
 
 /// A contact held by an ingress.
 #[derive(Clone, Copy, Debug, Default)]
-struct Held {
+struct TrackedContact {
     /// Token of the offer under which an agent is connected.
     token: Option<u64>,
     /// Log index of the contact's latest update.
     as_of: u64,
     /// Log index of the cluster's last verdict. All later events are delivered.
-    judged: u64,
+    verdict_index: u64,
 }
 
 /// An ingress client.
@@ -125,41 +128,41 @@ pub struct Ingress {
     placement: PlacementFeed,
     sites_wanted: usize,
     /// Open streams, in the preference order of their endpoints.
-    streams: Vec<Stream>,
-    streams_had: u64,
+    streams: Vec<IngressStream>,
+    streams_opened: u64,
     /// The cluster epoch to which all log indexes here refer, or `None` if not yet known.
     epoch: Option<u64>,
     /// Log index since which at least one stream has been open continuously.
     attached_since: u64,
-    opening: Vec<Opening>,
+    opening: Vec<OpeningStream>,
     outbox: Outbox<Command>,
     /// The times of the events that unanswered commands report, by tag.
     event_times: BTreeMap<u64, Instant>,
-    held: BTreeMap<String, Held>,
-    told: Position,
+    held: BTreeMap<String, TrackedContact>,
+    delivered: EventCursor,
     /// Undelivered events from one message; at most one verdict per contact listed in it.
-    news: VecDeque<IngressNews>,
+    pending_events: VecDeque<IngressUpdate>,
 }
 
 impl Ingress {
     /// Creates the ingress `name`, which keeps streams to `sites` sites, preferred in endpoint
     /// order. `patience` is the timeout of each command.
-    pub fn new(name: &str, endpoints: Vec<Endpoint>, sites: usize, patience: Duration) -> Self {
+    pub fn new(name: &str, endpoints: Vec<Endpoint>, sites: usize, timeout: Duration) -> Self {
         Self {
             name: name.to_owned(),
             endpoints: endpoints.into_iter().map(EndpointState::new).collect(),
             placement: PlacementFeed::default(),
             sites_wanted: sites,
             streams: Vec::new(),
-            streams_had: 0,
+            streams_opened: 0,
             epoch: None,
             attached_since: 0,
             opening: Vec::new(),
-            outbox: Outbox::new(patience, IN_FLIGHT_MAX, PENDING_MAX),
+            outbox: Outbox::new(timeout, IN_FLIGHT_MAX, PENDING_MAX),
             event_times: BTreeMap::new(),
             held: BTreeMap::new(),
-            told: Position::default(),
-            news: VecDeque::new(),
+            delivered: EventCursor::default(),
+            pending_events: VecDeque::new(),
         }
     }
 
@@ -213,13 +216,19 @@ impl Ingress {
     ///
     /// Drops all streams immediately. The next stream reattaches the held contacts and resends
     /// unanswered commands.
-    pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
+    pub fn switch_endpoints(&mut self, endpoints: Vec<Endpoint>) {
         for stream in std::mem::take(&mut self.streams) {
             self.outbox.lost(stream.id, "the ingress switched to other nodes");
         }
         self.opening.clear();
         self.placement.invalidate();
         self.endpoints = endpoints.into_iter().map(EndpointState::new).collect();
+    }
+
+    /// Former name of [`Self::switch_endpoints`].
+    #[deprecated(since = "0.1.5", note = "renamed to `switch_endpoints`")]
+    pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
+        self.switch_endpoints(endpoints)
     }
 
     /// Returns the cluster epoch to which event indexes refer, or `None` if no node has reported
@@ -240,17 +249,17 @@ impl Ingress {
 
     /// Waits for the next event. This future also drives the streams and sends commands, so it must
     /// be polled. Cancel safe.
-    pub async fn next(&mut self) -> IngressNews {
+    pub async fn next(&mut self) -> IngressUpdate {
         loop {
             if self.placement.apply(&mut self.endpoints) {
                 self.leave_stalled_nodes();
             }
-            if let Some(news) = self.news.pop_front() {
+            if let Some(news) = self.pending_events.pop_front() {
                 return news;
             }
             let now = Instant::now();
             if let Some(done) = self.outbox.expired(now) {
-                self.done(done);
+                self.on_completed(done);
                 continue;
             }
             let silent_at = self.command_stream_deadline();
@@ -265,10 +274,10 @@ impl Ingress {
             let is_full = self.outbox.next(now).is_some();
             let first = self.streams.first().map(|stream| stream.requests.clone());
             tokio::select! {
-                (at, message) = next_message(&mut self.streams) => self.handle_message(at, message),
-                (at, opened) = next_opened(&mut self.opening) => self.opened(at, opened),
+                (at, message) = next_message(&mut self.streams) => self.on_message(at, message),
+                (at, opened) = next_opened(&mut self.opening) => self.on_opened(at, opened),
                 () = self.placement.changed() => {}
-                () = has_room(first), if is_full => {}
+                () = wait_for_capacity(first), if is_full => {}
                 () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
             }
         }
@@ -296,35 +305,37 @@ impl Ingress {
     /// Opens missing streams. Returns the retry time if an endpoint is in backoff.
     fn open_streams(&mut self, now: Instant) -> Option<Instant> {
         let mut sites: Vec<&str> = Vec::new();
-        for tried in &self.endpoints {
-            if !sites.contains(&tried.node.site.as_str()) {
-                sites.push(&tried.node.site);
+        for candidate in &self.endpoints {
+            if !sites.contains(&candidate.node.site.as_str()) {
+                sites.push(&candidate.node.site);
             }
         }
-        let (mut good, mut to_open, mut later) = (0, Vec::new(), None::<Instant>);
+        let (mut healthy_sites, mut to_open, mut later) = (0, Vec::new(), None::<Instant>);
         for site in sites {
-            if good >= self.sites_wanted {
+            if healthy_sites >= self.sites_wanted {
                 break;
             }
-            let there = |endpoint: usize| self.endpoints[endpoint].node.site == site;
-            if self.streams.iter().any(|stream| there(stream.endpoint)) {
-                good += 1;
+            let is_at_site = |endpoint: usize| self.endpoints[endpoint].node.site == site;
+            if self.streams.iter().any(|stream| is_at_site(stream.endpoint)) {
+                healthy_sites += 1;
                 continue;
             }
             // Do not count a site with a failed node, so that another site is tried in parallel.
             // All of its nodes may be unresponsive, and each costs seconds.
-            let has_failed =
-                self.endpoints.iter().any(|tried| tried.node.site == site && tried.failures > 0);
-            if self.opening.iter().any(|opening| there(opening.endpoint)) {
-                good += usize::from(!has_failed);
+            let has_failed = self
+                .endpoints
+                .iter()
+                .any(|candidate| candidate.node.site == site && candidate.failures > 0);
+            if self.opening.iter().any(|opening| is_at_site(opening.endpoint)) {
+                healthy_sites += usize::from(!has_failed);
                 continue;
             }
             let best = (0..self.endpoints.len())
-                .filter(|endpoint| there(*endpoint) && !self.endpoints[*endpoint].is_stalled())
+                .filter(|endpoint| is_at_site(*endpoint) && !self.endpoints[*endpoint].is_stalled())
                 .min_by_key(|endpoint| self.endpoints[*endpoint].not_before);
             let Some(endpoint) = best else { continue };
             if self.endpoints[endpoint].is_rested(now) {
-                good += usize::from(!has_failed);
+                healthy_sites += usize::from(!has_failed);
                 to_open.push(endpoint);
             } else {
                 let when = self.endpoints[endpoint].not_before;
@@ -335,25 +346,26 @@ impl Ingress {
             let channel = self.endpoints[endpoint].node.channel.clone();
             let held = self.held.iter().take(ATTACH_CONTACTS_MAX).map(held_contact);
             let attach = Attach { ingress: self.name.clone(), held: held.collect() };
-            let opened = open(channel, attach).boxed();
-            self.opening.push(Opening { endpoint, opened });
+            let future = open(channel, attach).boxed();
+            self.opening.push(OpeningStream { endpoint, future });
         }
         later
     }
 
-    fn opened(&mut self, at: usize, opened: Result<Opened, String>) {
-        let Opening { endpoint, .. } = self.opening.remove(at);
+    fn on_opened(&mut self, at: usize, opened: Result<OpenedStream, String>) {
+        let OpeningStream { endpoint, .. } = self.opening.remove(at);
         let address = self.endpoints[endpoint].node.address.clone();
-        let opened = opened.and_then(|opened| match self.accept_stream_epoch(opened.first.epoch) {
-            true => Ok(opened),
-            false => Err("the stream belongs to a different cluster epoch".to_owned()),
-        });
+        let opened =
+            opened.and_then(|opened| match self.accept_stream_epoch(opened.first_message.epoch) {
+                true => Ok(opened),
+                false => Err("the stream belongs to a different cluster epoch".to_owned()),
+            });
         let opened = match opened {
             Ok(opened) => opened,
             Err(why) => {
                 self.endpoints[endpoint].failed(Instant::now());
                 let streams = self.streams.len();
-                return self.news.push_back(IngressNews::Detached {
+                return self.pending_events.push_back(IngressUpdate::Detached {
                     endpoint: address,
                     why,
                     streams,
@@ -361,13 +373,24 @@ impl Ingress {
             }
         };
         self.endpoints[endpoint].worked();
-        self.streams_had += 1;
-        let id = StreamId(self.streams_had);
-        let Opened { requests, events, first: First { index, verdicts, .. }, named } = opened;
+        self.streams_opened += 1;
+        let id = StreamId(self.streams_opened);
+        let OpenedStream {
+            requests,
+            events,
+            first_message: FirstMessage { index, verdicts, .. },
+            reported_contacts,
+        } = opened;
         if self.streams.is_empty() {
             self.attached_since = index;
         }
-        self.streams.push(Stream { id, endpoint, requests, events, told: Position::default() });
+        self.streams.push(IngressStream {
+            id,
+            endpoint,
+            requests,
+            events,
+            received: EventCursor::default(),
+        });
         self.streams.sort_by_key(|stream| stream.endpoint);
         while self.streams.len() > self.sites_wanted {
             // A preferred site is back, so drop the least preferred stream.
@@ -375,9 +398,9 @@ impl Ingress {
                 self.outbox.lost(last.id, "the stream is no longer needed");
             }
         }
-        self.news
-            .push_back(IngressNews::Attached { endpoint: address, streams: self.streams.len() });
-        for (contact, verdict) in named.into_iter().zip(verdicts) {
+        self.pending_events
+            .push_back(IngressUpdate::Attached { endpoint: address, streams: self.streams.len() });
+        for (contact, verdict) in reported_contacts.into_iter().zip(verdicts) {
             self.apply_verdict(index, contact, verdict);
         }
         if self.held.len() > ATTACH_CONTACTS_MAX {
@@ -389,7 +412,7 @@ impl Ingress {
     /// is open.
     fn accept_stream_epoch(&mut self, epoch: Option<u64>) -> bool {
         let Some(new) = epoch else { return true };
-        if self.epoch.is_none_or(|known| known == new) {
+        if self.epoch.is_none_or(|current| current == new) {
             self.epoch = epoch;
             return true;
         }
@@ -401,9 +424,9 @@ impl Ingress {
             return false;
         }
         self.epoch = epoch;
-        self.told = Position::default();
+        self.delivered = EventCursor::default();
         for held in self.held.values_mut() {
-            (held.as_of, held.judged) = (0, 0);
+            (held.as_of, held.verdict_index) = (0, 0);
         }
         true
     }
@@ -424,7 +447,7 @@ impl Ingress {
         self.endpoints[stream.endpoint].failed(Instant::now());
         let address = self.endpoints[stream.endpoint].node.address.clone();
         let streams = self.streams.len();
-        self.news.push_back(IngressNews::Detached { endpoint: address, why, streams });
+        self.pending_events.push_back(IngressUpdate::Detached { endpoint: address, why, streams });
     }
 
     // -- Commands -------------------------------------------------------------------------------------
@@ -444,7 +467,7 @@ impl Ingress {
         }
     }
 
-    fn done(&mut self, (tag, command, result): Done<Command>) {
+    fn on_completed(&mut self, (tag, command, result): Completion<Command>) {
         self.event_times.remove(&tag);
         match (&command, &result) {
             (Command::Enqueue(enqueue), Ok(done)) => {
@@ -466,17 +489,17 @@ impl Ingress {
                 }
             }
             (
-                Command::Reattach(asked),
+                Command::Reattach(reattach),
                 Ok(Committed { index, reply: Reply::Verdicts(verdicts) }),
             ) => {
-                let contacts = asked.contacts.iter().map(|held| held.contact.clone());
+                let contacts = reattach.contacts.iter().map(|held| held.contact.clone());
                 for (contact, verdict) in contacts.zip(verdicts.clone()) {
                     self.apply_verdict(*index, contact, verdict);
                 }
             }
             _ => {}
         }
-        self.news.push_back(IngressNews::Answered { tag, command, result });
+        self.pending_events.push_back(IngressUpdate::Answered { tag, command, result });
     }
 
     /// Applies the cluster's verdict on a contact as of log index `index`.
@@ -487,34 +510,34 @@ impl Ingress {
     /// `attached_since`.
     fn apply_verdict(&mut self, index: u64, contact: String, verdict: Verdict) {
         let since = self.attached_since;
-        let is_new = |held: &&mut Held| {
-            let may_miss = held.judged < since;
-            held.judged < index && (held.as_of < index || held.as_of == index && may_miss)
+        let is_new = |held: &&mut TrackedContact| {
+            let may_miss = held.verdict_index < since;
+            held.verdict_index < index && (held.as_of < index || held.as_of == index && may_miss)
         };
         let Some(held) = self.held.get_mut(&contact).filter(is_new) else { return };
-        (held.as_of, held.judged) = (index, index);
+        (held.as_of, held.verdict_index) = (index, index);
         match verdict {
             Verdict::Waiting | Verdict::WithAgent(_) => {}
             Verdict::Closed | Verdict::NotYours => {
                 self.held.remove(&contact);
             }
             Verdict::Unknown => {
-                let on_its_way = |command: &Command| matches!(command, Command::Enqueue(enqueue) if enqueue.contact == contact);
-                if self.outbox.any(on_its_way) {
+                let is_pending = |command: &Command| matches!(command, Command::Enqueue(enqueue) if enqueue.contact == contact);
+                if self.outbox.any(is_pending) {
                     return;
                 }
                 self.held.remove(&contact);
             }
         }
-        self.news.push_back(IngressNews::Verdict { index, contact, verdict });
+        self.pending_events.push_back(IngressUpdate::Verdict { index, contact, verdict });
     }
 
     // -- Events ---------------------------------------------------------------------------------------
 
-    fn handle_message(&mut self, at: usize, message: Option<Result<api::IngressEvent, Status>>) {
+    fn on_message(&mut self, at: usize, message: Option<Result<api::IngressEvent, Status>>) {
         let (index, event) = match message {
             Some(Ok(api::IngressEvent { index, event })) => (index, event),
-            Some(Err(status)) => return self.close(at, words(&status)),
+            Some(Err(status)) => return self.close(at, format_status(&status)),
             None => return self.close(at, "the node closed the stream".to_owned()),
         };
         match event {
@@ -522,12 +545,12 @@ impl Ingress {
                 let over = self.streams[at].id;
                 let (answer, now) = (answer.unwrap_or_default(), Instant::now());
                 if let Some(done) = self.outbox.answered(over, tag, answer, now) {
-                    self.done(done);
+                    self.on_completed(done);
                 } else if let Some(why) = self.outbox.is_barren(over, now) {
                     self.close(at, why);
                 }
             }
-            Some(Event::Happened(event)) => self.happened(at, index, event),
+            Some(Event::Happened(event)) => self.on_contact_event(at, index, event),
             Some(Event::Compacted(_)) => {
                 self.close(at, "the node no longer has the events needed to resume".to_owned());
             }
@@ -537,16 +560,16 @@ impl Ingress {
         }
     }
 
-    fn happened(&mut self, at: usize, index: u64, event: stored::ContactEvent) {
-        let told = &mut self.streams[at].told;
-        *told = match told.index == index {
-            true => Position { index, events: told.events + 1 },
-            false => Position { index, events: 1 },
+    fn on_contact_event(&mut self, at: usize, index: u64, event: stored::ContactEvent) {
+        let received = &mut self.streams[at].received;
+        *received = match received.index == index {
+            true => EventCursor { index, events: received.events + 1 },
+            false => EventCursor { index, events: 1 },
         };
-        if *told <= self.told {
+        if *received <= self.delivered {
             return;
         }
-        self.told = *told;
+        self.delivered = *received;
         if let Some(held) = self.held.get_mut(&event.contact) {
             if held.as_of > index {
                 return;
@@ -554,7 +577,9 @@ impl Ingress {
             held.as_of = index;
             match &event.event {
                 // The current streams deliver all subsequent events.
-                Some(Happened::Enqueued(_)) => held.judged = held.judged.max(self.attached_since),
+                Some(Happened::Enqueued(_)) => {
+                    held.verdict_index = held.verdict_index.max(self.attached_since)
+                }
                 Some(Happened::Closed(_)) => {
                     self.held.remove(&event.contact);
                 }
@@ -569,10 +594,10 @@ impl Ingress {
                 _ => {}
             }
         }
-        self.news.push_back(IngressNews::Happened { index, event });
+        self.pending_events.push_back(IngressUpdate::Happened { index, event });
     }
 }
 
-fn held_contact((contact, held): (&String, &Held)) -> stored::HeldContact {
+fn held_contact((contact, held): (&String, &TrackedContact)) -> stored::HeldContact {
     stored::HeldContact { contact: contact.clone(), token: held.token }
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use acd::ssh_key::PublicKey;
 use ring::digest::{SHA256, digest};
 
-use super::program_key::drawn;
+use super::api_key::generate_secret;
 
 /// The prefix of all invitations, so that people and secret scanners recognise one.
 const PREFIX: &str = "qi_";
@@ -21,8 +21,9 @@ impl fmt::Debug for Invitation {
 
 impl Invitation {
     /// Generates a random invitation from the system's entropy source.
+    #[doc(alias = "generate")]
     pub fn draw() -> Self {
-        Self(drawn(PREFIX))
+        Self(generate_secret(PREFIX))
     }
 
     /// Returns the secret's hash, which is all that the cluster stores.

@@ -1,14 +1,14 @@
 //! Island mode (local survivability): a site partitioned from the quorum serves its own callers.
 //!
 //! Every second, an ingress re-evaluates which side to work on. It queries all nodes
-//! ([`Client::islands`]), merges the responses with earlier observations ([`Looks`]) and
+//! ([`Client::islands`]), merges the responses with earlier observations ([`PollHistory`]) and
 //! [decides](decide). When it changes sides, its clients switch with all their state: see
 //! [`Ingress::go_over`](crate::Ingress::go_over) and [`Desktop::go_over`](crate::Desktop::go_over).
 //! Calls to an island use a separate identity from
 //! [`Identity::on_island`](crate::Identity::on_island).
 
 mod decision;
-mod looks;
+mod observations;
 mod placement;
 
 use std::time::Duration;
@@ -21,24 +21,37 @@ use tokio::time::timeout;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-pub use decision::{Decision, Seen, SeenNode, Side, decide};
-pub use looks::Looks;
+pub use decision::{Decision, ObservedCluster, ObservedNode, Side, decide};
+
+/// Former name of [`ObservedNode`].
+#[deprecated(since = "0.1.5", note = "renamed to `ObservedNode`")]
+pub type SeenNode = ObservedNode;
+
+/// Former name of [`ObservedCluster`].
+#[deprecated(since = "0.1.5", note = "renamed to `ObservedCluster`")]
+pub type Seen = ObservedCluster;
+pub use observations::PollHistory;
+
+/// Former name of [`PollHistory`].
+#[deprecated(since = "0.1.5", note = "renamed to `PollHistory`")]
+pub type Looks = PollHistory;
 pub use placement::{NodeAdvice, Placement, PlacementTracker};
 
 use super::{
-    Client, ClientError, NO_ANSWER, failed, is_elsewhere, may_have_started, timeout_error, words,
+    Client, ClientError, NO_RESPONSE, can_retry_elsewhere, failed, format_status, may_have_started,
+    timeout_error,
 };
 
 impl Client {
     /// Queries all nodes concurrently for their quorum and island status, and returns the responses
     /// by endpoint. Omits nodes that do not respond in time or do not support islands.
     pub async fn islands(&self, within: Duration) -> Vec<(String, api::GetIslandResponse)> {
-        let asked = self.nodes().map(|(endpoint, channel)| async move {
+        let polls = self.nodes().map(|(endpoint, channel)| async move {
             let mut node = IslandsClient::new(channel.clone());
             let answer = timeout(within, node.get_island(api::GetIslandRequest {})).await;
             Some((endpoint.to_owned(), answer.ok()?.ok()?.into_inner()))
         });
-        join_all(asked).await.into_iter().flatten().collect()
+        join_all(polls).await.into_iter().flatten().collect()
     }
 
     /// Starts an island on `node`, or returns the one already serving there.
@@ -50,8 +63,8 @@ impl Client {
         why: Option<&str>,
     ) -> Result<api::IslandStatus, ClientError> {
         let (request, reason) = self.operator_request(why).await;
-        let ask = api::BeginIslandRequest { request, reason };
-        self.call_node(node, |channel| async move { IslandsClient::new(channel).begin(ask).await })
+        let call = api::BeginIslandRequest { request, reason };
+        self.call_node(node, |channel| async move { IslandsClient::new(channel).begin(call).await })
             .await
     }
 
@@ -66,8 +79,8 @@ impl Client {
         why: Option<&str>,
     ) -> Result<api::IslandStatus, ClientError> {
         let (request, reason) = self.operator_request(why).await;
-        let ask = api::EndIslandRequest { epoch, request, reason };
-        self.call_node(node, |channel| async move { IslandsClient::new(channel).end(ask).await })
+        let call = api::EndIslandRequest { epoch, request, reason };
+        self.call_node(node, |channel| async move { IslandsClient::new(channel).end(call).await })
             .await
     }
 
@@ -77,7 +90,7 @@ impl Client {
         why: Option<&str>,
     ) -> (Option<stored::Request>, Option<String>) {
         let Some(why) = why else { return (None, None) };
-        let request = self.sign(self.new_request().await);
+        let request = self.attach_elevation(self.new_request().await);
         (Some(request), Some(why.to_owned()).filter(|why| !why.is_empty()))
     }
 
@@ -85,7 +98,7 @@ impl Client {
     async fn call_node<T, F>(
         &self,
         node: &str,
-        ask: impl FnOnce(Channel) -> F,
+        call: impl FnOnce(Channel) -> F,
     ) -> Result<T, ClientError>
     where
         F: Future<Output = Result<Response<T>, Status>>,
@@ -93,13 +106,13 @@ impl Client {
         let Some((_, channel)) = self.nodes().find(|(endpoint, _)| *endpoint == node) else {
             return Err(ClientError::BadEndpoint { endpoint: node.to_owned() });
         };
-        match timeout(self.deadline, ask(channel.clone())).await {
+        match timeout(self.deadline, call(channel.clone())).await {
             Ok(Ok(answer)) => Ok(answer.into_inner()),
-            Ok(Err(status)) if is_elsewhere(&status) => {
-                Err(timeout_error(may_have_started(&status), self.deadline, words(&status)))
+            Ok(Err(status)) if can_retry_elsewhere(&status) => {
+                Err(timeout_error(may_have_started(&status), self.deadline, format_status(&status)))
             }
             Ok(Err(status)) => Err(failed(&status)),
-            Err(_) => Err(timeout_error(true, self.deadline, NO_ANSWER.to_owned())),
+            Err(_) => Err(timeout_error(true, self.deadline, NO_RESPONSE.to_owned())),
         }
     }
 }

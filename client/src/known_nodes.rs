@@ -27,7 +27,7 @@ use super::Identity;
 const NODES_MAX: usize = 20;
 /// Maximum file size: enough for `NODES_MAX` addresses of 260 bytes, with headroom.
 const FILE_BYTES_MAX: u64 = 16 << 10;
-const HEAD: &str = "# Cluster nodes to try when those in the identity file are unreachable. `quorumcall` \
+const HEADER: &str = "# Cluster nodes to try when those in the identity file are unreachable. `quorumcall` \
      updates this file; it is safe to delete.\n";
 
 /// Returns the path of the cache file for an identity.
@@ -93,18 +93,19 @@ impl Identity {
     ///
     /// The list is used by clients created afterwards, and is persisted if the identity was loaded
     /// from a file.
+    #[doc(alias = "cache_nodes")]
     pub fn remember(&self, nodes: &[(String, String)]) -> bool {
         let nodes = interleave_by_site(nodes);
         // Poisoning is harmless because the value is replaced as a whole.
-        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
-        if nodes.is_empty() || nodes == *known {
+        let mut cached = self.cached_nodes.lock().unwrap_or_else(PoisonError::into_inner);
+        if nodes.is_empty() || nodes == *cached {
             return false;
         }
-        *known = nodes;
+        *cached = nodes;
         if let Some(path) = &self.path {
-            let nodes = known.iter().map(|node| format!("endpoint: {node}\n"));
+            let nodes = cached.iter().map(|node| format!("endpoint: {node}\n"));
             let text =
-                format!("{HEAD}{}\n{}", cluster_line(&self.cluster), nodes.collect::<String>());
+                format!("{HEADER}{}\n{}", cluster_line(&self.cluster), nodes.collect::<String>());
             // If the file cannot be written, the list is kept in memory only.
             let _ = write(path, &text);
         }
@@ -113,10 +114,11 @@ impl Identity {
 
     /// Keeps the node cache in the directory `folder` instead of next to the identity file, for
     /// services that cannot write elsewhere.
-    pub fn remembering_in(mut self, folder: &Path) -> Self {
+    #[doc(alias = "with_cache_dir")]
+    pub fn remembering_in(mut self, dir: &Path) -> Self {
         if let Some(name) = self.path.as_deref().and_then(Path::file_name) {
-            let path = folder.join(name);
-            self.known = Arc::new(read(&path, &self.cluster).into());
+            let path = dir.join(name);
+            self.cached_nodes = Arc::new(read(&path, &self.cluster).into());
             self.path = Some(path);
         }
         self
@@ -124,13 +126,13 @@ impl Identity {
 
     /// Returns the identity's endpoints, followed by the cached nodes.
     pub fn nodes(&self) -> Vec<String> {
-        let others = self.known().into_iter().filter(|node| !self.endpoints.contains(node));
+        let others = self.cached_nodes().into_iter().filter(|node| !self.endpoints.contains(node));
         self.endpoints.iter().cloned().chain(others).collect()
     }
 
     /// Returns the cached nodes.
-    pub(super) fn known(&self) -> Vec<String> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    pub(super) fn cached_nodes(&self) -> Vec<String> {
+        self.cached_nodes.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
@@ -152,13 +154,13 @@ mod tests {
             serial: None,
             endpoints: vec!["kyiv-1:7400".to_owned()],
             credential: None,
-            authority_der: Vec::new(),
+            ca_der: Vec::new(),
             key: String::new(),
-            visit: None,
-            known: Arc::new(Mutex::new(read(path, CLUSTER))),
+            ssh_session: None,
+            cached_nodes: Arc::new(Mutex::new(read(path, CLUSTER))),
             path: Some(path.to_owned()),
             source: None,
-            island: None,
+            island_epoch: None,
         }
     }
 
@@ -168,8 +170,8 @@ mod tests {
 
     #[test]
     fn nodes_are_cached_next_to_identity_interleaved_by_site() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("operator.identity");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("operator.identity");
         fs::write(&path, "").expect("mine");
         let all = nodes(&[
             ("kyiv", "kyiv-1:7400"),
@@ -178,18 +180,14 @@ mod tests {
             ("odesa", "no address"),
         ]);
         assert!(identity(&path).remember(&all));
-        assert_eq!(identity(&path).known(), ["kyiv-1:7400", "lviv-1:7400", "kyiv-2:7400"]);
+        assert_eq!(identity(&path).cached_nodes(), ["kyiv-1:7400", "lviv-1:7400", "kyiv-2:7400"]);
         assert!(!identity(&path).remember(&all), "the nodes are already known");
         // The cluster has moved, or has permanently lost the other nodes.
         assert!(identity(&path).remember(&nodes(&[("lviv", "10.0.0.2:7400")])));
-        assert_eq!(identity(&path).known(), ["10.0.0.2:7400"]);
+        assert_eq!(identity(&path).cached_nodes(), ["10.0.0.2:7400"]);
         assert_eq!(identity(&path).nodes(), ["kyiv-1:7400", "10.0.0.2:7400"]);
         assert_eq!(read(&path, "another"), [""; 0], "the file now holds another identity");
-        assert_eq!(
-            fs::read_dir(folder.path()).expect("mine").count(),
-            2,
-            "no temporary file remains"
-        );
+        assert_eq!(fs::read_dir(dir.path()).expect("mine").count(), 2, "no temporary file remains");
     }
 
     #[test]
@@ -205,19 +203,18 @@ mod tests {
 
     #[test]
     fn unwritable_cache_is_kept_in_memory() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("operator.identity");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("operator.identity");
         fs::write(&path, "").expect("mine");
         // Put a directory at the file's path, which not even root can replace.
         fs::create_dir_all(node_cache_path(&path).join("full")).expect("mine");
         fs::set_permissions(&path, fs::Permissions::from_mode(0o400)).expect("mine");
         let identity = identity(&path);
         assert!(identity.remember(&nodes(&[("lviv", "lviv-1:7400")])));
-        assert_eq!((identity.known(), read(&path, CLUSTER)), (vec!["lviv-1:7400".into()], vec![]));
         assert_eq!(
-            fs::read_dir(folder.path()).expect("mine").count(),
-            2,
-            "no temporary file remains"
+            (identity.cached_nodes(), read(&path, CLUSTER)),
+            (vec!["lviv-1:7400".into()], vec![])
         );
+        assert_eq!(fs::read_dir(dir.path()).expect("mine").count(), 2, "no temporary file remains");
     }
 }

@@ -8,6 +8,7 @@ use stored::site_state::State;
 
 /// Converts the name of a stored enum value to a label: `OUTCOME_TURNED_AWAY_FULL` becomes
 /// `turned-away-full`. A value from a newer release yields `unspecified`.
+#[doc(alias = "enum_label")]
 pub fn word(name: &str, kind: &str) -> String {
     let name = name.strip_prefix(kind).unwrap_or(name);
     name.trim_start_matches('_').to_ascii_lowercase().replace('_', "-")

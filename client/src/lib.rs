@@ -39,7 +39,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `identity`, `new_key`, `token`, `invitation`, `program_key`, `bearer` | certificates, keys and secrets |
+//! | `identity`, `new_key`, `token`, `invitation`, `api_key`, `bearer` | certificates, keys and secrets |
 //! | `tls`, `renewal` | mutual TLS to nodes; renewal and reloading of the client certificate |
 //! | `question` | read-only queries |
 //! | `endpoint`, `known_nodes`, `rounds`, `silence`, `slow`, `fresh`, `outcome`, `error`, `refusals` | node selection and classification of responses |
@@ -55,18 +55,17 @@
 #![warn(missing_docs)]
 
 mod administration;
+mod api_key;
 mod backup;
 mod bearer;
-mod boards;
 mod clock;
 pub mod commands;
 pub mod counters;
+mod dashboard;
 mod desktop;
-mod duty;
 mod endpoint;
 mod error;
 mod export;
-mod fresh;
 mod history;
 mod identities;
 mod identity;
@@ -76,18 +75,18 @@ pub mod islands;
 mod known_nodes;
 pub mod labels;
 pub mod live;
+mod liveness;
 mod new_key;
 mod outbox;
 mod outcome;
-mod program_key;
-mod question;
+mod query;
 pub mod record;
-mod refusals;
+mod rejection_cache;
 mod renewal;
 mod replicas;
-mod rounds;
-mod silence;
-mod slow;
+mod response_freshness;
+mod retry;
+mod slow_nodes;
 pub mod ssh_login;
 #[cfg(test)]
 mod tests;
@@ -96,6 +95,7 @@ mod tls;
 mod token;
 pub mod watch;
 pub mod webhook;
+mod write_access;
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -108,33 +108,43 @@ use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
+#[deprecated(since = "0.1.5", note = "renamed to `DesktopUpdate`")]
+pub use self::DesktopUpdate as DesktopNews;
+#[deprecated(since = "0.1.5", note = "renamed to `IngressUpdate`")]
+pub use self::IngressUpdate as IngressNews;
 pub use administration::administer_at;
+pub use api_key::ApiKey;
 pub use bearer::{Bearer, SessionSecret};
-pub use boards::Boards;
 use clock::ClusterClock;
-pub use desktop::{Desktop, DesktopNews};
+pub use dashboard::Boards;
+pub use desktop::{Desktop, DesktopUpdate};
 pub use endpoint::Endpoint;
 pub use error::ClientError;
-use error::{failed, is_elsewhere, is_too_early, may_have_started, was_not_sent, words};
+use error::{
+    can_retry_elsewhere, failed, format_status, is_retry_later, may_have_started, was_not_sent,
+};
 pub use export::Export;
-pub use fresh::CURRENT_MS_MAX;
-pub use fresh::Fresh;
-use fresh::ResponseQuality;
-pub use fresh::is_current;
 pub use identity::{Identity, IdentityError};
-pub use ingress::{Ingress, IngressNews, event_age_ms};
+pub use ingress::{Ingress, IngressUpdate, event_age_ms};
 pub use invitation::Invitation;
 pub use new_key::{NewKey, NewKeyError};
 pub use outcome::Committed;
 use outcome::{Outcome, outcome, timeout_error};
-pub use program_key::ProgramKey;
-pub use question::Question;
+pub use response_freshness::CURRENT_MS_MAX;
+pub use response_freshness::Fresh;
+use response_freshness::ResponseQuality;
+pub use response_freshness::is_current;
+
+/// Former name of [`ApiKey`].
+#[deprecated(since = "0.1.5", note = "renamed to `ApiKey`")]
+pub type ProgramKey = ApiKey;
+pub use liveness::until_silent;
+pub use query::Question;
 pub use renewal::RenewalError;
 pub use replicas::Comparison;
-use rounds::{CommandRetry, ReadRetry};
-pub use silence::until_silent;
-use ssh_login::elsewhere::Elsewhere;
-use ssh_login::{THIS_MACHINE, Visit};
+use retry::{CommandRetry, ReadRetry};
+use ssh_login::elsewhere::RemoteConnector;
+use ssh_login::{SshSession, THIS_MACHINE};
 pub use timeline::Timeline;
 pub use tls::{CertificateExpired, certificate_expiry_ms};
 pub use token::{ADDRESSES_MAX as TOKEN_ADDRESSES_MAX, Secret};
@@ -156,7 +166,7 @@ const BETTER_RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long to keep retrying while every node asks to retry later.
 const RETRY_LATER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before all endpoints are tried again.
-const PAUSE: Duration = Duration::from_millis(50);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// Maximum response size: 1,000 agents of 1 KiB each, with headroom.
 const ANSWER_BYTES_MAX: usize = 32 << 20;
 
@@ -167,12 +177,12 @@ pub struct Client {
     nodes: Vec<(String, Channel)>,
     /// Number of explicitly configured nodes. The rest are tried only when none of these can
     /// respond.
-    named: usize,
+    configured_count: usize,
     deadline: Duration,
     /// The elevation attached to requests.
     elevation: Option<u64>,
     /// A common prefix for request ids, or `None` for fully random ids.
-    act: Option<[u8; ACT_BYTES]>,
+    request_id_prefix: Option<[u8; ACT_BYTES]>,
     /// The clock used to timestamp requests.
     clock: ClusterClock,
 }
@@ -191,16 +201,17 @@ impl Client {
         deadline: Duration,
     ) -> Result<Self, ClientError> {
         match endpoints {
-            _ if identity.visit.is_some() => {
-                Self::of(identity, &[THIS_MACHINE.to_owned()], &identity.known(), deadline)
+            _ if identity.ssh_session.is_some() => {
+                Self::of(identity, &[THIS_MACHINE.to_owned()], &identity.cached_nodes(), deadline)
             }
-            [] => Self::of(identity, &identity.endpoints, &identity.known(), deadline),
+            [] => Self::of(identity, &identity.endpoints, &identity.cached_nodes(), deadline),
             named => Self::only_at(identity, named, deadline),
         }
     }
 
     /// Like [`new`](Self::new), but uses only `endpoints`, even for an SSH login. `endpoints` must
     /// not be empty.
+    #[doc(alias = "with_endpoints")]
     pub fn only_at(
         identity: &Identity,
         endpoints: &[String],
@@ -212,10 +223,10 @@ impl Client {
     fn of(
         identity: &Identity,
         endpoints: &[String],
-        known: &[String],
+        cached: &[String],
         deadline: Duration,
     ) -> Result<Self, ClientError> {
-        if endpoints.is_empty() && known.is_empty() {
+        if endpoints.is_empty() && cached.is_empty() {
             return Err(ClientError::NoEndpoint);
         }
         let nodes = endpoints.iter().map(|endpoint| {
@@ -223,26 +234,33 @@ impl Client {
             Ok((endpoint.clone(), channel))
         });
         let (nodes, clock) = (nodes.collect::<Result<_, _>>()?, ClusterClock::default());
-        let named =
-            Self { nodes, named: endpoints.len(), deadline, elevation: None, act: None, clock };
-        named.with_cached_nodes(identity, known)
+        let named = Self {
+            nodes,
+            configured_count: endpoints.len(),
+            deadline,
+            elevation: None,
+            request_id_prefix: None,
+            clock,
+        };
+        named.with_cached_nodes(identity, cached)
     }
 
     /// Returns a clone that uses the nodes currently [cached](Identity::remember) by `identity`.
     /// Existing connections are kept.
     ///
     /// Must be called within a tokio runtime.
+    #[doc(alias = "with_cached_nodes")]
     pub fn with_known(&self, identity: &Identity) -> Result<Self, ClientError> {
-        self.clone().with_cached_nodes(identity, &identity.known())
+        self.clone().with_cached_nodes(identity, &identity.cached_nodes())
     }
 
     fn with_cached_nodes(
         mut self,
         identity: &Identity,
-        known: &[String],
+        cached: &[String],
     ) -> Result<Self, ClientError> {
-        let mut others = self.nodes.split_off(self.named);
-        for endpoint in known {
+        let mut others = self.nodes.split_off(self.configured_count);
+        for endpoint in cached {
             if self.nodes.iter().any(|(other, _)| other == endpoint) {
                 continue;
             }
@@ -260,23 +278,36 @@ impl Client {
     ///
     /// Requests are rejected as `not-elevated` once the elevation has ended. Pass `Some(0)` for a
     /// read-only console, or `None` if no elevation is needed.
-    pub fn under(self, elevation: Option<u64>) -> Self {
+    pub fn with_elevation(self, elevation: Option<u64>) -> Self {
         Self { elevation, ..self }
+    }
+
+    /// Former name of [`Self::with_elevation`].
+    #[deprecated(since = "0.1.5", note = "renamed to `with_elevation`")]
+    pub fn under(self, elevation: Option<u64>) -> Self {
+        self.with_elevation(elevation)
     }
 
     /// Groups this client's administrative requests into one action, such as moving several agents.
     /// Their ids share the first [`ACT_BYTES`] bytes, which links them in the audit log.
+    #[doc(alias = "for_one_action")]
     pub fn for_one_act(self) -> Self {
-        Self { act: Some(rand::random()), ..self }
+        Self { request_id_prefix: Some(rand::random()), ..self }
     }
 
     /// Sets the deadline of each call.
-    pub fn within(self, deadline: Duration) -> Self {
+    pub fn with_deadline(self, deadline: Duration) -> Self {
         Self { deadline, ..self }
     }
 
+    /// Former name of [`Self::with_deadline`].
+    #[deprecated(since = "0.1.5", note = "renamed to `with_deadline`")]
+    pub fn within(self, deadline: Duration) -> Self {
+        self.with_deadline(deadline)
+    }
+
     /// Attaches this client's elevation to a request.
-    fn sign(&self, request: stored::Request) -> stored::Request {
+    fn attach_elevation(&self, request: stored::Request) -> stored::Request {
         stored::Request { elevation: self.elevation, ..request }
     }
 
@@ -287,28 +318,30 @@ impl Client {
 
     /// Returns the nodes in the order in which calls try them. Nodes that recently stalled a call
     /// come last.
+    #[doc(alias = "nodes_in_retry_order")]
     pub fn nodes_to_ask(&self) -> impl Iterator<Item = (&str, &Channel)> {
-        let nodes = slow::in_order(&self.nodes).into_iter();
+        let nodes = slow_nodes::in_order(&self.nodes).into_iter();
         nodes.map(|(endpoint, channel)| (endpoint.as_str(), channel))
     }
 
     /// Records the duration and outcome of a call made directly over a node's channel. This affects
     /// the order in which later calls try nodes.
+    #[doc(alias = "record_call")]
     pub fn note_call(endpoint: &str, took: Duration, has_answered: bool) {
-        slow::note(endpoint, took, has_answered);
+        slow_nodes::record_call(endpoint, took, has_answered);
     }
 
     /// Returns whether `endpoint` was explicitly configured rather than cached.
-    fn is_named(&self, endpoint: &str) -> bool {
-        self.nodes[..self.named].iter().any(|(named, _)| named == endpoint)
+    fn is_configured(&self, endpoint: &str) -> bool {
+        self.nodes[..self.configured_count].iter().any(|(named, _)| named == endpoint)
     }
 
     /// Tries each node in turn until one responds.
-    pub async fn read<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, ClientError>
+    pub async fn read<T, F>(&self, call: impl Fn(Channel) -> F) -> Result<T, ClientError>
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        self.read_preferring(ask, |_| ResponseQuality::Whole, |_, _| false).await
+        self.read_preferring(call, |_| ResponseQuality::Complete, |_, _| false).await
     }
 
     /// Tries each node in turn until one returns a current response.
@@ -317,13 +350,19 @@ impl Client {
     /// is not far behind. If there is none, this returns the best stale response, whose age the
     /// caller should display. If a node lacks records, the other nodes get as long as that node
     /// took, and at least one second, to return a complete response.
-    pub async fn read_fresh<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, ClientError>
+    pub async fn read_fresh<T, F>(&self, call: impl Fn(Channel) -> F) -> Result<T, ClientError>
     where
         T: Fresh,
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        let answer = self.read_preferring(ask, fresh::worth, fresh::is_better).await?;
-        self.clock.note(&answer);
+        let answer = self
+            .read_preferring(
+                call,
+                response_freshness::response_quality,
+                response_freshness::is_better,
+            )
+            .await?;
+        self.clock.observe(&answer);
         Ok(answer)
     }
 
@@ -333,7 +372,7 @@ impl Client {
     /// node has a current response.
     async fn read_preferring<T, F>(
         &self,
-        ask: impl Fn(Channel) -> F,
+        call: impl Fn(Channel) -> F,
         worth: impl Fn(&T) -> ResponseQuality,
         is_better: impl Fn(&T, &T) -> bool,
     ) -> Result<T, ClientError>
@@ -344,12 +383,12 @@ impl Client {
         loop {
             let mut best: Option<T> = None;
             while let Some((node, until)) = reading.next_node()? {
-                match reading.answer(until, ask(node)).await {
+                match reading.answer(until, call(node)).await {
                     Some(Ok(answer)) => {
                         reading.note_heard();
                         let answer = answer.into_inner();
                         match worth(&answer) {
-                            ResponseQuality::Whole => return Ok(answer),
+                            ResponseQuality::Complete => return Ok(answer),
                             worth => reading.note_answer(&worth),
                         }
                         if best.as_ref().is_none_or(|best| is_better(&answer, best)) {
@@ -394,32 +433,33 @@ impl Client {
 }
 
 /// The message recorded for a node that does not respond.
-const NO_ANSWER: &str = "no response before the timeout";
+const NO_RESPONSE: &str = "no response before the timeout";
 
 /// The last response of each node, kept separately so that a dead node does not mask another node's
 /// error.
 #[derive(Default)]
-struct Heard(BTreeMap<String, String>);
+struct LastResponses(BTreeMap<String, String>);
 
-impl Heard {
+impl LastResponses {
     /// Records a response. A timeout does not overwrite an earlier, more informative response.
-    fn note(&mut self, endpoint: &str, words: String) {
-        if words != NO_ANSWER || !self.0.contains_key(endpoint) {
-            self.0.insert(endpoint.to_owned(), words);
+    fn record(&mut self, endpoint: &str, message: String) {
+        if message != NO_RESPONSE || !self.0.contains_key(endpoint) {
+            self.0.insert(endpoint.to_owned(), message);
         }
     }
 
-    fn words(&self) -> String {
+    fn summary(&self) -> String {
         if self.0.is_empty() {
             return "no node could be reached".to_owned();
         }
-        let said = self.0.iter().map(|(endpoint, words)| format!("{endpoint}: {words}"));
-        said.collect::<Vec<_>>().join("; ")
+        let lines = self.0.iter().map(|(endpoint, message)| format!("{endpoint}: {message}"));
+        lines.collect::<Vec<_>>().join("; ")
     }
 }
 
 /// Length of the id prefix shared by the requests of one action. Unrelated requests have random,
 /// and thus different, prefixes.
+#[doc(alias = "ACTION_PREFIX_BYTES")]
 pub const ACT_BYTES: usize = 8;
 
 /// Creates an administrative request with a random id, timestamped with the local clock.
@@ -433,21 +473,21 @@ pub fn new_request() -> stored::Request {
 /// Creates the channel from an SSH login to a node.
 fn ssh_login_channel(
     identity: &Identity,
-    visit: &Visit,
+    ssh_session: &SshSession,
     endpoint: &str,
 ) -> Result<Channel, ClientError> {
     // A placeholder URI: the connector knows the address and handles TLS.
     let node = tonic::transport::Endpoint::from_static("http://ssh")
         .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
         .keep_alive_timeout(KEEP_ALIVE_TIMEOUT);
-    let node = route_to_island(node, identity.island)?;
+    let node = route_to_island(node, identity.island_epoch)?;
     if endpoint == THIS_MACHINE {
-        return Ok(node.connect_with_connector_lazy(visit.clone()));
+        return Ok(node.connect_with_connector_lazy(ssh_session.clone()));
     }
-    let elsewhere = Elsewhere::new(visit, endpoint, identity.shared_node_name())
+    let connector = RemoteConnector::new(ssh_session, endpoint, identity.shared_node_name())
         .map_err(|why| ClientError::BadIdentity { why: why.to_string() })?;
     let node = node.connect_timeout(CONNECT_TIMEOUT + HANDSHAKE_TIMEOUT);
-    Ok(node.connect_with_connector_lazy(elsewhere))
+    Ok(node.connect_with_connector_lazy(connector))
 }
 
 /// Routes calls to the island with the given epoch, if any, instead of to the node that hosts it.
@@ -469,8 +509,8 @@ fn is_endpoint(text: &str) -> bool {
 }
 
 fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> {
-    if let Some(visit) = &identity.visit {
-        return ssh_login_channel(identity, visit, endpoint);
+    if let Some(ssh_session) = &identity.ssh_session {
+        return ssh_login_channel(identity, ssh_session, endpoint);
     }
     let bad = || ClientError::BadEndpoint { endpoint: endpoint.to_owned() };
     if !is_endpoint(endpoint) {
@@ -480,7 +520,7 @@ fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> 
     // the `https` origin.
     let node = tonic::transport::Endpoint::from_shared(format!("http://{endpoint}"));
     let origin = format!("https://{endpoint}").parse().map_err(|_| bad())?;
-    Ok(route_to_island(node.map_err(|_| bad())?.origin(origin), identity.island)?
+    Ok(route_to_island(node.map_err(|_| bad())?.origin(origin), identity.island_epoch)?
         .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
         .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
         .connect_with_connector_lazy(tls::Connector::new(identity)?))
@@ -492,6 +532,7 @@ pub fn reads(channel: Channel) -> ReadsClient<Channel> {
 }
 
 /// Returns the maximum response size in bytes that clients should accept.
+#[doc(alias = "response_bytes_max")]
 pub const fn answer_bytes_max() -> usize {
     ANSWER_BYTES_MAX
 }

@@ -70,7 +70,7 @@ impl LevelNow {
     fn of(metrics: &stored::QueueMetrics) -> Self {
         let [running, before] = [&metrics.interval, &metrics.previous]
             .map(|counters| *QueueCounters::of(counters.clone()).sums());
-        let earlier_ms = if running.is_telling() { 0 } else { INTERVAL.0 };
+        let earlier_ms = if running.is_significant() { 0 } else { INTERVAL.0 };
         Self {
             service_level: share(Sums::lately(&running, &before).service_level().negative),
             from_ms: metrics.interval_start_ms.saturating_sub(earlier_ms),

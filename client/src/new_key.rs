@@ -71,11 +71,11 @@ pub enum NewKeyError {
 
 /// A private key awaiting its certificate.
 pub struct NewKey {
-    pair: KeyPair,
+    key_pair: KeyPair,
     principal: PrincipalId,
     days: u32,
     request: stored::Request,
-    out: PathBuf,
+    out_path: PathBuf,
     replace: bool,
     is_resumed: bool,
     /// Whether `out` is a pipe or a device. The key then stays in memory, and an interrupted run cannot be resumed.
@@ -95,17 +95,17 @@ impl NewKey {
         replace: bool,
         request: stored::Request,
     ) -> Result<Self, NewKeyError> {
-        let (pending, is_streamed) = (beside(out, "pending"), files::is_stream(out));
+        let (pending, is_streamed) = (with_suffix(out, "pending"), files::is_stream(out));
         match read_private(&pending) {
             _ if is_streamed => {}
             Ok(text) => {
                 let other = || NewKeyError::OtherPending { path: pending.clone() };
-                let known = Self::parse(&text, out, replace).ok_or_else(other)?;
-                if known.principal != *principal || known.days != days {
+                let resumed = Self::parse(&text, out, replace).ok_or_else(other)?;
+                if resumed.principal != *principal || resumed.days != days {
                     return Err(other());
                 }
-                known.check_output_writable()?;
-                return Ok(known);
+                resumed.check_output_writable()?;
+                return Ok(resumed);
             }
             Err(IdentityError::File { error }) if error.kind() == io::ErrorKind::NotFound => {}
             Err(IdentityError::File { error }) => {
@@ -114,11 +114,11 @@ impl NewKey {
             Err(_) => return Err(NewKeyError::OtherPending { path: pending }),
         }
         let key = Self {
-            pair: generate(&PKCS_ECDSA_P256_SHA256)?,
+            key_pair: generate(&PKCS_ECDSA_P256_SHA256)?,
             principal: principal.clone(),
             days,
             request,
-            out: out.to_owned(),
+            out_path: out.to_owned(),
             replace,
             is_resumed: false,
             is_streamed,
@@ -138,13 +138,13 @@ impl NewKey {
 
     /// Returns whether the key is Ed25519, which not every TLS library supports.
     pub fn is_ed25519(&self) -> bool {
-        self.pair.is_compatible(&PKCS_ED25519)
+        self.key_pair.is_compatible(&PKCS_ED25519)
     }
 
     /// Restarts with an Ed25519 key, after a node of the first release has rejected the key as
     /// `malformed`.
     pub fn use_ed25519(&mut self) -> Result<(), NewKeyError> {
-        self.pair = generate(&PKCS_ED25519)?;
+        self.key_pair = generate(&PKCS_ED25519)?;
         self.request.id = new_request().id;
         self.is_resumed = false;
         if self.is_streamed {
@@ -166,7 +166,7 @@ impl NewKey {
 
     /// Builds the certificate request.
     pub fn ask(&self, reason: Option<&str>) -> Result<api::IssueCertificateRequest, NewKeyError> {
-        let signed = CertificateParams::default().serialize_request(&self.pair);
+        let signed = CertificateParams::default().serialize_request(&self.key_pair);
         Ok(api::IssueCertificateRequest {
             request: Some(self.request.clone()),
             reason: reason.map(str::to_owned),
@@ -187,7 +187,7 @@ impl NewKey {
         let bad = |what| NewKeyError::BadAnswer { what };
         let certificate = CertificateDer::from(issued.certificate.to_vec());
         let parsed = EndEntityCert::try_from(&certificate).map_err(|_| bad("cannot be parsed"))?;
-        if parsed.subject_public_key_info().as_ref() != self.pair.subject_public_key_info() {
+        if parsed.subject_public_key_info().as_ref() != self.key_pair.subject_public_key_info() {
             return Err(bad("was issued for a different key"));
         }
         if *issued.authority != *of.authority_der() {
@@ -195,14 +195,18 @@ impl NewKey {
         }
         let mut text: String =
             endpoints.iter().map(|endpoint| format!("endpoint: {endpoint}\n")).collect();
-        text += &encode("CERTIFICATE", &issued.certificate);
-        text += &encode("CERTIFICATE", &issued.authority);
-        text += &self.key_text();
+        text += &encode_pem("CERTIFICATE", &issued.certificate);
+        text += &encode_pem("CERTIFICATE", &issued.authority);
+        text += &self.key_pem();
         let identity = Identity::parse(&text).map_err(|_| bad("has no subject name"))?;
         if identity.cluster != of.cluster || identity.principal != self.principal {
             return Err(bad("was issued to a different principal"));
         }
-        write_private(&self.out, &text, self.is_streamed || self.replace || self.is_written())?;
+        write_private(
+            &self.out_path,
+            &text,
+            self.is_streamed || self.replace || self.is_written(),
+        )?;
         Ok(identity)
     }
 
@@ -211,34 +215,34 @@ impl NewKey {
         if self.is_streamed {
             return Ok(());
         }
-        let path = beside(&self.out, "pending");
+        let path = with_suffix(&self.out_path, "pending");
         let removed = fs::remove_file(&path).and_then(|()| sync_parent_dir(&path));
         removed.map_err(|error| NewKeyError::File { path, error })
     }
 
     /// Returns the path of the file that holds the key until the identity is complete.
     pub fn pending(&self) -> PathBuf {
-        beside(&self.out, "pending")
+        with_suffix(&self.out_path, "pending")
     }
 
     /// Checks that `out` can be written, before a certificate is requested.
     fn check_output_writable(&self) -> Result<(), NewKeyError> {
-        let is_free = fs::symlink_metadata(&self.out)
+        let is_free = fs::symlink_metadata(&self.out_path)
             .is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
         match is_free || self.replace || self.is_written() {
             true => Ok(()),
-            false => Err(NewKeyError::Exists { path: self.out.clone() }),
+            false => Err(NewKeyError::Exists { path: self.out_path.clone() }),
         }
     }
 
     /// Returns whether the identity was already written with this key, meaning that only a later
     /// step was interrupted.
     fn is_written(&self) -> bool {
-        Identity::load(&self.out).is_ok_and(|identity| identity.key == self.key_text())
+        Identity::load(&self.out_path).is_ok_and(|identity| identity.key == self.key_pem())
     }
 
-    fn key_text(&self) -> String {
-        encode("PRIVATE KEY", &self.pair.serialize_der())
+    fn key_pem(&self) -> String {
+        encode_pem("PRIVATE KEY", &self.key_pair.serialize_der())
     }
 
     fn to_text(&self) -> String {
@@ -254,7 +258,7 @@ impl NewKey {
             self.days,
             HEXLOWER.encode(&self.request.id),
             self.request.issued_at_ms,
-            self.key_text(),
+            self.key_pem(),
         )
     }
 
@@ -265,7 +269,7 @@ impl NewKey {
         };
         let key = pem::parse(text).ok().filter(|key| key.tag() == "PRIVATE KEY")?;
         Some(Self {
-            pair: KeyPair::try_from(key.contents()).ok()?,
+            key_pair: KeyPair::try_from(key.contents()).ok()?,
             principal: PrincipalId::new(field("principal")?).ok()?,
             days: field("days")?.parse().ok()?,
             request: stored::Request {
@@ -273,7 +277,7 @@ impl NewKey {
                 issued_at_ms: field("issued")?.parse().ok()?,
                 elevation: None,
             },
-            out: out.to_owned(),
+            out_path: out.to_owned(),
             replace,
             is_resumed: true,
             is_streamed: false,
@@ -289,13 +293,13 @@ fn crypto_error(error: &rcgen::Error) -> NewKeyError {
     NewKeyError::Crypto { what: error.to_string() }
 }
 
-pub(super) fn encode(tag: &str, der: &[u8]) -> String {
+pub(super) fn encode_pem(tag: &str, der: &[u8]) -> String {
     let part = Pem::new(tag, der);
     pem::encode_config(&part, EncodeConfig::new().set_line_ending(LineEnding::LF))
 }
 
 /// Returns `path` with `.suffix` appended.
-pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
+pub(super) fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".");
     name.push(suffix);
@@ -304,8 +308,8 @@ pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
 
 /// Syncs the directory that contains `path`.
 fn sync_parent_dir(path: &Path) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-    File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
+    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty());
+    File::open(dir.unwrap_or(Path::new(".")))?.sync_all()
 }
 
 /// Atomically writes a file that only its owner can read.

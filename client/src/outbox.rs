@@ -34,18 +34,18 @@ pub(super) struct StreamId(pub u64);
 
 struct PendingCommand<R> {
     request: R,
-    until: Instant,
+    deadline: Instant,
     /// The stream that the command was sent over, or `None` if it is waiting to be sent.
-    sent: Option<StreamId>,
-    may_be_done: bool,
+    sent_on: Option<StreamId>,
+    maybe_applied: bool,
     /// Why the outcome is still unknown.
-    last: String,
+    last_error: String,
 }
 
 /// Commands without an outcome.
 pub(super) struct Outbox<R> {
     /// Timeout of each command.
-    patience: Duration,
+    timeout: Duration,
     /// Maximum number of commands in flight.
     in_flight_max: usize,
     /// Maximum total number of commands.
@@ -54,31 +54,31 @@ pub(super) struct Outbox<R> {
     pending: BTreeMap<u64, PendingCommand<R>>,
     waiting: VecDeque<u64>,
     /// Commands that were not accepted, each with its retry time, in order.
-    pausing: VecDeque<(Instant, u64)>,
+    delayed: VecDeque<(Instant, u64)>,
     in_flight: usize,
     /// A stream that returns responses without a final outcome, and the time of the first such
     /// response.
-    barren: Option<(StreamId, Instant)>,
+    inconclusive_since: Option<(StreamId, Instant)>,
     /// The stream last used for sending, and the time since which a response has been outstanding.
-    owes: Option<(StreamId, Instant)>,
+    outstanding_since: Option<(StreamId, Instant)>,
 }
 
 /// A command with its tag and outcome.
-pub(super) type Done<R> = (u64, R, Result<Committed, ClientError>);
+pub(super) type Completion<R> = (u64, R, Result<Committed, ClientError>);
 
 impl<R: Clone> Outbox<R> {
-    pub fn new(patience: Duration, in_flight_max: usize, pending_max: usize) -> Self {
+    pub fn new(timeout: Duration, in_flight_max: usize, pending_max: usize) -> Self {
         Self {
-            patience,
+            timeout,
             in_flight_max,
             pending_max,
             next_tag: 1,
             pending: BTreeMap::new(),
             waiting: VecDeque::new(),
-            pausing: VecDeque::new(),
+            delayed: VecDeque::new(),
             in_flight: 0,
-            barren: None,
-            owes: None,
+            inconclusive_since: None,
+            outstanding_since: None,
         }
     }
 
@@ -89,10 +89,12 @@ impl<R: Clone> Outbox<R> {
         }
         let tag = self.next_tag;
         self.next_tag += 1;
-        let until = Instant::now() + self.patience;
-        let last = "no stream to a node is open".to_owned();
-        self.pending
-            .insert(tag, PendingCommand { request, until, sent: None, may_be_done: false, last });
+        let deadline = Instant::now() + self.timeout;
+        let last_error = "no stream to a node is open".to_owned();
+        self.pending.insert(
+            tag,
+            PendingCommand { request, deadline, sent_on: None, maybe_applied: false, last_error },
+        );
         self.waiting.push_back(tag);
         Some(tag)
     }
@@ -106,12 +108,12 @@ impl<R: Clone> Outbox<R> {
         self.pending.values().any(|pending| is(&pending.request))
     }
 
-    /// Returns the next command to send. Call [`sent`](Self::sent) after sending it.
+    /// Returns the next command to send. Call [`sent_on`](Self::sent_on) after sending it.
     pub fn next(&mut self, now: Instant) -> Option<(u64, &R)> {
-        while let Some((at, tag)) = self.pausing.front().copied()
+        while let Some((at, tag)) = self.delayed.front().copied()
             && at <= now
         {
-            self.pausing.pop_front();
+            self.delayed.pop_front();
             self.waiting.push_back(tag);
         }
         // Commands that have expired meanwhile are skipped.
@@ -131,10 +133,10 @@ impl<R: Clone> Outbox<R> {
     pub fn sent(&mut self, over: StreamId) {
         let Some(tag) = self.waiting.pop_front() else { return };
         if let Some(pending) = self.pending.get_mut(&tag) {
-            pending.sent = Some(over);
+            pending.sent_on = Some(over);
             self.in_flight += 1;
-            if self.owes.is_none_or(|(stream, _)| stream != over) {
-                self.owes = Some((over, Instant::now()));
+            if self.outstanding_since.is_none_or(|(stream, _)| stream != over) {
+                self.outstanding_since = Some((over, Instant::now()));
             }
         }
     }
@@ -143,15 +145,15 @@ impl<R: Clone> Outbox<R> {
     pub fn lost(&mut self, stream: StreamId, why: &str) {
         let mut again = Vec::new();
         for (tag, pending) in &mut self.pending {
-            if pending.sent == Some(stream) {
-                pending.sent = None;
-                pending.may_be_done = true;
-                pending.last = why.to_owned();
+            if pending.sent_on == Some(stream) {
+                pending.sent_on = None;
+                pending.maybe_applied = true;
+                pending.last_error = why.to_owned();
                 again.push(*tag);
             }
         }
         self.in_flight -= again.len();
-        self.owes = self.owes.filter(|(owing, _)| *owing != stream);
+        self.outstanding_since = self.outstanding_since.filter(|(owing, _)| *owing != stream);
         for tag in again.into_iter().rev() {
             self.waiting.push_front(tag);
         }
@@ -164,28 +166,29 @@ impl<R: Clone> Outbox<R> {
         tag: u64,
         answer: api::Answer,
         now: Instant,
-    ) -> Option<Done<R>> {
-        let pending = self.pending.get_mut(&tag).filter(|p| p.sent == Some(over));
+    ) -> Option<Completion<R>> {
+        let pending = self.pending.get_mut(&tag).filter(|p| p.sent_on == Some(over));
         self.in_flight -= usize::from(pending.is_some());
         // A response to a cancelled command also shows that the stream is alive.
-        if self.owes.is_none_or(|(owing, _)| owing == over) {
-            self.owes = (self.in_flight > 0).then_some((over, now));
+        if self.outstanding_since.is_none_or(|(owing, _)| owing == over) {
+            self.outstanding_since = (self.in_flight > 0).then_some((over, now));
         }
         let pending = pending?;
-        pending.sent = None;
+        pending.sent_on = None;
         match outcome(answer) {
-            Outcome::Known(known) => {
-                self.barren = self.barren.filter(|(stream, _)| *stream != over);
+            Outcome::Final(result) => {
+                self.inconclusive_since =
+                    self.inconclusive_since.filter(|(stream, _)| *stream != over);
                 let pending = self.pending.remove(&tag)?;
-                Some((tag, pending.request, known))
+                Some((tag, pending.request, result))
             }
-            Outcome::Open { may_be_done, why } => {
-                pending.may_be_done |= may_be_done;
-                pending.last = why;
-                if self.barren.is_none_or(|(stream, _)| stream != over) {
-                    self.barren = Some((over, now));
+            Outcome::Unknown { maybe_applied, reason } => {
+                pending.maybe_applied |= maybe_applied;
+                pending.last_error = reason;
+                if self.inconclusive_since.is_none_or(|(stream, _)| stream != over) {
+                    self.inconclusive_since = Some((over, now));
                 }
-                self.pausing.push_back((now + RESEND_DELAY, tag));
+                self.delayed.push_back((now + RESEND_DELAY, tag));
                 None
             }
         }
@@ -194,23 +197,23 @@ impl<R: Clone> Outbox<R> {
     /// Returns a reason to abandon `stream` if its commands keep coming back without an outcome, as
     /// from a partitioned node. Another node may still reach the quorum.
     pub fn is_barren(&self, stream: StreamId, now: Instant) -> Option<String> {
-        let (_, since) = self.barren.filter(|(barren, _)| *barren == stream)?;
-        let words = || format!("no command has completed for {} s", NO_OUTCOME_TIMEOUT.as_secs());
-        (now >= since + NO_OUTCOME_TIMEOUT).then(words)
+        let (_, since) = self.inconclusive_since.filter(|(barren, _)| *barren == stream)?;
+        let message = || format!("no command has completed for {} s", NO_OUTCOME_TIMEOUT.as_secs());
+        (now >= since + NO_OUTCOME_TIMEOUT).then(message)
     }
 
     /// Returns the time at which `stream` counts as unresponsive, or `None` if no response is
     /// outstanding.
     pub fn silent_at(&self, stream: StreamId) -> Option<Instant> {
-        let (_, since) = self.owes.filter(|(owing, _)| *owing == stream)?;
+        let (_, since) = self.outstanding_since.filter(|(owing, _)| *owing == stream)?;
         Some(since + NO_RESPONSE_TIMEOUT)
     }
 
     /// Removes and returns a command that has timed out.
-    pub fn expired(&mut self, now: Instant) -> Option<Done<R>> {
+    pub fn expired(&mut self, now: Instant) -> Option<Completion<R>> {
         // All commands have the same timeout, so the oldest expires first.
         let (tag, _) =
-            self.pending.first_key_value().filter(|(_, pending)| pending.until <= now)?;
+            self.pending.first_key_value().filter(|(_, pending)| pending.deadline <= now)?;
         self.give_up(*tag)
     }
 
@@ -218,25 +221,29 @@ impl<R: Clone> Outbox<R> {
     ///
     /// The stream's response stays outstanding, because a stalled node may still apply the command
     /// when it resumes, unless the stream is abandoned first.
-    pub fn give_up(&mut self, tag: u64) -> Option<Done<R>> {
+    pub fn give_up(&mut self, tag: u64) -> Option<Completion<R>> {
         let pending = self.pending.remove(&tag)?;
-        self.in_flight -= usize::from(pending.sent.is_some());
+        self.in_flight -= usize::from(pending.sent_on.is_some());
         // A response with the outcome may be in flight.
-        let may_be_done = pending.may_be_done || pending.sent.is_some();
-        Some((tag, pending.request, Err(timeout_error(may_be_done, self.patience, pending.last))))
+        let may_be_done = pending.maybe_applied || pending.sent_on.is_some();
+        Some((
+            tag,
+            pending.request,
+            Err(timeout_error(may_be_done, self.timeout, pending.last_error)),
+        ))
     }
 
     /// Returns the earliest time at which [`next`](Self::next) or [`expired`](Self::expired) may
     /// yield another command.
     pub fn next_due(&self) -> Option<Instant> {
-        let late = self.pending.first_key_value().map(|(_, pending)| pending.until);
-        let again = self.pausing.front().map(|(at, _)| *at);
+        let late = self.pending.first_key_value().map(|(_, pending)| pending.deadline);
+        let again = self.delayed.front().map(|(at, _)| *at);
         late.into_iter().chain(again).min()
     }
 }
 
 /// Waits until the channel of a stream has room for a request.
-pub(super) async fn has_room<T>(requests: Option<mpsc::Sender<T>>) {
+pub(super) async fn wait_for_capacity<T>(requests: Option<mpsc::Sender<T>>) {
     match requests {
         // A closed channel never has room. The end of the event stream reports the close.
         Some(requests) => match requests.reserve().await {

@@ -7,7 +7,7 @@ use acd::reply::Reply;
 use proto::api::v1 as api;
 use tonic::Code;
 
-use super::{ClientError, refusals};
+use super::{ClientError, rejection_cache};
 
 /// A committed command.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,13 +21,13 @@ pub struct Committed {
 /// The interpretation of a response to a command.
 pub(super) enum Outcome {
     /// The outcome is final.
-    Known(Result<Committed, ClientError>),
+    Final(Result<Committed, ClientError>),
     /// The outcome is not known yet; the command should be retried.
-    Open {
+    Unknown {
         /// Whether the command may be in the log.
-        may_be_done: bool,
+        maybe_applied: bool,
         /// Why the outcome is unknown.
-        why: String,
+        reason: String,
     },
 }
 
@@ -40,12 +40,12 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
                 code: Code::Internal,
                 message: format!("the command was applied, but its reply is unreadable: {why}"),
             });
-            Outcome::Known(reply.map(|reply| Committed { index: done.index, reply }))
+            Outcome::Final(reply.map(|reply| Committed { index: done.index, reply }))
         }
         Some(Answer::Refused(refused)) => {
-            refusals::keep(&refused);
+            rejection_cache::cache_rejection(&refused);
             let api::answer::Refused { code, message, .. } = refused;
-            Outcome::Known(Err(match code.as_str() {
+            Outcome::Final(Err(match code.as_str() {
                 "not-permitted" | "not-yours" | "identity-revoked" => {
                     ClientError::NotPermitted { message }
                 }
@@ -53,12 +53,14 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
             }))
         }
         Some(Answer::Unavailable(unavailable)) => {
-            Outcome::Open { may_be_done: false, why: unavailable.message }
+            Outcome::Unknown { maybe_applied: false, reason: unavailable.message }
         }
-        Some(Answer::Unknown(unknown)) => Outcome::Open { may_be_done: true, why: unknown.message },
-        None => Outcome::Open {
-            may_be_done: true,
-            why: "the response is not recognised by this client version".to_owned(),
+        Some(Answer::Unknown(unknown)) => {
+            Outcome::Unknown { maybe_applied: true, reason: unknown.message }
+        }
+        None => Outcome::Unknown {
+            maybe_applied: true,
+            reason: "the response is not recognised by this client version".to_owned(),
         },
     }
 }

@@ -15,10 +15,12 @@ use proto::api::v1::gateway_certificates_client::GatewayCertificatesClient;
 use rcgen::{CertificateParams, KeyPair};
 use tokio::time::timeout;
 
-use crate::identity::{holder, read_private};
-use crate::new_key::{beside, encode, write_private};
+use crate::identity::{parse_subject, read_private};
+use crate::new_key::{encode_pem, with_suffix, write_private};
 use crate::tls::Credential;
-use crate::{Client, Heard, Identity, IdentityError, NO_ANSWER, NewKeyError, words};
+use crate::{
+    Client, Identity, IdentityError, LastResponses, NO_RESPONSE, NewKeyError, format_status,
+};
 
 /// The timeout of a call to one node.
 const NODE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -62,8 +64,7 @@ impl Identity {
     pub fn reload(&self, path: &Path) -> Result<(), IdentityError> {
         let invalid = |what| Err(IdentityError::Malformed { what });
         let loaded = Self::parse(&read_private(path)?)?;
-        let is_same =
-            loaded.principal == self.principal && loaded.authority_der == self.authority_der;
+        let is_same = loaded.principal == self.principal && loaded.ca_der == self.ca_der;
         let (true, Some(shared), Some(new)) = (is_same, &self.credential, &loaded.credential)
         else {
             return invalid("the file belongs to another principal or cluster");
@@ -82,7 +83,7 @@ impl Identity {
     }
 
     fn renewal_file(&self) -> Option<PathBuf> {
-        Some(beside(self.path.as_ref()?, "renewed"))
+        Some(with_suffix(self.path.as_ref()?, "renewed"))
     }
 
     /// Returns the stored renewal of `current`. A missing, damaged or outdated file is ignored: the next renewal replaces it.
@@ -93,8 +94,9 @@ impl Identity {
 
     /// Returns the credential for `certificate` if it has the subject, serial number and key of `current`, and outlasts it.
     fn as_renewal(&self, current: &Credential, certificate: &[u8]) -> Option<Credential> {
-        let renewed = Credential::new(certificate, &current.key, &self.authority_der)?;
-        let is_same = holder(certificate) == holder(&current.certificate) && renewed.config.is_ok();
+        let renewed = Credential::new(certificate, &current.key, &self.ca_der)?;
+        let is_same = parse_subject(certificate) == parse_subject(&current.certificate)
+            && renewed.config.is_ok();
         (is_same && renewed.expires_ms > current.expires_ms).then_some(renewed)
     }
 }
@@ -111,9 +113,9 @@ impl Client {
             return Err(RenewalError::NoFile);
         };
         // A renewal clears the cluster's expiry alarm. It must not be requested if a restart would lose it.
-        let probe = beside(&file, &std::process::id().to_string());
+        let probe = with_suffix(&file, &std::process::id().to_string());
         let storage = file.clone();
-        blocking(&file, move || {
+        write_blocking(&file, move || {
             write_private(&probe, "", true)?;
             fs::remove_file(&probe).map_err(|error| NewKeyError::File { path: storage, error })
         })
@@ -130,8 +132,8 @@ impl Client {
             return Ok(false);
         };
         let renewed = identity.as_renewal(&current, &certificate).ok_or(RenewalError::Mismatch)?;
-        let (path, text) = (file.clone(), encode("CERTIFICATE", &certificate));
-        blocking(&file, move || write_private(&path, &text, true)).await?;
+        let (path, text) = (file.clone(), encode_pem("CERTIFICATE", &certificate));
+        write_blocking(&file, move || write_private(&path, &text, true)).await?;
         shared.set(Arc::new(renewed));
         Ok(true)
     }
@@ -141,16 +143,16 @@ impl Client {
         &self,
         request: api::RenewCertificateRequest,
     ) -> Result<api::RenewCertificateResponse, RenewalError> {
-        let mut failures = Heard::default();
+        let mut failures = LastResponses::default();
         for (endpoint, channel) in &self.nodes {
             let mut node = GatewayCertificatesClient::new(channel.clone());
             match timeout(NODE_TIMEOUT, node.renew(request.clone())).await {
                 Ok(Ok(response)) => return Ok(response.into_inner()),
-                Ok(Err(status)) => failures.note(endpoint, words(&status)),
-                Err(_) => failures.note(endpoint, NO_ANSWER.to_owned()),
+                Ok(Err(status)) => failures.record(endpoint, format_status(&status)),
+                Err(_) => failures.record(endpoint, NO_RESPONSE.to_owned()),
             }
         }
-        Err(RenewalError::Rejected(failures.words()))
+        Err(RenewalError::Rejected(failures.summary()))
     }
 
     /// Reports to every node when this gateway's HTTPS certificate expires, in ms since 1970. `None`: it serves no HTTPS.
@@ -166,7 +168,7 @@ impl Client {
 }
 
 /// Runs file I/O with an fsync off the runtime's threads, which carry calls.
-async fn blocking(
+async fn write_blocking(
     path: &Path,
     write: impl FnOnce() -> Result<(), NewKeyError> + Send + 'static,
 ) -> Result<(), NewKeyError> {

@@ -50,8 +50,8 @@ impl Client {
             for (at, answer) in self.query_each_node().await.into_iter().enumerate() {
                 match answer {
                     Ok(answer) => {
-                        let says = answer.freshness.unwrap_or_default();
-                        if says.part() == api::Part::Leader && says.halted.is_none() {
+                        let freshness = answer.freshness.unwrap_or_default();
+                        if freshness.part() == api::Part::Leader && freshness.halted.is_none() {
                             return Ok(at);
                         }
                     }
@@ -115,11 +115,11 @@ fn compare_state_hashes(answers: &[api::GetClusterResponse]) -> Option<Compariso
         let state_hash = cluster.as_ref()?.state_hash.clone();
         return Some(Comparison { applied, state_hash, equal: false });
     }
-    let has = |answer: &api::GetClusterResponse| {
+    let index_and_hash = |answer: &api::GetClusterResponse| {
         let applied = answer.freshness.as_ref()?.applied;
         Some((applied, answer.cluster.as_ref()?.state_hash.clone()))
     };
-    let mut all = answers.iter().map(has);
+    let mut all = answers.iter().map(index_and_hash);
     let (applied, state_hash) = all.next()??;
     let mut equal = true;
     for other in all {
@@ -136,7 +136,7 @@ fn compare_state_hashes(answers: &[api::GetClusterResponse]) -> Option<Compariso
 mod tests {
     use super::*;
 
-    fn says(applied: u64, hash: &str) -> api::GetClusterResponse {
+    fn cluster_response(applied: u64, hash: &str) -> api::GetClusterResponse {
         api::GetClusterResponse {
             freshness: Some(api::Freshness { applied, ..Default::default() }),
             cluster: Some(api::ClusterStatus { state_hash: hash.into(), ..Default::default() }),
@@ -145,17 +145,32 @@ mod tests {
 
     #[test]
     fn states_are_compared_only_at_same_index() {
-        assert_eq!(compare_state_hashes(&[says(7, "a"), says(8, "a")]), None);
-        assert!(
-            compare_state_hashes(&[says(7, "a"), says(7, "a"), says(7, "a")])
-                .is_some_and(|c| c.equal)
+        assert_eq!(
+            compare_state_hashes(&[cluster_response(7, "a"), cluster_response(8, "a")]),
+            None
         );
-        assert!(compare_state_hashes(&[says(7, "a"), says(7, "b")]).is_some_and(|c| !c.equal));
-        let mut halted = says(6, "b");
+        assert!(
+            compare_state_hashes(&[
+                cluster_response(7, "a"),
+                cluster_response(7, "a"),
+                cluster_response(7, "a")
+            ])
+            .is_some_and(|c| c.equal)
+        );
+        assert!(
+            compare_state_hashes(&[cluster_response(7, "a"), cluster_response(7, "b")])
+                .is_some_and(|c| !c.equal)
+        );
+        let mut halted = cluster_response(6, "b");
         let freshness = halted.freshness.as_mut().expect("the value is present");
         freshness.halted = Some("its state differs".into());
-        assert!(compare_state_hashes(&[says(7, "a"), halted]).is_some_and(|c| !c.equal));
+        assert!(
+            compare_state_hashes(&[cluster_response(7, "a"), halted]).is_some_and(|c| !c.equal)
+        );
         assert_eq!(compare_state_hashes(&[]), None);
-        assert_eq!(compare_state_hashes(&[says(7, "a"), api::GetClusterResponse::default()]), None);
+        assert_eq!(
+            compare_state_hashes(&[cluster_response(7, "a"), api::GetClusterResponse::default()]),
+            None
+        );
     }
 }

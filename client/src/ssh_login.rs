@@ -23,11 +23,12 @@ use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
 
 /// The pseudo-endpoint of the node at which the user logged in.
+#[doc(alias = "LOCAL_ENDPOINT")]
 pub const THIS_MACHINE: &str = "this machine";
 /// Response timeout, which allows the node to check with a quorum that a key is still valid.
-const ANSWER_WITHIN: Duration = Duration::from_secs(10);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum length in bytes of the reply to a `session` line.
-const ANSWER_BYTES_MAX: usize = 1_024;
+const RESPONSE_BYTES_MAX: usize = 1_024;
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
@@ -39,7 +40,7 @@ pub(super) struct SessionEnded(String);
 
 /// The session of a user who logged in over SSH. `Debug` redacts the secret.
 #[derive(Clone)]
-pub struct Visit {
+pub struct SshSession {
     socket: PathBuf,
     secret: String,
     /// The user.
@@ -50,29 +51,33 @@ pub struct Visit {
     pub authority: Vec<u8>,
     /// A connection held open so that the node ends the session when this process exits for any
     /// reason.
-    held: Option<Arc<BlockingStream>>,
+    held_connection: Option<Arc<BlockingStream>>,
     /// Nodes discovered from the cluster. Shared by all identities of the session, which has no
     /// cache file.
-    pub(super) known: Arc<Mutex<Vec<String>>>,
+    pub(super) cached_nodes: Arc<Mutex<Vec<String>>>,
 }
 
-impl std::fmt::Debug for Visit {
+/// Former name of [`SshSession`].
+#[deprecated(since = "0.1.5", note = "renamed to `SshSession`")]
+pub type Visit = SshSession;
+
+impl std::fmt::Debug for SshSession {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Visit").field("principal", &self.principal).finish_non_exhaustive()
     }
 }
 
 /// Sends one line to the node and returns the reply with the connection, or an error message.
-fn ask(socket: &Path, line: &str) -> Result<(String, BlockingStream), String> {
-    let asked = || {
+fn send_line(socket: &Path, line: &str) -> Result<(String, BlockingStream), String> {
+    let exchange = || {
         let mut stream = BlockingStream::connect(socket)?;
-        stream.set_read_timeout(Some(ANSWER_WITHIN))?;
+        stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
         stream.write_all(format!("{line}\n").as_bytes())?;
         let (mut answer, mut reader) = (String::new(), BufReader::new(stream));
         reader.read_line(&mut answer)?;
         Ok::<_, io::Error>((answer, reader.into_inner()))
     };
-    let (answer, stream) = asked().map_err(|error| {
+    let (answer, stream) = exchange().map_err(|error| {
         format!("cannot connect to the local node at {}: {error}", socket.display())
     })?;
     match answer.trim_end_matches('\n').split_once(' ') {
@@ -89,7 +94,7 @@ fn ask(socket: &Path, line: &str) -> Result<(String, BlockingStream), String> {
 ///
 /// Returns the reason why no ticket was issued.
 pub fn ticket_for_key(socket: &Path, uid: u32, key: &str) -> Result<String, String> {
-    ask(socket, &format!("key {uid} {key}")).map(|(ticket, _)| ticket)
+    send_line(socket, &format!("key {uid} {key}")).map(|(ticket, _)| ticket)
 }
 
 /// Requests a ticket for the name in an OpenSSH certificate that is valid until `until`, in seconds
@@ -99,7 +104,7 @@ pub fn ticket_for_key(socket: &Path, uid: u32, key: &str) -> Result<String, Stri
 ///
 /// Returns the reason why no ticket was issued.
 pub fn ticket_for_name(socket: &Path, uid: u32, name: &str, until: u64) -> Result<String, String> {
-    ask(socket, &format!("name {uid} {name} {until}")).map(|(ticket, _)| ticket)
+    send_line(socket, &format!("name {uid} {name} {until}")).map(|(ticket, _)| ticket)
 }
 
 /// Like `ticket_for_name`, but also passes the start of validity, so that a certificate issued
@@ -115,12 +120,12 @@ pub fn ticket_for_certificate(
     from: u64,
     until: u64,
 ) -> Result<String, String> {
-    let asked = ask(socket, &format!("name {uid} {name} {until} {from}"));
+    let exchange = send_line(socket, &format!("name {uid} {name} {until} {from}"));
     // A node of the previous release does not accept the last argument.
-    asked.map(|(ticket, _)| ticket).or_else(|_| ticket_for_name(socket, uid, name, until))
+    exchange.map(|(ticket, _)| ticket).or_else(|_| ticket_for_name(socket, uid, name, until))
 }
 
-impl Visit {
+impl SshSession {
     /// Opens a session with a ticket.
     ///
     /// After its first use, a ticket is bound to `connection`, a single word that identifies the
@@ -135,10 +140,9 @@ impl Visit {
         connection: &str,
         from: &str,
     ) -> Result<Self, String> {
-        let (answer, held) = ask(socket, &format!("enter {ticket} {connection} {from}"))?;
+        let (answer, held) = send_line(socket, &format!("enter {ticket} {connection} {from}"))?;
         let bad = || "the local node sent an unrecognised response".to_owned();
-        let [secret, principal, cluster, authority] = answer.split(' ').collect::<Vec<_>>()[..]
-        else {
+        let [secret, principal, cluster, ca] = answer.split(' ').collect::<Vec<_>>()[..] else {
             return Err(bad());
         };
         Ok(Self {
@@ -146,20 +150,21 @@ impl Visit {
             secret: secret.to_owned(),
             principal: PrincipalId::new(principal).map_err(|_| bad())?,
             cluster: cluster.to_owned(),
-            authority: BASE64.decode(authority.as_bytes()).map_err(|_| bad())?,
-            held: Some(Arc::new(held)),
-            known: Arc::default(),
+            authority: BASE64.decode(ca.as_bytes()).map_err(|_| bad())?,
+            held_connection: Some(Arc::new(held)),
+            cached_nodes: Arc::default(),
         })
     }
 
     /// Ends the session. Blocks briefly if the local node is unresponsive. A session that cannot be
     /// ended expires on its own.
+    #[doc(alias = "close")]
     pub fn leave(&self) {
         self.end_session_remotely();
         // The node ends the session when the held connection closes, which is about to happen. A
         // second sign-out would be rejected and audited. If the node has restarted, the connection
         // is already closed.
-        let is_held = self.held.as_ref().is_some_and(|held| {
+        let is_held = self.held_connection.as_ref().is_some_and(|held| {
             let read = held.set_nonblocking(true).and_then(|()| (&mut &**held).read(&mut [0]));
             read.is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
         });
@@ -181,7 +186,7 @@ impl Visit {
         stream.flush().await?;
         // Read byte by byte so as not to consume the gRPC data that follows the line.
         let mut answer = Vec::new();
-        while answer.len() < ANSWER_BYTES_MAX {
+        while answer.len() < RESPONSE_BYTES_MAX {
             match stream.read_u8().await? {
                 b'\n' => break,
                 byte => answer.push(byte),
@@ -198,7 +203,7 @@ impl Visit {
 }
 
 /// Opens connections for gRPC.
-impl Service<Uri> for Visit {
+impl Service<Uri> for SshSession {
     type Response = TokioIo<UnixStream>;
     type Error = BoxError;
     type Future = Pin<Box<dyn Future<Output = Result<Self::Response, BoxError>> + Send>>;
@@ -208,9 +213,11 @@ impl Service<Uri> for Visit {
     }
 
     fn call(&mut self, _: Uri) -> Self::Future {
-        let visit = self.clone();
+        let ssh_session = self.clone();
         Box::pin(async move {
-            visit.authenticate_connection(UnixStream::connect(&visit.socket).await?).await
+            ssh_session
+                .authenticate_connection(UnixStream::connect(&ssh_session.socket).await?)
+                .await
         })
     }
 }
@@ -225,8 +232,8 @@ mod tests {
 
     #[tokio::test]
     async fn ended_session_fails_immediately_without_retry() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let socket = folder.path().join("ssh");
+        let dir = tempfile::tempdir().expect("a folder");
+        let socket = dir.path().join("ssh");
         let node = UnixListener::bind(&socket).expect("a socket");
         tokio::spawn(async move {
             let (mut stream, _) = node.accept().await.expect("a client");
@@ -237,21 +244,22 @@ mod tests {
             assert_eq!(line, b"session qs_secret\n");
             stream.write_all(b"over this session has ended\n").await.expect("the peer is reading");
         });
-        let visit = Visit {
+        let ssh_session = SshSession {
             socket,
             secret: "qs_secret".to_owned(),
             principal: PrincipalId::new("olena").expect("a name"),
             cluster: String::new(),
             authority: Vec::new(),
-            held: None,
-            known: Arc::default(),
+            held_connection: None,
+            cached_nodes: Arc::default(),
         };
         // Callers pass endpoints that apply only to other identities.
         let named = ["127.0.0.1:9".to_owned()];
-        let client = Client::new(&Identity::of_visit(visit), &named, Duration::from_secs(60));
-        let ask =
+        let client = Client::new(&Identity::of_visit(ssh_session), &named, Duration::from_secs(60));
+        let request =
             |channel| async move { reads(channel).get_cluster(GetClusterRequest::default()).await };
-        let error = client.expect("a way").read(ask).await.expect_err("the elevation has ended");
+        let error =
+            client.expect("a way").read(request).await.expect_err("the elevation has ended");
         assert!(matches!(error, ClientError::KeyNotGood { .. }), "{error:?}");
         assert_eq!(error.to_string(), "this session has ended");
     }

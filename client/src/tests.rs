@@ -25,9 +25,9 @@ use super::*;
 
 /// An in-memory connector. `None` simulates an unreachable node.
 #[derive(Clone)]
-struct Dial(Option<mpsc::UnboundedSender<DuplexStream>>);
+struct MemoryConnector(Option<mpsc::UnboundedSender<DuplexStream>>);
 
-impl Service<Uri> for Dial {
+impl Service<Uri> for MemoryConnector {
     type Response = TokioIo<DuplexStream>;
     type Error = io::Error;
     type Future = Ready<io::Result<Self::Response>>;
@@ -40,38 +40,38 @@ impl Service<Uri> for Dial {
         let Some(node) = &self.0 else {
             return ready(Err(io::ErrorKind::ConnectionRefused.into()));
         };
-        let (here, there) = duplex(64 << 10);
-        node.send(there).expect("the server is running");
-        ready(Ok(TokioIo::new(here)))
+        let (client_end, server_end) = duplex(64 << 10);
+        node.send(server_end).expect("the server is running");
+        ready(Ok(TokioIo::new(client_end)))
     }
 }
 
-fn channel_by(dial: Dial) -> Channel {
+fn channel_with(dial: MemoryConnector) -> Channel {
     Endpoint::from_static("http://node").connect_with_connector_lazy(dial)
 }
 
 /// Returns a channel to a node that implements no calls, which is enough to answer a probe.
-fn living() -> Channel {
+fn live_channel() -> Channel {
     let (dialled, incoming) = mpsc::unbounded_channel();
     let incoming = stream::unfold(incoming, |mut incoming| async move {
         Some((Ok::<DuplexStream, Infallible>(incoming.recv().await?), incoming))
     });
     let server = Server::builder().add_routes(Routes::default());
     tokio::spawn(server.serve_with_incoming(incoming));
-    channel_by(Dial(Some(dialled)))
+    channel_with(MemoryConnector(Some(dialled)))
 }
 
 /// Returns a client of three nodes, of which the first `named` are explicitly configured.
-fn client_of(named: usize) -> Client {
+fn client_of(configured_count: usize) -> Client {
     // Use distinct names per test, because slow nodes are tracked process-wide.
     static CLIENTS: AtomicU64 = AtomicU64::new(0);
     let client = CLIENTS.fetch_add(1, Ordering::Relaxed);
-    let channel = channel_by(Dial(None));
+    let channel = channel_with(MemoryConnector(None));
     let nodes =
         ["kyiv", "lviv", "dnipro"].map(|name| (format!("{name}-{client}"), channel.clone()));
     let (nodes, deadline) = (nodes.into(), Duration::from_secs(10));
     let clock = ClusterClock::default();
-    Client { nodes, named, deadline, elevation: None, act: None, clock }
+    Client { nodes, configured_count, deadline, elevation: None, request_id_prefix: None, clock }
 }
 
 fn client() -> Client {
@@ -80,9 +80,9 @@ fn client() -> Client {
 
 #[tokio::test(start_paused = true)]
 async fn not_found_from_lagging_node_is_overruled() {
-    let asked = Cell::new(0);
+    let attempts = Cell::new(0);
     let knows_later = |_| {
-        let is_first = asked.replace(asked.get() + 1) == 0;
+        let is_first = attempts.replace(attempts.get() + 1) == 0;
         async move {
             match is_first {
                 true => Err(Status::not_found("there is no such queue")),
@@ -91,14 +91,14 @@ async fn not_found_from_lagging_node_is_overruled() {
         }
     };
     assert_eq!(client().read(knows_later).await.expect("an answer"), "support");
-    assert_eq!(asked.get(), 2);
+    assert_eq!(attempts.get(), 2);
 }
 
 #[tokio::test(start_paused = true)]
 async fn not_found_is_reported_promptly_despite_unresponsive_nodes() {
-    let (asked, begun) = (Cell::new(0), Instant::now());
+    let (attempts, started) = (Cell::new(0), Instant::now());
     let missing = |_| {
-        let is_first = asked.replace(asked.get() + 1) == 0;
+        let is_first = attempts.replace(attempts.get() + 1) == 0;
         async move {
             match is_first {
                 true => Err::<Response<()>, _>(Status::not_found("there is no such queue")),
@@ -108,7 +108,7 @@ async fn not_found_is_reported_promptly_despite_unresponsive_nodes() {
     };
     let refused = client().read(missing).await.expect_err("no node has the object");
     assert!(matches!(refused, ClientError::NotFound { .. }), "{refused}");
-    assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
+    assert_eq!(started.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 }
 
 #[tokio::test(start_paused = true)]
@@ -118,18 +118,18 @@ async fn read_is_retried_only_briefly_if_no_node_is_ready() {
         status.metadata_mut().insert(proto::RETRY_AFTER, MetadataValue::from_static("10"));
         status
     };
-    let begun = Instant::now();
+    let started = Instant::now();
     let refused = client().read(|_| async { Err::<Response<()>, _>(missing()) }).await;
     assert!(matches!(refused, Err(ClientError::NotYet { .. })), "{refused:?}");
-    assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
+    assert_eq!(started.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 
     // One node is restarting and has the records.
-    let (asked, begun) = (Cell::new(0), Instant::now());
+    let (attempts, started) = (Cell::new(0), Instant::now());
     let third_starts = |_| {
-        let is_third = asked.replace(asked.get() + 1) % 3 == 2;
+        let is_third = attempts.replace(attempts.get() + 1) % 3 == 2;
         async move {
             match is_third {
-                true if begun.elapsed() > 2 * RETRY_LATER_TIMEOUT => Ok(Response::new("found")),
+                true if started.elapsed() > 2 * RETRY_LATER_TIMEOUT => Ok(Response::new("found")),
                 true => Err(Status::unavailable("it starts")),
                 false => Err(missing()),
             }
@@ -138,34 +138,34 @@ async fn read_is_retried_only_briefly_if_no_node_is_ready() {
     assert_eq!(client().read(third_starts).await.expect("an answer"), "found");
 }
 
-fn found(incomplete: bool) -> api::GetContactResponse {
+fn contact_response(incomplete: bool) -> api::GetContactResponse {
     let freshness = api::Freshness { leader: Some(1), age_ms: Some(0), ..Default::default() };
     api::GetContactResponse { freshness: Some(freshness), incomplete, ..Default::default() }
 }
 
 #[tokio::test(start_paused = true)]
 async fn incomplete_response_is_briefly_retried_on_other_nodes() {
-    let asked = Cell::new(0);
+    let attempts = Cell::new(0);
     let second_has_all = |_| {
-        let is_first = asked.replace(asked.get() + 1) == 0;
-        async move { Ok(Response::new(found(is_first))) }
+        let is_first = attempts.replace(attempts.get() + 1) == 0;
+        async move { Ok(Response::new(contact_response(is_first))) }
     };
     let answer = client().read_fresh(second_has_all).await.expect("an answer");
-    assert_eq!((answer.incomplete, asked.get()), (false, 2));
+    assert_eq!((answer.incomplete, attempts.get()), (false, 2));
 
-    let (asked, begun) = (Cell::new(0), Instant::now());
+    let (attempts, started) = (Cell::new(0), Instant::now());
     let others_are_silent = |_| {
-        let is_first = asked.replace(asked.get() + 1) == 0;
+        let is_first = attempts.replace(attempts.get() + 1) == 0;
         async move {
             match is_first {
-                true => Ok(Response::new(found(true))),
+                true => Ok(Response::new(contact_response(true))),
                 false => pending().await,
             }
         }
     };
     let answer = client().read_fresh(others_are_silent).await.expect("an answer");
     assert!(answer.incomplete);
-    assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
+    assert_eq!(started.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 }
 
 #[tokio::test(start_paused = true)]
@@ -184,39 +184,39 @@ async fn outcome_is_known_if_no_node_started_command() {
 
 #[tokio::test(start_paused = true)]
 async fn deferred_command_is_retried_briefly_unless_possibly_applied() {
-    let begun = Instant::now();
+    let started = Instant::now();
     let error = client()
-        .command(|_| async { Ok(not_yet()) })
+        .command(|_| async { Ok(retry_later()) })
         .await
         .expect_err("no node executes the command");
     assert!(matches!(error, ClientError::NotYet { .. }), "{error}");
-    assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
+    assert_eq!(started.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 
-    let begun = Instant::now();
+    let started = Instant::now();
     let error = client()
-        .command(after_a_break(|| Ok(not_yet())))
+        .command(first_attempt_breaks(|| Ok(retry_later())))
         .await
         .expect_err("the outcome is unknown");
     assert!(matches!(error, ClientError::Unknown { .. }), "{error}");
-    assert_eq!(begun.elapsed().as_secs(), client().deadline.as_secs());
+    assert_eq!(started.elapsed().as_secs(), client().deadline.as_secs());
 }
 
 #[tokio::test(start_paused = true)]
 async fn deferred_command_does_not_wait_for_down_node() {
-    let asked = Cell::new(0);
+    let attempts = Cell::new(0);
     let second_is_down = |_| {
-        let number = asked.replace(asked.get() + 1);
+        let number = attempts.replace(attempts.get() + 1);
         let refused = || Status::from_error(Box::new(tonic::ConnectError("refused".into())));
-        ready(if number % 3 == 1 { Err(refused()) } else { Ok(not_yet()) })
+        ready(if number % 3 == 1 { Err(refused()) } else { Ok(retry_later()) })
     };
-    let begun = Instant::now();
+    let started = Instant::now();
     let error = client().command(second_is_down).await.expect_err("no node executes the command");
     assert!(matches!(error, ClientError::NotYet { .. }), "{error}");
-    assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
+    assert_eq!(started.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 }
 
 /// Returns the response of a node that lacks records needed by the command.
-fn not_yet() -> Response<api::Answer> {
+fn retry_later() -> Response<api::Answer> {
     let message = "records are on their way".to_owned();
     let unavailable = api::answer::Unavailable { message, leader: None };
     let answer = Some(api::answer::Answer::Unavailable(unavailable));
@@ -226,7 +226,7 @@ fn not_yet() -> Response<api::Answer> {
 }
 
 /// Returns a mock call whose first attempt breaks and may have been applied.
-fn after_a_break<T>(
+fn first_attempt_breaks<T>(
     answer: impl Fn() -> Result<T, Status>,
 ) -> impl Fn(Channel) -> Ready<Result<T, Status>> {
     let is_first = Cell::new(true);
@@ -237,11 +237,11 @@ fn after_a_break<T>(
 }
 
 /// Returns the error of a node whose release does not implement the call.
-fn unheard_of() -> Status {
+fn unimplemented_status() -> Status {
     Status::unimplemented("there is no such call here")
 }
 
-fn done() -> Response<api::Answer> {
+fn committed_response() -> Response<api::Answer> {
     let reply = Some(reply_to_stored(&Reply::Done));
     let done = api::answer::Committed { index: 7, reply, over: false };
     Response::new(api::Answer { answer: Some(api::answer::Answer::Committed(done)) })
@@ -249,21 +249,21 @@ fn done() -> Response<api::Answer> {
 
 #[tokio::test(start_paused = true)]
 async fn call_unknown_to_old_nodes_is_retried_on_upgraded_node() {
-    let asked = Cell::new(0);
+    let attempts = Cell::new(0);
     let second_is_upgraded = |_| {
-        let before = asked.replace(asked.get() + 1);
+        let before = attempts.replace(attempts.get() + 1);
         async move {
             match before {
-                0 | 2 => Err(unheard_of()),
+                0 | 2 => Err(unimplemented_status()),
                 1 => Err(Status::unavailable("it starts")),
-                _ => Ok(done()),
+                _ => Ok(committed_response()),
             }
         }
     };
     let answer = client().read(second_is_upgraded).await.expect("an answer");
-    assert_eq!((answer, asked.replace(0)), (done().into_inner(), 4));
+    assert_eq!((answer, attempts.replace(0)), (committed_response().into_inner(), 4));
     let committed = client().command(second_is_upgraded).await.expect("the operation succeeds");
-    assert_eq!((committed.index, asked.get()), (7, 4));
+    assert_eq!((committed.index, attempts.get()), (7, 4));
 }
 
 #[tokio::test(start_paused = true)]
@@ -271,30 +271,30 @@ async fn unimplemented_is_reported_promptly() {
     let is_unimplemented = |error: &ClientError| {
         matches!(error, ClientError::Failed { code: Code::Unimplemented, .. })
     };
-    let begun = Instant::now();
-    let all_are_older = |_| async { Err::<Response<api::Answer>, _>(unheard_of()) };
+    let started = Instant::now();
+    let all_are_older = |_| async { Err::<Response<api::Answer>, _>(unimplemented_status()) };
     let error = client().read(all_are_older).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
     let error = client().command(all_are_older).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
-    assert!(begun.elapsed().is_zero());
+    assert!(started.elapsed().is_zero());
 
-    let asked = Cell::new(0);
+    let attempts = Cell::new(0);
     let others_are_gone = |_| {
-        let is_first = asked.replace(asked.get() + 1) == 0;
+        let is_first = attempts.replace(attempts.get() + 1) == 0;
         async move {
             match is_first {
-                true => Err::<Response<()>, _>(unheard_of()),
+                true => Err::<Response<()>, _>(unimplemented_status()),
                 false => Err(Status::unavailable("no connection")),
             }
         }
     };
     let error = client().read(others_are_gone).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
-    assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
+    assert_eq!(started.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 
-    asked.set(0);
-    let hasty = client().within(BETTER_RESPONSE_TIMEOUT / 2);
+    attempts.set(0);
+    let hasty = client().with_deadline(BETTER_RESPONSE_TIMEOUT / 2);
     let error = hasty.read(others_are_gone).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
 }
@@ -302,7 +302,7 @@ async fn unimplemented_is_reported_promptly() {
 #[tokio::test(start_paused = true)]
 async fn unimplemented_does_not_mask_unknown_outcome() {
     let error = client()
-        .command(after_a_break(|| Err(unheard_of())))
+        .command(first_attempt_breaks(|| Err(unimplemented_status())))
         .await
         .expect_err("the outcome is unknown");
     assert!(matches!(error, ClientError::Unknown { .. }), "{error}");
@@ -310,9 +310,9 @@ async fn unimplemented_does_not_mask_unknown_outcome() {
 
 /// Returns a mock call in which every third attempt, starting with the first, hangs. The other
 /// attempts return their number.
-fn every_third_is_silent(asked: &Cell<u64>) -> impl Fn(Channel) -> BoxFuture<'static, Answer> {
+fn every_third_hangs(attempts: &Cell<u64>) -> impl Fn(Channel) -> BoxFuture<'static, CallResult> {
     move |_| {
-        let number = asked.replace(asked.get() + 1);
+        let number = attempts.replace(attempts.get() + 1);
         async move {
             match number % 3 {
                 0 => pending().await,
@@ -322,17 +322,17 @@ fn every_third_is_silent(asked: &Cell<u64>) -> impl Fn(Channel) -> BoxFuture<'st
         .boxed()
     }
 }
-type Answer = Result<Response<u64>, Status>;
+type CallResult = Result<Response<u64>, Status>;
 
 #[tokio::test(start_paused = true)]
 async fn unresponsive_node_delays_one_call_and_is_retried_later() {
-    let (client, asked) = (client(), Cell::new(0));
+    let (client, attempts) = (client(), Cell::new(0));
     let share = client.deadline / 3;
-    let first_is_silent = every_third_is_silent(&asked);
+    let first_is_silent = every_third_hangs(&attempts);
     let took = async || {
-        let begun = Instant::now();
+        let started = Instant::now();
         client.read(&first_is_silent).await.expect("an answer");
-        begun.elapsed()
+        started.elapsed()
     };
     // The first node hangs and the second responds.
     assert!(took().await >= share);
@@ -345,34 +345,34 @@ async fn unresponsive_node_delays_one_call_and_is_retried_later() {
 #[tokio::test(start_paused = true)]
 async fn reads_and_commands_fail_over_from_unresponsive_node() {
     let mut client = client();
-    client.nodes[2].1 = living();
-    let asked = Cell::new(0);
+    client.nodes[2].1 = live_channel();
+    let attempts = Cell::new(0);
     let first_is_silent = |_| {
-        let is_first = asked.replace(asked.get() + 1) == 0;
+        let is_first = attempts.replace(attempts.get() + 1) == 0;
         async move {
             match is_first {
                 true => pending().await,
-                false => Ok(done()),
+                false => Ok(committed_response()),
             }
         }
     };
-    let begun = Instant::now();
+    let started = Instant::now();
     client.read(first_is_silent).await.expect("an answer");
-    assert_eq!(asked.replace(0), 2);
+    assert_eq!(attempts.replace(0), 2);
     let last = client.nodes_to_ask().last().expect("three").0.to_owned();
     assert_eq!(last, client.nodes[0].0, "the unresponsive node is now queried last");
     let committed = client.command(first_is_silent).await.expect("the operation succeeds");
-    assert_eq!((committed.index, asked.get()), (7, 2));
-    assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
+    assert_eq!((committed.index, attempts.get()), (7, 2));
+    assert!(started.elapsed() < Duration::from_secs(1), "{:?}", started.elapsed());
 }
 
 #[tokio::test(start_paused = true)]
 async fn unresponsive_nodes_do_not_delay_stale_response() {
     let mut client = client();
-    client.nodes[0].1 = living();
-    let (asked, begun) = (Cell::new(0), Instant::now());
+    client.nodes[0].1 = live_channel();
+    let (attempts, started) = (Cell::new(0), Instant::now());
     let first_is_alone = |_| {
-        let is_first = asked.replace(asked.get() + 1) == 0;
+        let is_first = attempts.replace(attempts.get() + 1) == 0;
         async move {
             match is_first {
                 true => Ok(Response::new(api::GetClusterResponse::default())),
@@ -381,18 +381,18 @@ async fn unresponsive_nodes_do_not_delay_stale_response() {
         }
     };
     client.read_fresh(first_is_alone).await.expect("a stale response");
-    assert_eq!(asked.get(), 3, "the other nodes might have had a fresher response");
-    assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
+    assert_eq!(attempts.get(), 3, "the other nodes might have had a fresher response");
+    assert!(started.elapsed() < Duration::from_secs(1), "{:?}", started.elapsed());
 }
 
 #[tokio::test(start_paused = true)]
 async fn cached_nodes_are_tried_when_configured_nodes_fail() {
-    let asked = Cell::new(0);
+    let attempts = Cell::new(0);
     let first = |answer: fn() -> Result<Response<&'static str>, Status>| {
-        asked.set(0);
-        let asked = &asked;
+        attempts.set(0);
+        let attempts = &attempts;
         move |_| {
-            let is_first = asked.replace(asked.get() + 1) == 0;
+            let is_first = attempts.replace(attempts.get() + 1) == 0;
             async move {
                 match is_first {
                     true => answer(),
@@ -407,10 +407,10 @@ async fn cached_nodes_are_tried_when_configured_nodes_fail() {
     let missing = || Err(Status::not_found("there is no such queue"));
     let refused = client_of(1).read(first(missing)).await.expect_err("the rejection is returned");
     assert!(matches!(refused, ClientError::NotFound { .. }), "{refused}");
-    assert_eq!(asked.get(), 1, "no other node is queried");
+    assert_eq!(attempts.get(), 1, "no other node is queried");
 
     // A hung configured node leaves some time for the cached nodes.
-    asked.set(0);
-    let hangs = every_third_is_silent(&asked);
+    attempts.set(0);
+    let hangs = every_third_hangs(&attempts);
     assert_eq!(client_of(1).read(hangs).await.expect("an answer"), 1);
 }

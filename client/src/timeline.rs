@@ -8,20 +8,26 @@ use tokio::time::{Instant, sleep_until};
 #[derive(Debug)]
 pub struct Timeline<A> {
     actions: BTreeMap<(Instant, u64), A>,
-    last: u64,
+    last_sequence: u64,
 }
 
 impl<A> Default for Timeline<A> {
     fn default() -> Self {
-        Self { actions: BTreeMap::new(), last: 0 }
+        Self { actions: BTreeMap::new(), last_sequence: 0 }
     }
 }
 
 impl<A> Timeline<A> {
     /// Schedules an action.
+    pub fn schedule(&mut self, at: Instant, action: A) {
+        self.last_sequence += 1;
+        self.actions.insert((at, self.last_sequence), action);
+    }
+
+    /// Former name of [`Self::schedule`].
+    #[deprecated(since = "0.1.5", note = "renamed to `schedule`")]
     pub fn note(&mut self, at: Instant, action: A) {
-        self.last += 1;
-        self.actions.insert((at, self.last), action);
+        self.schedule(at, action)
     }
 
     /// Removes and returns the next due action.

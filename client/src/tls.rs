@@ -55,10 +55,10 @@ pub(crate) struct Credential {
 
 impl Credential {
     /// Returns `None` if the certificate cannot be parsed.
-    pub fn new(certificate: &[u8], key: &[u8], authority: &[u8]) -> Option<Self> {
+    pub fn new(certificate: &[u8], key: &[u8], ca: &[u8]) -> Option<Self> {
         Some(Self {
             expires_ms: certificate_expiry_ms(certificate)?,
-            config: client_config(certificate, key, authority),
+            config: client_config(certificate, key, ca),
             certificate: certificate.to_vec(),
             key: key.to_vec(),
         })
@@ -80,10 +80,10 @@ impl Credential {
 fn client_config(
     certificate: &[u8],
     key: &[u8],
-    authority: &[u8],
+    ca: &[u8],
 ) -> Result<Arc<ClientConfig>, rustls::Error> {
     let mut roots = RootCertStore::empty();
-    roots.add(authority.into())?;
+    roots.add(ca.into())?;
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let key = PrivatePkcs8KeyDer::from(key.to_vec());
     let mut config = ClientConfig::builder_with_provider(provider)
@@ -176,7 +176,7 @@ impl Service<Uri> for Connector {
             let tls = TlsConnector::from(credential.config.clone()?);
             let stream = tcp.call(node).await?.into_inner();
             let handshake = timeout(HANDSHAKE_TIMEOUT, tls.connect(server_name, stream)).await;
-            Ok(TokioIo::new(handshake.map_err(|_| crate::NO_ANSWER)??))
+            Ok(TokioIo::new(handshake.map_err(|_| crate::NO_RESPONSE)??))
         })
     }
 }

@@ -23,6 +23,7 @@ pub struct Secret([u8; 32]);
 
 impl Secret {
     /// Generates a random secret from the system's entropy source.
+    #[doc(alias = "generate")]
     pub fn draw() -> Self {
         let mut bytes = [0; 32];
         rand::rng().fill_bytes(&mut bytes);
@@ -51,10 +52,10 @@ impl Secret {
         expires_ms: u64,
     ) -> String {
         let cluster = u128::from_str_radix(&identity.cluster, 16).unwrap_or_default();
-        let authority = digest(&SHA256, identity.authority_der()).as_ref().to_vec();
+        let ca_hash = digest(&SHA256, identity.authority_der()).as_ref().to_vec();
         let token = api::JoinToken {
             cluster: cluster.to_be_bytes().to_vec().into(),
-            authority: authority.into(),
+            authority: ca_hash.into(),
             secret: self.0.to_vec().into(),
             addresses,
             site: site.to_owned(),

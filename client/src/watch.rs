@@ -8,7 +8,7 @@ use proto::stored::v1 as stored;
 use tonic::transport::Channel;
 use tonic::{Request, Streaming};
 
-use super::{Bearer, ClientError, answer_bytes_max, failed, words};
+use super::{Bearer, ClientError, answer_bytes_max, failed, format_status};
 
 /// A watch at one node.
 #[derive(Debug)]
@@ -18,12 +18,12 @@ pub struct Watch {
     token: api::Token,
     /// Events received so far for the next entry. A large entry arrives in parts, and the token
     /// advances only with the last.
-    parts: Vec<stored::Event>,
+    partial_entry: Vec<stored::Event>,
 }
 
 /// The events of one log entry.
 #[derive(Clone, Debug)]
-pub struct Happened {
+pub struct WatchEntry {
     /// Index of the entry.
     pub index: u64,
     /// Log time of the entry, in ms since the Unix epoch.
@@ -31,6 +31,10 @@ pub struct Happened {
     /// The events, in order.
     pub events: Vec<stored::Event>,
 }
+
+/// Former name of [`WatchEntry`].
+#[deprecated(since = "0.1.5", note = "renamed to `WatchEntry`")]
+pub type Happened = WatchEntry;
 
 /// The reason why a watch ended.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -50,7 +54,7 @@ impl Watch {
         after: Option<api::Token>,
         kinds: &[Kind],
     ) -> Result<Self, ClientError> {
-        Self::begin(channel, Request::new(build_watch_request(after, kinds))).await
+        Self::open_on(channel, Request::new(build_watch_request(after, kinds))).await
     }
 
     /// Like [`open`](Self::open), on behalf of the owner of an API key or session.
@@ -61,17 +65,17 @@ impl Watch {
         kinds: &[Kind],
     ) -> Result<Self, ClientError> {
         let request = owner.into().request(build_watch_request(after, kinds));
-        Self::begin(channel, request).await
+        Self::open_on(channel, request).await
     }
 
-    async fn begin(
+    async fn open_on(
         channel: Channel,
         request: Request<api::WatchRequest>,
     ) -> Result<Self, ClientError> {
         let token = request.get_ref().after.unwrap_or_default();
         let mut client = WatchesClient::new(channel).max_decoding_message_size(answer_bytes_max());
         let responses = client.watch(request).await.map_err(|status| failed(&status))?;
-        Ok(Self { responses: responses.into_inner(), token, parts: Vec::new() })
+        Ok(Self { responses: responses.into_inner(), token, partial_entry: Vec::new() })
     }
 
     /// Returns the token from which to resume.
@@ -81,7 +85,7 @@ impl Watch {
 
     /// Waits until the watch has started. All later events will be delivered.
     pub async fn started(&mut self) -> Result<(), WatchError> {
-        let response = self.message().await?;
+        let response = self.next_message().await?;
         self.token = response.token.unwrap_or(self.token);
         match response.news {
             Some(News::Started(_)) => Ok(()),
@@ -94,17 +98,17 @@ impl Watch {
 
     /// Waits for the next entry with events. A scoped principal may also receive entries without
     /// events, which only advance the token. Cancel safe.
-    pub async fn next(&mut self) -> Result<Happened, WatchError> {
+    pub async fn next(&mut self) -> Result<WatchEntry, WatchError> {
         loop {
-            let response = self.message().await?;
+            let response = self.next_message().await?;
             let token = response.token.unwrap_or(self.token);
             match response.news {
                 Some(News::Entry(entry)) => {
-                    self.parts.extend(entry.events);
+                    self.partial_entry.extend(entry.events);
                     if token.index > self.token.index {
                         self.token = token;
-                        let events = std::mem::take(&mut self.parts);
-                        return Ok(Happened {
+                        let events = std::mem::take(&mut self.partial_entry);
+                        return Ok(WatchEntry {
                             index: token.index,
                             stamp_ms: entry.stamp_ms,
                             events,
@@ -118,11 +122,11 @@ impl Watch {
         }
     }
 
-    async fn message(&mut self) -> Result<api::WatchResponse, WatchError> {
+    async fn next_message(&mut self) -> Result<api::WatchResponse, WatchError> {
         match self.responses.message().await {
             Ok(Some(response)) => Ok(response),
             Ok(None) => Err(WatchError::Elsewhere("the node closed the watch".to_owned())),
-            Err(status) => Err(WatchError::Elsewhere(words(&status))),
+            Err(status) => Err(WatchError::Elsewhere(format_status(&status))),
         }
     }
 }

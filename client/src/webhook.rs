@@ -38,6 +38,7 @@ pub const EVENTS: [&str; 22] = [
 
 /// Returns whether the filter `name` matches the event type `event`. For example, `contact` matches
 /// all contact events.
+#[doc(alias = "matches_filter")]
 pub fn names(name: &str, event: &str) -> bool {
     event.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use acd::reply::Verdict;
 use client::islands::{NodeAdvice, Placement};
-use client::{Desktop, DesktopNews, Endpoint, Ingress, IngressNews};
+use client::{Desktop, DesktopUpdate, Endpoint, Ingress, IngressUpdate};
 use fake_node::FakeNode;
 use fake_node::frozen::FreezingNode;
 use proto::api::v1::desktop_event::Why;
@@ -18,7 +18,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 /// Longer than any step here takes on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 
 fn endpoint(node: &FakeNode, site: &str) -> Endpoint {
     let address = node.endpoint();
@@ -37,7 +37,10 @@ fn hang_up(contact: &str) -> Command {
 }
 
 /// Waits for the first event that `pick` accepts.
-async fn ingress_news<T>(ingress: &mut Ingress, pick: impl Fn(IngressNews) -> Option<T>) -> T {
+async fn next_ingress_event<T>(
+    ingress: &mut Ingress,
+    pick: impl Fn(IngressUpdate) -> Option<T>,
+) -> T {
     let found = async {
         loop {
             if let Some(found) = pick(ingress.next().await) {
@@ -45,10 +48,13 @@ async fn ingress_news<T>(ingress: &mut Ingress, pick: impl Fn(IngressNews) -> Op
             }
         }
     };
-    tokio::time::timeout(PATIENCE, found).await.expect("an update arrives before the timeout")
+    tokio::time::timeout(STEP_TIMEOUT, found).await.expect("an update arrives before the timeout")
 }
 
-async fn desktop_news<T>(desktop: &mut Desktop, pick: impl Fn(DesktopNews) -> Option<T>) -> T {
+async fn next_desktop_event<T>(
+    desktop: &mut Desktop,
+    pick: impl Fn(DesktopUpdate) -> Option<T>,
+) -> T {
     let found = async {
         loop {
             if let Some(found) = pick(desktop.next().await) {
@@ -56,13 +62,13 @@ async fn desktop_news<T>(desktop: &mut Desktop, pick: impl Fn(DesktopNews) -> Op
             }
         }
     };
-    tokio::time::timeout(PATIENCE, found).await.expect("an update arrives before the timeout")
+    tokio::time::timeout(STEP_TIMEOUT, found).await.expect("an update arrives before the timeout")
 }
 
 /// Waits until the ingress has `wanted` streams.
-async fn has_streams(ingress: &mut Ingress, wanted: usize) {
-    ingress_news(ingress, |news| match news {
-        IngressNews::Attached { streams, .. } | IngressNews::Detached { streams, .. } => {
+async fn wait_for_streams(ingress: &mut Ingress, wanted: usize) {
+    next_ingress_event(ingress, |news| match news {
+        IngressUpdate::Attached { streams, .. } | IngressUpdate::Detached { streams, .. } => {
             (streams == wanted).then_some(())
         }
         _ => None,
@@ -70,36 +76,36 @@ async fn has_streams(ingress: &mut Ingress, wanted: usize) {
     .await;
 }
 
-fn answered(news: IngressNews) -> Option<(u64, bool)> {
+fn as_completed(news: IngressUpdate) -> Option<(u64, bool)> {
     match news {
-        IngressNews::Answered { tag, result, .. } => Some((tag, result.is_ok())),
+        IngressUpdate::Answered { tag, result, .. } => Some((tag, result.is_ok())),
         _ => None,
     }
 }
 
-fn happened(news: IngressNews) -> Option<u64> {
+fn as_contact_event(news: IngressUpdate) -> Option<u64> {
     match news {
-        IngressNews::Happened { index, .. } => Some(index),
+        IngressUpdate::Happened { index, .. } => Some(index),
         _ => None,
     }
 }
 
 /// Revives the second node and asserts that its verdict is ignored, so that the next event comes
 /// from the first node.
-async fn no_verdict_comes(nodes: &[FakeNode; 2], edge: &mut Ingress) {
-    nodes[1].revive();
-    has_streams(edge, 2).await;
-    nodes[0].tell(21, ContactEvent { contact: "a".to_owned(), event: None });
-    let next = ingress_news(edge, |news| match news {
-        IngressNews::Verdict { .. } => Some(None),
-        news => happened(news).map(Some),
+async fn assert_verdict_ignored(nodes: &[FakeNode; 2], edge: &mut Ingress) {
+    nodes[1].restart();
+    wait_for_streams(edge, 2).await;
+    nodes[0].emit(21, ContactEvent { contact: "a".to_owned(), event: None });
+    let next = next_ingress_event(edge, |news| match news {
+        IngressUpdate::Verdict { .. } => Some(None),
+        news => as_contact_event(news).map(Some),
     });
     assert_eq!(next.await, Some(21));
 }
 
-fn opened(news: DesktopNews) -> Option<usize> {
+fn as_opened(news: DesktopUpdate) -> Option<usize> {
     match news {
-        DesktopNews::Opened { endpoint, .. } => Some(endpoint),
+        DesktopUpdate::Opened { endpoint, .. } => Some(endpoint),
         _ => None,
     }
 }
@@ -109,12 +115,12 @@ async fn ingress_attaches_at_two_sites_preferring_its_own() {
     let nodes = [FakeNode::start(1), FakeNode::start(2), FakeNode::start(3)];
     let endpoints =
         vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "kyiv"), endpoint(&nodes[2], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
-    has_streams(&mut edge, 2).await;
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 2).await;
     assert_eq!(nodes.each_ref().map(FakeNode::attached), [1, 0, 1]);
     // Commands use the first stream.
     let tag = edge.ask(enqueue("a")).expect("room");
-    assert_eq!(ingress_news(&mut edge, answered).await, (tag, true));
+    assert_eq!(next_ingress_event(&mut edge, as_completed).await, (tag, true));
     assert_eq!(nodes.each_ref().map(|node| node.commands().len()), [1, 0, 0]);
 }
 
@@ -122,9 +128,9 @@ async fn ingress_attaches_at_two_sites_preferring_its_own() {
 async fn unanswered_commands_are_resent_on_another_stream() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
-    has_streams(&mut edge, 2).await;
-    nodes[0].be_mute(true);
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 2).await;
+    nodes[0].set_unresponsive(true);
     let tags = [edge.ask(enqueue("a")), edge.ask(hang_up("a"))].map(|tag| tag.expect("room"));
     // The first node receives the commands and dies.
     let dies = async {
@@ -134,7 +140,10 @@ async fn unanswered_commands_are_resent_on_another_stream() {
         nodes[0].kill();
     };
     let answers = async {
-        [ingress_news(&mut edge, answered).await, ingress_news(&mut edge, answered).await]
+        [
+            next_ingress_event(&mut edge, as_completed).await,
+            next_ingress_event(&mut edge, as_completed).await,
+        ]
     };
     let ((), answers) = tokio::join!(dies, answers);
     assert_eq!(answers, tags.map(|tag| (tag, true)));
@@ -147,48 +156,48 @@ async fn unanswered_commands_are_resent_on_another_stream() {
 async fn events_are_deduplicated_and_merged_across_streams() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
-    has_streams(&mut edge, 2).await;
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 2).await;
     let about = |contact: &str| ContactEvent { contact: contact.to_owned(), event: None };
-    nodes[0].tell(10, about("a"));
-    nodes[0].tell(10, about("b"));
-    assert_eq!(ingress_news(&mut edge, happened).await, 10);
-    assert_eq!(ingress_news(&mut edge, happened).await, 10);
+    nodes[0].emit(10, about("a"));
+    nodes[0].emit(10, about("b"));
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 10);
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 10);
     // The second node lags: it repeats the same events, then sends new ones.
-    nodes[1].tell(10, about("a"));
-    nodes[1].tell(10, about("b"));
-    nodes[1].tell(10, about("c"));
-    nodes[1].tell(11, about("a"));
-    assert_eq!(ingress_news(&mut edge, happened).await, 10);
-    assert_eq!(ingress_news(&mut edge, happened).await, 11);
-    nodes[0].tell(11, about("a"));
-    nodes[0].tell(12, about("a"));
-    assert_eq!(ingress_news(&mut edge, happened).await, 12);
+    nodes[1].emit(10, about("a"));
+    nodes[1].emit(10, about("b"));
+    nodes[1].emit(10, about("c"));
+    nodes[1].emit(11, about("a"));
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 10);
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 11);
+    nodes[0].emit(11, about("a"));
+    nodes[0].emit(12, about("a"));
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 12);
 }
 
 #[tokio::test]
 async fn ingress_reattaches_held_contacts_and_receives_verdicts() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 1, PATIENCE);
-    has_streams(&mut edge, 1).await;
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 1, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 1).await;
     for contact in ["a", "b", "over"] {
         edge.ask(enqueue(contact)).expect("room");
-        ingress_news(&mut edge, answered).await;
+        next_ingress_event(&mut edge, as_completed).await;
     }
     // The node dies before acknowledging the bridge.
     let bridged = Command::Bridged(Bridged { contact: "b".to_owned(), token: 7 });
     edge.ask(bridged).expect("room");
-    nodes[1].judge("over", Verdict::Closed);
-    nodes[1].judge("b", Verdict::WithAgent(acd::ids::OfferToken(7)));
+    nodes[1].set_verdict("over", Verdict::Closed);
+    nodes[1].set_verdict("b", Verdict::WithAgent(acd::ids::OfferToken(7)));
     nodes[0].kill();
     let mut verdicts = Vec::new();
     for _ in 0..3 {
         let verdict = |news| match news {
-            IngressNews::Verdict { contact, verdict, .. } => Some((contact, verdict)),
+            IngressUpdate::Verdict { contact, verdict, .. } => Some((contact, verdict)),
             _ => None,
         };
-        verdicts.push(ingress_news(&mut edge, verdict).await);
+        verdicts.push(next_ingress_event(&mut edge, verdict).await);
     }
     let seven = Verdict::WithAgent(acd::ids::OfferToken(7));
     let expected = [("a", Verdict::Waiting), ("b", seven), ("over", Verdict::Closed)];
@@ -196,9 +205,9 @@ async fn ingress_reattaches_held_contacts_and_receives_verdicts() {
     assert_eq!(edge.held(), 2);
     assert_eq!((nodes[1].connected("a"), nodes[1].connected("b")), (None, Some(7)));
     // The preferred site's node is back, so the stream moves there.
-    nodes[0].revive();
-    ingress_news(&mut edge, |news| match news {
-        IngressNews::Attached { endpoint, streams: 1 } => {
+    nodes[0].restart();
+    next_ingress_event(&mut edge, |news| match news {
+        IngressUpdate::Attached { endpoint, streams: 1 } => {
             (endpoint == nodes[0].endpoint()).then_some(())
         }
         _ => None,
@@ -211,14 +220,14 @@ async fn verdict_from_second_stream_does_not_override_event() {
     let nodes = [FakeNode::start(1), FakeNode::start(19)];
     nodes[1].kill();
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
     edge.hold("a", None);
-    let verdict = |news| matches!(news, IngressNews::Verdict { index: 2, .. }).then_some(());
-    ingress_news(&mut edge, verdict).await;
+    let verdict = |news| matches!(news, IngressUpdate::Verdict { index: 2, .. }).then_some(());
+    next_ingress_event(&mut edge, verdict).await;
     // The contact is offered in the same log entry as the second stream's claim.
-    nodes[0].tell(20, ContactEvent { contact: "a".to_owned(), event: None });
-    assert_eq!(ingress_news(&mut edge, happened).await, 20);
-    no_verdict_comes(&nodes, &mut edge).await;
+    nodes[0].emit(20, ContactEvent { contact: "a".to_owned(), event: None });
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 20);
+    assert_verdict_ignored(&nodes, &mut edge).await;
 }
 
 #[tokio::test]
@@ -226,25 +235,25 @@ async fn verdict_does_not_override_event_of_newer_contact() {
     let nodes = [FakeNode::start(1), FakeNode::start(19)];
     nodes[1].kill();
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
-    has_streams(&mut edge, 1).await;
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 1).await;
     edge.ask(enqueue("a")).expect("room");
-    ingress_news(&mut edge, answered).await;
+    next_ingress_event(&mut edge, as_completed).await;
     let about = |event| ContactEvent { contact: "a".to_owned(), event };
-    nodes[0].tell(4, about(Some(Event::Enqueued(Enqueued::default()))));
-    nodes[0].tell(20, about(None));
-    assert_eq!(ingress_news(&mut edge, happened).await, 4);
-    assert_eq!(ingress_news(&mut edge, happened).await, 20);
-    no_verdict_comes(&nodes, &mut edge).await;
+    nodes[0].emit(4, about(Some(Event::Enqueued(Enqueued::default()))));
+    nodes[0].emit(20, about(None));
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 4);
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 20);
+    assert_verdict_ignored(&nodes, &mut edge).await;
 }
 
 #[tokio::test]
 async fn desktop_fails_over_and_resends_requests() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
-    nodes[0].be_mute(true);
+    let mut desktop = Desktop::new("anna", endpoints, STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
+    nodes[0].set_unresponsive(true);
     let tag = desktop.ask(Request::Ready(Ready {})).expect("room");
     let dies = async {
         while nodes[0].requests() == 0 {
@@ -252,56 +261,59 @@ async fn desktop_fails_over_and_resends_requests() {
         }
         nodes[0].kill();
     };
-    let again = desktop_news(&mut desktop, opened);
+    let again = next_desktop_event(&mut desktop, as_opened);
     assert_eq!(tokio::join!(dies, again), ((), 1));
-    let answer = desktop_news(&mut desktop, |news| match news {
-        DesktopNews::Answered { tag, result, .. } => Some((tag, result.is_ok())),
+    let answer = next_desktop_event(&mut desktop, |news| match news {
+        DesktopUpdate::Answered { tag, result, .. } => Some((tag, result.is_ok())),
         _ => None,
     });
     assert_eq!(answer.await, (tag, true));
     // Move back to the first node explicitly.
-    nodes[0].be_mute(false);
-    nodes[0].revive();
+    nodes[0].set_unresponsive(false);
+    nodes[0].restart();
     desktop.move_to(0);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     assert_eq!(desktop.endpoint(), Some(0));
 }
 
 #[tokio::test]
 async fn taken_over_desktop_stays_closed_until_reopened() {
     let node = FakeNode::start(1);
-    let mut desktop = Desktop::new("anna", vec![endpoint(&node, "kyiv")], PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    let mut desktop = Desktop::new("anna", vec![endpoint(&node, "kyiv")], STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     node.end_sessions(Why::TakenOver);
-    let over = desktop_news(&mut desktop, |news| match news {
-        DesktopNews::Over { why, .. } => Some(why),
+    let over = next_desktop_event(&mut desktop, |news| match news {
+        DesktopUpdate::Over { why, .. } => Some(why),
         _ => None,
     });
     assert_eq!(over.await, Why::TakenOver);
     let quiet = tokio::time::timeout(Duration::from_millis(300), desktop.next()).await;
     assert!(quiet.is_err(), "{quiet:?}");
     desktop.reopen();
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
 }
 
 #[tokio::test]
 async fn clients_leave_node_that_accepts_no_commands() {
     let nodes = [FakeNode::start(1), FakeNode::start(2)];
     let endpoints = || vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints(), 2, PATIENCE);
-    has_streams(&mut edge, 2).await;
-    let mut desktop = Desktop::new("anna", endpoints(), PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
-    nodes[0].be_cut_off(true);
-    let (asked, ready) = (edge.ask(enqueue("a")), desktop.ask(Request::Ready(Ready {})));
-    let (came, went) = tokio::join!(
-        ingress_news(&mut edge, answered),
-        desktop_news(&mut desktop, |news| match news {
-            DesktopNews::Answered { tag, result, .. } => Some((tag, result.is_ok())),
+    let mut edge = Ingress::new("edge-kyiv", endpoints(), 2, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 2).await;
+    let mut desktop = Desktop::new("anna", endpoints(), STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
+    nodes[0].set_partitioned(true);
+    let (submitted, ready) = (edge.ask(enqueue("a")), desktop.ask(Request::Ready(Ready {})));
+    let (ingress_outcome, desktop_outcome) = tokio::join!(
+        next_ingress_event(&mut edge, as_completed),
+        next_desktop_event(&mut desktop, |news| match news {
+            DesktopUpdate::Answered { tag, result, .. } => Some((tag, result.is_ok())),
             _ => None,
         }),
     );
-    assert_eq!((Some(came.0), Some(went.0), came.1, went.1), (asked, ready, true, true));
+    assert_eq!(
+        (Some(ingress_outcome.0), Some(desktop_outcome.0), ingress_outcome.1, desktop_outcome.1),
+        (submitted, ready, true, true)
+    );
     assert_eq!(desktop.endpoint(), Some(1));
 }
 
@@ -318,204 +330,211 @@ fn nodes_in<const N: usize>(sites: [&str; N]) -> ([FreezingNode; N], Vec<Endpoin
 }
 
 /// Starts two nodes in Kyiv and one in Lviv.
-fn two_cities() -> ([FreezingNode; 3], Vec<Endpoint>) {
+fn two_sites() -> ([FreezingNode; 3], Vec<Endpoint>) {
     nodes_in(["kyiv", "kyiv", "lviv"])
 }
 
 #[tokio::test(start_paused = true)]
 async fn agent_leaves_unresponsive_site_within_9_s() {
     let soon = Duration::from_secs(9);
-    let (nodes, endpoints) = two_cities();
-    let mut desktop = Desktop::new("anna", endpoints.clone(), PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    let (nodes, endpoints) = two_sites();
+    let mut desktop = Desktop::new("anna", endpoints.clone(), STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     let frozen_at = Instant::now();
     nodes[0].freeze(true);
     nodes[1].freeze(true);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 2);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 2);
     assert!(frozen_at.elapsed() < soon, "{:?}", frozen_at.elapsed());
 
     // An agent who logs in during the outage.
-    let begun = Instant::now();
-    let mut newcomer = Desktop::new("ivan", endpoints, PATIENCE);
-    assert_eq!(desktop_news(&mut newcomer, opened).await, 2);
-    assert!(begun.elapsed() < soon, "{:?}", begun.elapsed());
+    let started = Instant::now();
+    let mut newcomer = Desktop::new("ivan", endpoints, STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut newcomer, as_opened).await, 2);
+    assert!(started.elapsed() < soon, "{:?}", started.elapsed());
 }
 
 #[tokio::test(start_paused = true)]
 async fn agent_stays_at_site_when_one_node_hangs() {
-    let (nodes, endpoints) = two_cities();
-    let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    let (nodes, endpoints) = two_sites();
+    let mut desktop = Desktop::new("anna", endpoints, STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     nodes[0].freeze(true);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 1);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 1);
     // The first node resumes before the second hangs.
     nodes[0].freeze(false);
     nodes[1].freeze(true);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
 }
 
 #[tokio::test(start_paused = true)]
 async fn unresponsive_node_regains_priority_after_next_session() {
-    let (nodes, endpoints) = two_cities();
+    let (nodes, endpoints) = two_sites();
     nodes[0].freeze(true);
-    let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 2);
+    let mut desktop = Desktop::new("anna", endpoints, STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 2);
     nodes[0].freeze(false);
     nodes[2].freeze(true);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
 }
 
 #[tokio::test(start_paused = true)]
 async fn cancelled_request_is_fenced_when_node_resumes() {
-    let (nodes, endpoints) = two_cities();
-    let mut desktop = Desktop::new("anna", endpoints, PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    let (nodes, endpoints) = two_sites();
+    let mut desktop = Desktop::new("anna", endpoints, STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     nodes[0].freeze(true);
     let (tag, asked_at) = (desktop.ask(Request::Ready(Ready {})).expect("room"), Instant::now());
-    let silent = tokio::time::timeout(Duration::from_secs(4), desktop.next()).await;
-    assert!(silent.is_err(), "{silent:?}");
+    let timed_out = tokio::time::timeout(Duration::from_secs(4), desktop.next()).await;
+    assert!(timed_out.is_err(), "{timed_out:?}");
     assert!(desktop.give_up(tag).is_some());
-    assert_eq!(desktop_news(&mut desktop, opened).await, 1);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 1);
     assert!(asked_at.elapsed() < Duration::from_secs(6), "{:?}", asked_at.elapsed());
 }
 
 #[tokio::test(start_paused = true)]
 async fn unanswered_command_fails_over_to_another_site() {
-    let (nodes, endpoints) = two_cities();
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
-    has_streams(&mut edge, 2).await;
+    let (nodes, endpoints) = two_sites();
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 2).await;
     nodes[0].freeze(true);
     nodes[1].freeze(true);
     let (tag, asked_at) = (edge.ask(enqueue("a")).expect("room"), Instant::now());
-    assert_eq!(ingress_news(&mut edge, answered).await, (tag, true));
+    assert_eq!(next_ingress_event(&mut edge, as_completed).await, (tag, true));
     assert!(asked_at.elapsed() < Duration::from_secs(6), "{:?}", asked_at.elapsed());
-    assert_eq!((nodes[0].commands(), nodes[2].commands()), (0, 1));
+    assert_eq!((nodes[0].command_count(), nodes[2].command_count()), (0, 1));
 }
 
 #[tokio::test(start_paused = true)]
 async fn ingress_fails_over_to_third_site_within_7_s() {
     let (nodes, endpoints) = nodes_in(["kyiv", "kyiv", "lviv", "lviv", "dnipro"]);
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
-    has_streams(&mut edge, 2).await;
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
+    wait_for_streams(&mut edge, 2).await;
     nodes[..4].iter().for_each(|node| node.freeze(true));
     let (tag, asked_at) = (edge.ask(enqueue("a")).expect("room"), Instant::now());
-    assert_eq!(ingress_news(&mut edge, answered).await, (tag, true));
+    assert_eq!(next_ingress_event(&mut edge, as_completed).await, (tag, true));
     assert!(asked_at.elapsed() < Duration::from_secs(7), "{:?}", asked_at.elapsed());
-    assert_eq!(nodes.each_ref().map(FreezingNode::commands), [0, 0, 0, 0, 1]);
+    assert_eq!(nodes.each_ref().map(FreezingNode::command_count), [0, 0, 0, 0, 1]);
 }
 
 #[tokio::test]
 async fn ingress_receives_events_after_restore_shortens_log() {
     let node = FakeNode::start(1_000);
-    node.begin_anew(1, 1_000);
-    let mut edge = Ingress::new("edge-kyiv", vec![endpoint(&node, "kyiv")], 1, PATIENCE);
+    node.simulate_recovery(1, 1_000);
+    let mut edge = Ingress::new("edge-kyiv", vec![endpoint(&node, "kyiv")], 1, STEP_TIMEOUT);
     edge.hold("a", None);
-    has_streams(&mut edge, 1).await;
+    wait_for_streams(&mut edge, 1).await;
     let about = || ContactEvent { contact: "a".to_owned(), event: None };
-    node.tell(2_000, about());
-    assert_eq!(ingress_news(&mut edge, happened).await, 2_000);
+    node.emit(2_000, about());
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 2_000);
 
     node.kill();
-    has_streams(&mut edge, 0).await;
-    node.begin_anew(77, 10);
-    node.revive();
-    let judged = ingress_news(&mut edge, |news| match news {
-        IngressNews::Verdict { index, .. } => Some(index),
+    wait_for_streams(&mut edge, 0).await;
+    node.simulate_recovery(77, 10);
+    node.restart();
+    let judged = next_ingress_event(&mut edge, |news| match news {
+        IngressUpdate::Verdict { index, .. } => Some(index),
         _ => None,
     });
     assert_eq!(judged.await, 11);
     assert_eq!(edge.epoch(), Some(77));
-    node.tell(12, about());
-    assert_eq!(ingress_news(&mut edge, happened).await, 12);
+    node.emit(12, about());
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 12);
 }
 
 #[tokio::test]
 async fn ingress_ignores_new_epoch_while_old_one_commits() {
     let nodes = [FakeNode::start(1), FakeNode::start(1)];
-    nodes.iter().for_each(|node| node.begin_anew(1, 1));
+    nodes.iter().for_each(|node| node.simulate_recovery(1, 1));
     let endpoints = vec![endpoint(&nodes[0], "kyiv"), endpoint(&nodes[1], "lviv")];
-    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, PATIENCE);
+    let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
     edge.hold("a", None);
-    has_streams(&mut edge, 2).await;
+    wait_for_streams(&mut edge, 2).await;
     // An operator recovers one node although the quorum is still alive.
     nodes[0].kill();
-    has_streams(&mut edge, 1).await;
-    nodes[0].begin_anew(77, 1);
-    nodes[0].revive();
-    let refused = ingress_news(&mut edge, |news| match news {
-        IngressNews::Detached { why, streams, .. } => {
+    wait_for_streams(&mut edge, 1).await;
+    nodes[0].simulate_recovery(77, 1);
+    nodes[0].restart();
+    let refused = next_ingress_event(&mut edge, |news| match news {
+        IngressUpdate::Detached { why, streams, .. } => {
             why.contains("different cluster epoch").then_some(streams)
         }
         _ => None,
     });
     assert_eq!(refused.await, 1);
-    assert!(ingress_news(&mut edge, answered).await.1, "the other nodes still have a quorum");
+    assert!(
+        next_ingress_event(&mut edge, as_completed).await.1,
+        "the other nodes still have a quorum"
+    );
     assert_eq!(edge.epoch(), Some(1));
     // The old quorum becomes permanently unreachable.
-    nodes[1].be_cut_off(true);
-    has_streams(&mut edge, 0).await;
-    has_streams(&mut edge, 1).await;
+    nodes[1].set_partitioned(true);
+    wait_for_streams(&mut edge, 0).await;
+    wait_for_streams(&mut edge, 1).await;
     assert_eq!(edge.epoch(), Some(77));
 }
 
 #[tokio::test]
 async fn ingress_carries_contacts_and_commands_to_island_and_back() {
     let [cluster, island] = [FakeNode::start(1_000), FakeNode::start(10)];
-    cluster.begin_anew(1, 1_000);
-    island.begin_anew(7, 10);
+    cluster.simulate_recovery(1, 1_000);
+    island.simulate_recovery(7, 10);
     let of = |node: &FakeNode| vec![endpoint(node, "kyiv")];
-    let mut edge = Ingress::new("edge-kyiv", of(&cluster), 2, PATIENCE);
+    let mut edge = Ingress::new("edge-kyiv", of(&cluster), 2, STEP_TIMEOUT);
     edge.hold("a", Some(7));
-    has_streams(&mut edge, 1).await;
+    wait_for_streams(&mut edge, 1).await;
     let about = || ContactEvent { contact: "a".to_owned(), event: None };
-    cluster.tell(2_000, about());
-    assert_eq!(ingress_news(&mut edge, happened).await, 2_000);
+    cluster.emit(2_000, about());
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 2_000);
 
-    cluster.be_mute(true);
+    cluster.set_unresponsive(true);
     let tag = edge.ask(enqueue("b")).expect("room");
-    let asked = async {
+    let submitted = async {
         while cluster.commands().is_empty() {
             tokio::task::yield_now().await;
         }
     };
     tokio::select! {
-        () = asked => {}
+        () = submitted => {}
         news = edge.next() => panic!("{news:?}"),
     }
     cluster.kill();
-    edge.go_over(of(&island));
-    assert_eq!(ingress_news(&mut edge, answered).await, (tag, true));
+    edge.switch_endpoints(of(&island));
+    assert_eq!(next_ingress_event(&mut edge, as_completed).await, (tag, true));
     assert_eq!((edge.epoch(), island.connected("a")), (Some(7), Some(7)));
-    island.tell(20, about());
-    assert_eq!(ingress_news(&mut edge, happened).await, 20, "the node's log is shorter");
+    island.emit(20, about());
+    assert_eq!(
+        next_ingress_event(&mut edge, as_contact_event).await,
+        20,
+        "the node's log is shorter"
+    );
 
-    cluster.revive();
-    edge.go_over(of(&cluster));
-    has_streams(&mut edge, 1).await;
+    cluster.restart();
+    edge.switch_endpoints(of(&cluster));
+    wait_for_streams(&mut edge, 1).await;
     assert_eq!((edge.epoch(), cluster.connected("a"), edge.held()), (Some(1), Some(7), 2));
-    cluster.tell(2_001, about());
-    assert_eq!(ingress_news(&mut edge, happened).await, 2_001);
+    cluster.emit(2_001, about());
+    assert_eq!(next_ingress_event(&mut edge, as_contact_event).await, 2_001);
 }
 
 #[tokio::test]
 async fn desktop_carries_pending_requests_to_island() {
     let [cluster, island] = [FakeNode::start(1), FakeNode::start(1)];
-    let mut desktop = Desktop::new("anna", vec![endpoint(&cluster, "kyiv")], PATIENCE);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
-    cluster.be_mute(true);
+    let mut desktop = Desktop::new("anna", vec![endpoint(&cluster, "kyiv")], STEP_TIMEOUT);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
+    cluster.set_unresponsive(true);
     let tag = desktop.ask(Request::Ready(Ready {})).expect("room");
-    let asked = async {
+    let submitted = async {
         while cluster.requests() == 0 {
             tokio::task::yield_now().await;
         }
     };
     tokio::select! {
-        () = asked => {}
+        () = submitted => {}
         news = desktop.next() => panic!("{news:?}"),
     }
-    desktop.go_over(vec![endpoint(&island, "kyiv")]);
-    let answer = desktop_news(&mut desktop, |news| match news {
-        DesktopNews::Answered { tag, result, .. } => Some((tag, result.is_ok())),
+    desktop.switch_endpoints(vec![endpoint(&island, "kyiv")]);
+    let answer = next_desktop_event(&mut desktop, |news| match news {
+        DesktopUpdate::Answered { tag, result, .. } => Some((tag, result.is_ok())),
         _ => None,
     });
     assert_eq!(answer.await, (tag, true));
@@ -536,14 +555,14 @@ async fn idle_session_leaves_stalled_node_and_returns_seamlessly() {
     use NodeAdvice::{Neutral, Preferred, Stalled, Vacate};
     let nodes = [1, 2, 3].map(FakeNode::start);
     let (advice, feed) = watch::channel(Placement::default());
-    let mut desktop = Desktop::new("anna", three_sites(&nodes), PATIENCE).with_placement(feed);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    let mut desktop = Desktop::new("anna", three_sites(&nodes), STEP_TIMEOUT).with_placement(feed);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
 
     advice.send_replace(placement(&nodes, [Stalled, Neutral, Preferred]));
-    assert_eq!(desktop_news(&mut desktop, opened).await, 2);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 2);
 
     advice.send_replace(placement(&nodes, [Preferred, Vacate, Vacate]));
-    assert_eq!(opened(desktop_news(&mut desktop, Some).await), Some(0));
+    assert_eq!(as_opened(next_desktop_event(&mut desktop, Some).await), Some(0));
 }
 
 #[tokio::test]
@@ -551,11 +570,11 @@ async fn session_is_reopened_when_its_node_becomes_a_relay() {
     use NodeAdvice::{Relay, Stalled};
     let nodes = [1, 2, 3].map(FakeNode::start);
     let (advice, feed) = watch::channel(Placement::default());
-    let mut desktop = Desktop::new("anna", three_sites(&nodes), PATIENCE).with_placement(feed);
-    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+    let mut desktop = Desktop::new("anna", three_sites(&nodes), STEP_TIMEOUT).with_placement(feed);
+    assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
 
     advice.send_replace(placement(&nodes, [Relay, Stalled, Stalled]));
-    assert_eq!(opened(desktop_news(&mut desktop, Some).await), Some(0));
+    assert_eq!(as_opened(next_desktop_event(&mut desktop, Some).await), Some(0));
 }
 
 #[tokio::test]
@@ -563,13 +582,15 @@ async fn idle_ingress_replaces_its_streams_to_stalled_nodes() {
     use NodeAdvice::{Preferred, Stalled};
     let nodes = [1, 2, 3].map(FakeNode::start);
     let (advice, feed) = watch::channel(Placement::default());
-    let mut ingress = Ingress::new("edge", three_sites(&nodes), 2, PATIENCE).with_placement(feed);
+    let mut ingress =
+        Ingress::new("edge", three_sites(&nodes), 2, STEP_TIMEOUT).with_placement(feed);
     let attached = |news| match news {
-        IngressNews::Attached { endpoint, streams } => Some((endpoint, streams)),
+        IngressUpdate::Attached { endpoint, streams } => Some((endpoint, streams)),
         _ => None,
     };
-    ingress_news(&mut ingress, |news| attached(news).filter(|(_, streams)| *streams == 2)).await;
+    next_ingress_event(&mut ingress, |news| attached(news).filter(|(_, streams)| *streams == 2))
+        .await;
 
     advice.send_replace(placement(&nodes, [Stalled, Stalled, Preferred]));
-    assert_eq!(ingress_news(&mut ingress, attached).await, (nodes[2].endpoint(), 1));
+    assert_eq!(next_ingress_event(&mut ingress, attached).await, (nodes[2].endpoint(), 1));
 }

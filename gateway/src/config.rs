@@ -10,9 +10,9 @@ use acd::ids::{QueueId, SiteId};
 use acd::text::Label;
 use serde::Deserialize;
 
-use crate::ari::Login;
+use crate::ari::AriLogin;
 use crate::http::{self, HttpConfig};
-use crate::numbers::{NumberPlan, is_number};
+use crate::numbers::{NumberPlan, is_keypad_number};
 use crate::outbound::Secret;
 use crate::references::References;
 
@@ -21,21 +21,21 @@ const FILE_BYTES_MAX: u64 = 1 << 20;
 
 /// The configuration of a site's Asterisk connector.
 #[derive(Clone)]
-pub struct Config {
+pub struct ConnectorConfig {
     /// The site that this Asterisk belongs to.
     pub site: SiteId,
     /// Asterisk's address and credentials.
-    pub asterisk: Login,
+    pub asterisk: AriLogin,
     /// Whether Asterisk has the transfer fix, regardless of its reported version.
     pub has_transfer_fix: bool,
     /// The local numbering plan.
     pub numbers: NumberPlan,
     /// The routes to phones.
-    pub phones: Phones,
+    pub phones: PhoneRoutes,
     /// Music, announcements and timeouts for waiting callers.
-    pub waiting: Waiting,
+    pub waiting: WaitingConfig,
     /// Recording directories and DTMF controls.
-    pub recordings: Recordings,
+    pub recordings: RecordingsConfig,
     /// Queue ids, by the number that phones dial to transfer a caller to the queue.
     pub queues: BTreeMap<String, String>,
     /// Break reasons, by DTMF code.
@@ -46,7 +46,7 @@ pub struct Config {
 
 /// The services of a site's gateway: an Asterisk connector, the HTTP API, or both.
 #[derive(Clone)]
-pub struct Served {
+pub struct ServicesConfig {
     /// The identity file for the cluster. Its principal needs the gateway role, and also the
     /// ingress role for an Asterisk.
     pub identity: PathBuf,
@@ -55,7 +55,7 @@ pub struct Served {
     /// The gateway's site, whose nodes are preferred.
     pub site: SiteId,
     /// The connector's configuration, or `None` if there is no Asterisk.
-    pub connector: Option<Config>,
+    pub connector: Option<ConnectorConfig>,
     /// The HTTP API's configuration, or `None` if it is disabled.
     pub http: Option<HttpConfig>,
     /// The sites and queues to check against the cluster.
@@ -64,7 +64,7 @@ pub struct Served {
 
 /// The routes to phones.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Phones {
+pub struct PhoneRoutes {
     /// Dial string templates by site, such as `PJSIP/{phone}`. Other sites without an entry use a
     /// trunk of the same name: `PJSIP/{phone}@kyiv`.
     pub sites: BTreeMap<String, String>,
@@ -74,31 +74,31 @@ pub struct Phones {
     /// The caller ID shown to customers on a callback.
     pub caller_id: Option<String>,
     /// How long an agent's phone rings after the agent has accepted on the desktop.
-    pub ring_for: Duration,
+    pub agent_ring_timeout: Duration,
     /// How long a customer's phone rings.
-    pub ring_customers_for: Duration,
+    pub customer_ring_timeout: Duration,
     /// Whether agents hear a beep when a supervisor starts monitoring.
-    pub tell_when_overheard: bool,
+    pub beep_on_monitor: bool,
 }
 
 /// Music, announcements and timeouts for waiting callers.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waiting {
+pub struct WaitingConfig {
     /// The music-on-hold class. Empty selects the channel's own class.
     pub music: String,
     /// The interval between queue position announcements, or `None` to disable them.
-    pub announce_every: Option<Duration>,
+    pub announce_interval: Option<Duration>,
     /// The DTMF digit that requests a callback.
     pub callback_key: Option<String>,
     /// The prompt that offers a callback.
-    pub callback_sound: Option<String>,
+    pub callback_prompt: Option<String>,
     /// How long a caller waits for the cluster before the dial plan continues.
-    pub patience: Duration,
+    pub cluster_timeout: Duration,
 }
 
 /// Recording directories and DTMF controls.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Recordings {
+pub struct RecordingsConfig {
     /// Asterisk's recording directory.
     pub folder: PathBuf,
     /// The directory for copies, or `None` to make no copies.
@@ -122,7 +122,7 @@ pub enum ConfigError {
     },
     /// The file is not TOML, or has an unknown or invalid setting.
     #[error("{}: {what}", path.display())]
-    Content {
+    Invalid {
         /// The path of the file.
         path: PathBuf,
         /// A description of the error, with its line number if known.
@@ -132,12 +132,12 @@ pub enum ConfigError {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct GatewayToml {
     identity: PathBuf,
     site: String,
     source: Option<IpAddr>,
     asterisk: Option<AsteriskToml>,
-    http: Option<http::Written>,
+    http: Option<http::HttpToml>,
     pages: Option<http::RawPagesConfig>,
     #[serde(default)]
     numbers: NumberPlan,
@@ -191,8 +191,8 @@ struct PhonesToml {
     sites: BTreeMap<String, String>,
     outside: Option<String>,
     caller_id: Option<String>,
-    ring_for: Option<Span>,
-    ring_customers_for: Option<Span>,
+    ring_for: Option<TomlDuration>,
+    ring_customers_for: Option<TomlDuration>,
     #[serde(default)]
     tell_when_overheard: bool,
 }
@@ -202,10 +202,10 @@ struct PhonesToml {
 struct WaitingToml {
     #[serde(default)]
     music: String,
-    announce_every: Option<Span>,
+    announce_every: Option<TomlDuration>,
     callback_key: Option<String>,
     callback_sound: Option<String>,
-    patience: Option<Span>,
+    patience: Option<TomlDuration>,
 }
 
 #[derive(Deserialize, PartialEq)]
@@ -229,28 +229,28 @@ impl Default for RecordingsToml {
 }
 
 impl RecordingsToml {
-    fn check(self, folder: &Path) -> Result<Recordings, String> {
+    fn validate(self, dir: &Path) -> Result<RecordingsConfig, String> {
         let Self { folder: own, copy_to, record_key, pause_key } = self;
         for (name, keys) in [("record_key", &record_key), ("pause_key", &pause_key)] {
-            if keys.len() > 4 || !keys.chars().all(is_key) {
+            if keys.len() > 4 || !keys.chars().all(is_dtmf_digit) {
                 return Err(format!("`recordings.{name}` must be up to 4 DTMF keys: 0-9, * or #"));
             }
         }
-        let copy_to = copy_to.map(|copies| folder.join(copies));
-        Ok(Recordings { folder: folder.join(own), copy_to, record_key, pause_key })
+        let copy_to = copy_to.map(|copies| dir.join(copies));
+        Ok(RecordingsConfig { folder: dir.join(own), copy_to, record_key, pause_key })
     }
 }
 
-fn is_key(key: char) -> bool {
+fn is_dtmf_digit(key: char) -> bool {
     key.is_ascii_digit() || matches!(key, '*' | '#')
 }
 
 /// A duration as in `centre.toml`: `45s`, `2m`.
 #[derive(Clone, Copy, Deserialize, PartialEq)]
 #[serde(try_from = "String")]
-struct Span(Duration);
+struct TomlDuration(Duration);
 
-impl TryFrom<String> for Span {
+impl TryFrom<String> for TomlDuration {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
@@ -267,29 +267,29 @@ impl TryFrom<String> for Span {
     }
 }
 
-impl Served {
+impl ServicesConfig {
     /// Loads `gateway.toml`. Relative paths are resolved against the file's directory.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let text = read(path)?;
-        let wrong = |what: String| ConfigError::Content { path: path.to_owned(), what };
-        let mut written: Written =
-            toml::from_str(&text).map_err(|error| wrong(words(&text, &error)))?;
-        let folder = path.parent().unwrap_or(Path::new(""));
+        let invalid = |what: String| ConfigError::Invalid { path: path.to_owned(), what };
+        let mut written: GatewayToml =
+            toml::from_str(&text).map_err(|error| invalid(format_parse_error(&text, &error)))?;
+        let dir = path.parent().unwrap_or(Path::new(""));
         let site = SiteId::new(&written.site);
-        let site = site.map_err(|error| wrong(format!("`site`: {error}")))?;
-        written.numbers.check().map_err(wrong)?;
-        let references = written.references().map_err(wrong)?;
+        let site = site.map_err(|error| invalid(format!("`site`: {error}")))?;
+        written.numbers.validate_plan().map_err(invalid)?;
+        let references = written.references().map_err(invalid)?;
         let pages = written.pages.take();
         if pages.is_some() && written.http.is_none() {
-            return Err(wrong(
+            return Err(invalid(
                 "[pages] requires [http], which sets the gateway's listen address".to_owned(),
             ));
         }
-        let http = written.http.take().map(|http| http.check(pages, folder));
-        let http = http.transpose().map_err(wrong)?;
+        let http = written.http.take().map(|http| http.validate_http(pages, dir));
+        let http = http.transpose().map_err(invalid)?;
         let lookup_secret = written.lookups.secret.take().map(|text| {
             let what = "`lookups.secret` must be whsec_ followed by 24 to 64 bytes in base64";
-            Secret::new(&text).ok_or_else(|| wrong(what.to_owned()))
+            Secret::new(&text).ok_or_else(|| invalid(what.to_owned()))
         });
         let lookup_secret = lookup_secret.transpose()?;
         let http = http.map(|http| HttpConfig {
@@ -297,39 +297,39 @@ impl Served {
             numbers: written.numbers.clone(),
             ..http
         });
-        let (identity, source) = (folder.join(&written.identity), written.source);
+        let (identity, source) = (dir.join(&written.identity), written.source);
         let connector = match written.asterisk.take() {
             None if http.is_none() => {
                 let what =
                     "at least one of [asterisk] (telephony) and [http] (HTTP API) is required";
-                return Err(wrong(what.to_owned()));
+                return Err(invalid(what.to_owned()));
             }
             None => None,
             Some(asterisk) => {
                 let password = match (&asterisk.password, &asterisk.password_file) {
                     (Some(password), None) => password.clone(),
-                    (None, Some(file)) => first_line(&read(&folder.join(file))?).to_owned(),
+                    (None, Some(file)) => first_line(&read(&dir.join(file))?).to_owned(),
                     _ => {
                         let what = "[asterisk] requires `password` or `password_file`";
-                        return Err(wrong(what.to_owned()));
+                        return Err(invalid(what.to_owned()));
                     }
                 };
                 let has_transfer_fix = asterisk.has_transfer_fix;
-                let login = asterisk.login(password).map_err(wrong)?;
-                let connector = written.check(folder, site.clone(), login).map_err(wrong)?;
-                Some(Config { lookup_secret, has_transfer_fix, ..connector })
+                let login = asterisk.login(password).map_err(invalid)?;
+                let connector = written.validate(dir, site.clone(), login).map_err(invalid)?;
+                Some(ConnectorConfig { lookup_secret, has_transfer_fix, ..connector })
             }
         };
         Ok(Self { identity, source, site, connector, http, references })
     }
 }
 
-impl Config {
+impl ConnectorConfig {
     /// Loads the connector's part of `gateway.toml`.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let what = "[asterisk] is missing".to_owned();
-        let missing = || ConfigError::Content { path: path.to_owned(), what };
-        Served::load(path)?.connector.ok_or_else(missing)
+        let missing = || ConfigError::Invalid { path: path.to_owned(), what };
+        ServicesConfig::load(path)?.connector.ok_or_else(missing)
     }
 }
 
@@ -341,7 +341,7 @@ fn read(path: &Path) -> Result<String, ConfigError> {
 
 /// Formats a parse error with its line number, omitting the line itself, which may contain a
 /// secret.
-fn words(text: &str, error: &toml::de::Error) -> String {
+fn format_parse_error(text: &str, error: &toml::de::Error) -> String {
     let Some(span) = error.span() else { return error.message().to_owned() };
     let line = text.get(..span.start).unwrap_or(text).matches('\n').count();
     let is_secret = |line: &str| line.contains("password") || line.contains("secret");
@@ -355,7 +355,7 @@ fn first_line(text: &str) -> &str {
     text.lines().next().unwrap_or_default()
 }
 
-impl Written {
+impl GatewayToml {
     /// Validates the syntax of ids and keys, and collects the references that only the cluster can
     /// check.
     fn references(&self) -> Result<References, String> {
@@ -365,13 +365,13 @@ impl Written {
             SiteId::new(site).map_err(|error| format!("`{table}.sites`: {error}"))?;
         }
         for (number, queue) in &self.queues {
-            if !is_number(number) {
+            if !is_keypad_number(number) {
                 return Err(format!("`queues`: {number:?} cannot be dialled on a phone"));
             }
             QueueId::new(queue).map_err(|error| format!("`queues.{number}`: {error}"))?;
         }
         for (keys, reason) in &self.breaks {
-            if !is_number(keys) {
+            if !is_keypad_number(keys) {
                 return Err(format!("`breaks`: {keys:?} cannot be dialled on a phone"));
             }
             Label::new(reason).map_err(|error| format!("`breaks.{keys}`: {error}"))?;
@@ -393,7 +393,12 @@ impl Written {
     }
 
     /// Validates the connector's settings.
-    fn check(self, folder: &Path, site: SiteId, asterisk: Login) -> Result<Config, String> {
+    fn validate(
+        self,
+        dir: &Path,
+        site: SiteId,
+        asterisk: AriLogin,
+    ) -> Result<ConnectorConfig, String> {
         let PhonesToml { sites, outside, caller_id, ring_for, ring_customers_for, .. } =
             self.phones;
         for (site, template) in &sites {
@@ -408,35 +413,44 @@ impl Written {
                 "`phones.outside` must contain {number}, as in PJSIP/{number}@trunk".to_owned()
             );
         }
-        let WaitingToml { music, announce_every, callback_key, callback_sound, patience } =
-            self.waiting;
-        if callback_key.as_ref().is_some_and(|key| key.len() != 1 || !key.chars().all(is_key)) {
+        let WaitingToml {
+            music,
+            announce_every,
+            callback_key,
+            callback_sound: callback_prompt,
+            patience,
+        } = self.waiting;
+        if callback_key
+            .as_ref()
+            .is_some_and(|key| key.len() != 1 || !key.chars().all(is_dtmf_digit))
+        {
             return Err("`waiting.callback_key` must be a single DTMF key: 0-9, * or #".to_owned());
         }
-        let seconds = |given: Option<Span>, default: u64| {
+        let seconds = |given: Option<TomlDuration>, default: u64| {
             given.map_or(Duration::from_secs(default), |span| span.0)
         };
-        Ok(Config {
+        Ok(ConnectorConfig {
             site,
             asterisk,
             has_transfer_fix: false,
             numbers: self.numbers,
-            phones: Phones {
+            phones: PhoneRoutes {
                 sites,
                 outside,
                 caller_id,
-                ring_for: seconds(ring_for, 20),
-                ring_customers_for: seconds(ring_customers_for, 30),
-                tell_when_overheard: self.phones.tell_when_overheard,
+                agent_ring_timeout: seconds(ring_for, 20),
+                customer_ring_timeout: seconds(ring_customers_for, 30),
+                beep_on_monitor: self.phones.tell_when_overheard,
             },
-            waiting: Waiting {
+            waiting: WaitingConfig {
                 music,
-                announce_every: Some(seconds(announce_every, 45)).filter(|every| !every.is_zero()),
+                announce_interval: Some(seconds(announce_every, 45))
+                    .filter(|every| !every.is_zero()),
                 callback_key,
-                callback_sound,
-                patience: seconds(patience, 15),
+                callback_prompt,
+                cluster_timeout: seconds(patience, 15),
             },
-            recordings: self.recordings.check(folder)?,
+            recordings: self.recordings.validate(dir)?,
             queues: self.queues,
             breaks: self.breaks,
             lookup_secret: None,
@@ -445,11 +459,11 @@ impl Written {
 }
 
 impl AsteriskToml {
-    fn login(self, password: String) -> Result<Login, String> {
+    fn login(self, password: String) -> Result<AriLogin, String> {
         let Some(rest) = self.url.strip_prefix("http://") else {
-            let words = "`asterisk.url` must begin with http://: the connector runs on the same \
+            let message = "`asterisk.url` must begin with http://: the connector runs on the same \
                          machine as Asterisk, so their traffic stays local";
-            return Err(words.to_owned());
+            return Err(message.to_owned());
         };
         let (address, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
         let address =
@@ -461,7 +475,7 @@ impl AsteriskToml {
                     .to_owned(),
             );
         }
-        Ok(Login {
+        Ok(AriLogin {
             address,
             path: path.trim_end_matches('/').to_owned(),
             user: self.user,
@@ -471,11 +485,11 @@ impl AsteriskToml {
     }
 }
 
-impl Phones {
+impl PhoneRoutes {
     /// Returns the dial string for a phone at `site`, as seen from the site `own`.
     pub fn endpoint(&self, own: &str, phone: &str, site: &str) -> Option<String> {
         if phone.starts_with('+') {
-            return self.outside(phone);
+            return self.external_endpoint(phone);
         }
         Some(match self.sites.get(site) {
             Some(template) => template.replace("{phone}", phone),
@@ -485,7 +499,7 @@ impl Phones {
     }
 
     /// Returns the site that a trunk leads to, which defaults to the trunk's name.
-    pub fn city<'a>(&'a self, trunk: &'a str) -> &'a str {
+    pub fn site_of_trunk<'a>(&'a self, trunk: &'a str) -> &'a str {
         let leads_over =
             |template: &str| template.rsplit_once('@').is_some_and(|(_, by)| by == trunk);
         let named = self.sites.iter().find(|(_, template)| leads_over(template));
@@ -493,7 +507,7 @@ impl Phones {
     }
 
     /// Returns the dial string for an external number, or `None` if it cannot be dialled.
-    pub fn outside(&self, number: &str) -> Option<String> {
+    pub fn external_endpoint(&self, number: &str) -> Option<String> {
         let template = self.outside.as_ref().filter(|_| crate::numbers::is_dialable(number))?;
         Some(template.replace("{number}", number))
     }

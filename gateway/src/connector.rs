@@ -2,27 +2,27 @@
 //! calls.
 
 mod arrivals;
-mod asked_first;
 mod asterisk;
+mod busy_guard;
+mod channel_ends;
 mod cluster;
+mod crm_lookup;
 mod dial;
 mod early_hang_ups;
 mod errands;
-mod far;
-mod guard;
-mod inquiries;
-mod keys;
-mod line_ends;
-mod look_up;
+mod external_pairs;
+mod feature_codes;
 mod nodes;
 mod offline;
 mod open_lines;
+mod orphaned_customers;
 mod owners;
-mod pairs;
 mod phones;
-mod players;
+mod queries;
 mod reconciliation;
 mod recording;
+mod recording_playback;
+mod remote;
 mod retry;
 mod streams;
 mod transfer_fault;
@@ -33,28 +33,28 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use client::{Identity, Ingress, IngressNews, Timeline};
+use client::{Identity, Ingress, IngressUpdate, Timeline};
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, Reattach};
 use tokio::time::Instant;
 
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
-use crate::call::{Act, Alarm, Asked, Call, Shared};
-use crate::config::Config;
+use crate::call::{Call, CallAction, CallContext, CallTimer, RequestPurpose};
+use crate::config::ConnectorConfig;
 use crate::error::GatewayError;
 use crate::island::SharedSide;
 use crate::recordings::Archive;
 
-use asterisk::{Asterisk, EXITED_TIMEOUT, Reach};
+use asterisk::{Asterisk, AsteriskState, EXITED_TIMEOUT};
+use crm_lookup::NewCallers;
 use errands::BackgroundRequests;
-use far::Ended;
-use look_up::NewCallers;
-use nodes::Access;
-use open_lines::OpenLines;
+use nodes::ClusterAccess;
+use open_lines::CustomerChannels;
 use owners::{ChannelOwners, UnownedChannels};
-use phones::Phones;
+use phones::SitePhones;
 use reconciliation::Reconciliation;
+use remote::EndedConversation;
 use streams::Streams;
 use transfers::Transfers;
 
@@ -65,20 +65,20 @@ const RECONCILE_INTERVAL: Duration = Duration::from_secs(60);
 const RECORDING_WRITE_DELAY: Duration = Duration::from_secs(2);
 
 /// A scheduled action.
-enum Due {
+enum Scheduled {
     /// Fire a call's timer.
-    Wake(String, Alarm),
+    CallTimer(String, CallTimer),
     /// Reconcile the calls with Asterisk's channels.
     Reconciliation,
     /// Hang up a channel after its phone has heard a key's confirmation tone or a transfer's
     /// outcome, or after Asterisk has performed its transfer.
     HangUp(String),
     /// Close the cluster streams, so that callers who cannot be bridged are not offered.
-    Leave,
+    CloseStreams,
     /// Check a phone's call outside the connector once it has lasted a moment.
     CheckOtherCall(String),
     /// Check a customer's channel shortly after its call handed it off.
-    Stays(String),
+    CheckHandOff(String),
     /// Allow a phone to retry a rejected transfer, or discard the state of its ended channel.
     AllowTransferRetry(String),
     /// Stop waiting for a phone's second call to end.
@@ -86,26 +86,26 @@ enum Due {
     /// Deliver the end of an agent's channel that was not part of a transfer to its call.
     DeliverChannelEnd(String),
     /// Check a conversation hosted by another site, whose channel to a local phone has ended.
-    CheckRemoteCall(Ended),
+    CheckRemoteCall(EndedConversation),
     /// Hang up a channel to another site whose local phone did not wait for its transfer.
-    NeedsAgent(String),
+    HangUpUnattended(String),
     /// Look for held customers whose agent's phone or trunk has been offline since this instant.
     CheckOfflineEndpoint(String, Instant),
     /// Release the agents after Asterisk has exited.
-    FreeAgents,
+    ReleaseAgents,
     /// Review the recording files.
-    Recordings,
+    ReviewRecordings,
     /// Read which queues use a CRM lookup.
-    CardRules,
+    ReadLookupRules,
     /// Copy a recording.
-    Copy(String),
+    CopyRecording(String),
 }
 
 /// The connector between one Asterisk and the cluster.
 pub struct Connector {
-    shared: Arc<Shared>,
+    context: Arc<CallContext>,
     sides: SharedSide,
-    cluster: Arc<Access>,
+    cluster: Arc<ClusterAccess>,
     streams: Streams,
     asterisk: Asterisk,
     reconciliation: Reconciliation,
@@ -114,49 +114,50 @@ pub struct Connector {
     calls: BTreeMap<String, Call>,
     owners: ChannelOwners,
     /// Maps each consultation to its customer's contact.
-    questions: HashMap<String, String>,
+    consultations: HashMap<String, String>,
     unowned: UnownedChannels,
-    phones: Phones,
-    open_lines: OpenLines,
+    phones: SitePhones,
+    customer_channels: CustomerChannels,
     transfers: Transfers,
     archive: Archive,
-    errands: BackgroundRequests,
-    timeline: Timeline<Due>,
+    background: BackgroundRequests,
+    timeline: Timeline<Scheduled>,
 }
 
 impl Connector {
     /// Discovers the cluster's nodes and starts connecting to Asterisk. While no node responds,
     /// callers hear music and eventually return to the dial plan.
     pub(crate) async fn start(
-        config: Config,
+        config: ConnectorConfig,
         identity: Arc<Identity>,
         mut sides: SharedSide,
     ) -> Result<Self, GatewayError> {
-        let side = sides.now.borrow_and_update().clone();
-        let cluster = Access::find(identity, config.site.as_str(), side).await?;
-        let errands = BackgroundRequests::default();
-        let begun = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        let begun = u32::try_from(begun.as_secs()).unwrap_or(u32::MAX / 2);
+        let side = sides.current.borrow_and_update().clone();
+        let cluster = ClusterAccess::discover(identity, config.site.as_str(), side).await?;
+        let background = BackgroundRequests::default();
+        let started_at =
+            SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+        let started_at = u32::try_from(started_at.as_secs()).unwrap_or(u32::MAX / 2);
         let mut timeline = Timeline::default();
-        timeline.note(Instant::now(), Due::CardRules);
+        timeline.schedule(Instant::now(), Scheduled::ReadLookupRules);
         Ok(Self {
-            streams: Streams::new(cluster.open_streams(config.waiting.patience, &sides)),
+            streams: Streams::new(cluster.open_streams(config.waiting.cluster_timeout, &sides)),
             asterisk: Asterisk::new(&config),
             reconciliation: Reconciliation::default(),
             new_callers: NewCallers::new(&config),
             calls: BTreeMap::new(),
             owners: ChannelOwners::default(),
-            questions: HashMap::new(),
+            consultations: HashMap::new(),
             unowned: UnownedChannels::default(),
-            phones: Phones::new(cluster.endpoints.clone(), &sides),
-            open_lines: OpenLines::default(),
+            phones: SitePhones::new(cluster.endpoints.clone(), &sides),
+            customer_channels: CustomerChannels::default(),
             transfers: Transfers::default(),
-            archive: recording::archive(&config, errands.does.clone()),
-            errands,
+            archive: recording::open_archive(&config, background.sender.clone()),
+            background,
             timeline,
             sides,
             cluster: Arc::new(cluster),
-            shared: Arc::new(Shared { config, begun }),
+            context: Arc::new(CallContext { config, started_at }),
         })
     }
 
@@ -165,13 +166,13 @@ impl Connector {
         let mut stop = pin!(stop);
         loop {
             tokio::select! {
-                heard = self.asterisk.link.next() => self.on_asterisk_message(heard)?,
+                message = self.asterisk.link.next() => self.on_asterisk_message(message)?,
                 // The first stream claims the recovered calls, so reconciliation must finish first.
-                news = self.streams.current.next(), if self.reconciliation.is_known() => self.on_cluster_event(news),
-                news = next_ingress_event(&mut self.streams.successor), if self.reconciliation.is_known() => self.on_successor_event(news),
-                Ok(()) = self.sides.now.changed() => self.go_over(),
-                Some(done) = self.errands.done.recv() => self.on_request_done(done),
-                Some(news) = self.phones.agent_news.recv() => self.on_phone_agent_event(news),
+                news = self.streams.current.next(), if self.reconciliation.has_recovered() => self.on_cluster_event(news),
+                news = next_ingress_event(&mut self.streams.successor), if self.reconciliation.has_recovered() => self.on_successor_event(news),
+                Ok(()) = self.sides.current.changed() => self.switch_side(),
+                Some(done) = self.background.receiver.recv() => self.on_request_done(done),
+                Some(news) = self.phones.agent_events.recv() => self.on_phone_agent_event(news),
                 () = self.timeline.wait() => {
                     if let Some(due) = self.timeline.due(Instant::now()) {
                         self.on_deadline(due);
@@ -182,18 +183,18 @@ impl Connector {
         }
     }
 
-    fn ask(&mut self, request: Request) {
+    fn request(&mut self, request: Request) {
         let about = request.subject().to_owned();
-        self.asterisk.link.ask(&about, request);
+        self.asterisk.link.request(&about, request);
     }
 
-    fn tell(&mut self, command: Command) {
-        self.streams.tell(command);
+    fn submit(&mut self, command: Command) {
+        self.streams.submit(command);
     }
 
     // -- Calls ------------------------------------------------------------------------------------------
 
-    fn take_in(&mut self, call: Call) {
+    fn add_call(&mut self, call: Call) {
         let contact = call.contact().to_owned();
         self.calls.insert(contact.clone(), call);
         self.with_call(&contact, |_| {});
@@ -204,131 +205,153 @@ impl Connector {
         self.owners.get(line).and_then(|contact| self.calls.get(contact))
     }
 
-    fn with_owner(&mut self, id: &str, tell: impl FnOnce(&mut Call, &str)) {
+    fn with_owner(&mut self, id: &str, update: impl FnOnce(&mut Call, &str)) {
         if let Some(contact) = self.owners.get(id).cloned() {
-            self.with_call(&contact, |call| tell(call, id));
+            self.with_call(&contact, |call| update(call, id));
         }
     }
 
     /// Applies `tell` to a call, then executes the call's actions.
-    fn with_call(&mut self, contact: &str, tell: impl FnOnce(&mut Call)) {
+    fn with_call(&mut self, contact: &str, update: impl FnOnce(&mut Call)) {
         let Some(call) = self.calls.get_mut(contact) else { return };
-        tell(call);
-        for act in call.acts() {
-            self.act(contact, act);
+        update(call);
+        for action in call.take_actions() {
+            self.execute(contact, action);
         }
     }
 
-    fn act(&mut self, contact: &str, act: Act) {
-        match &act {
-            Act::Ask(request, _) => tracing::debug!(contact, asks = request.words()),
+    fn execute(&mut self, contact: &str, action: CallAction) {
+        match &action {
+            CallAction::SendRequest(request, _) => {
+                tracing::debug!(contact, asks = request.describe())
+            }
             // Keep customer data out of the log.
-            Act::Submit(Command::Enqueue(new)) => tracing::debug!(contact, enters = new.queue),
-            Act::Submit(command) => tracing::debug!(contact, tells = ?command),
-            Act::Work(command) => tracing::debug!(contact, works = ?command),
+            CallAction::Submit(Command::Enqueue(new)) => {
+                tracing::debug!(contact, is_queue_entry = new.queue)
+            }
+            CallAction::Submit(command) => tracing::debug!(contact, tells = ?command),
+            CallAction::SubmitWork(command) => tracing::debug!(contact, works = ?command),
             _ => {}
         }
-        match act {
-            Act::Ask(request, asked) => {
-                let request = self.protect(request);
-                let about = request.rings().unwrap_or(contact).to_owned();
-                let number = self.asterisk.link.ask(&about, request);
-                if asked != Asked::Nothing {
-                    self.asterisk.asked.insert(number, (contact.to_owned(), asked));
+        match action {
+            CallAction::SendRequest(request, asked) => {
+                let request = self.apply_transfer_workaround(request);
+                let about = request.ringing_channel().unwrap_or(contact).to_owned();
+                let number = self.asterisk.link.request(&about, request);
+                if asked != RequestPurpose::Ignored {
+                    self.asterisk.pending.insert(number, (contact.to_owned(), asked));
                 }
             }
-            Act::Submit(Command::Enqueue(new)) => self.enter(new),
-            Act::Submit(command) => self.tell(command),
-            Act::Work(command) => self.work(contact, command),
-            Act::Wake(after, alarm) => {
-                self.timeline.note(Instant::now() + after, Due::Wake(contact.to_owned(), alarm));
+            CallAction::Submit(Command::Enqueue(new)) => self.enqueue(new),
+            CallAction::Submit(command) => self.submit(command),
+            CallAction::SubmitWork(command) => self.submit_for_agent(contact, command),
+            CallAction::SetTimer(after, alarm) => {
+                self.timeline.schedule(
+                    Instant::now() + after,
+                    Scheduled::CallTimer(contact.to_owned(), alarm),
+                );
             }
-            Act::NotifyTransferred(line) => self.notify_transfer_success(line),
-            Act::Own(id) => self.owners.insert(id, contact),
-            Act::RouteContactEvents(question) => {
-                self.streams.current.hold(&question, None);
-                self.questions.insert(question, contact.to_owned());
+            CallAction::NotifyTransferred(line) => self.notify_transfer_success(line),
+            CallAction::OwnChannel(id) => self.owners.insert(id, contact),
+            CallAction::RouteContactEvents(consultation) => {
+                self.streams.current.hold(&consultation, None);
+                self.consultations.insert(consultation, contact.to_owned());
             }
-            Act::LookUpEstimate => self.look_up_estimate(contact),
-            Act::LookUpNumber(token) => self.look_up_number(contact, token),
-            Act::LookUpAgentlessHandling(token) => self.look_up_agentless_handling(contact, token),
-            Act::LookUpPhoneHold(phone) => self.look_up_phone_hold(contact, phone),
-            Act::LookUpExternalNumber(question) => self.look_up_external_number(contact, question),
-            Act::Pair { bridge, lines } => {
-                lines.iter().for_each(|line| self.schedule_channel_check(line));
-                self.unowned.pairs.add(&bridge, lines);
+            CallAction::LookUpEstimate => self.look_up_estimate(contact),
+            CallAction::LookUpNumber(token) => self.look_up_number(contact, token),
+            CallAction::LookUpAgentlessHandling(token) => {
+                self.look_up_agentless_handling(contact, token)
             }
-            Act::Record(part) => self.look_up_recording(contact, part),
-            Act::Recorded(name) => {
-                self.timeline.note(Instant::now() + RECORDING_WRITE_DELAY, Due::Copy(name));
+            CallAction::LookUpPhoneHold(phone) => self.look_up_phone_hold(contact, phone),
+            CallAction::LookUpExternalNumber(consultation) => {
+                self.look_up_external_number(contact, consultation)
             }
-            Act::Claim => {
-                let token = self.calls.get(contact).and_then(Call::talks_by);
+            CallAction::Pair { bridge, channels } => {
+                channels.iter().for_each(|line| self.schedule_channel_check(line));
+                self.unowned.pairs.add(&bridge, channels);
+            }
+            CallAction::LookUpRecording(part) => self.look_up_recording(contact, part),
+            CallAction::RecordingEnded(name) => {
+                self.timeline.schedule(
+                    Instant::now() + RECORDING_WRITE_DELAY,
+                    Scheduled::CopyRecording(name),
+                );
+            }
+            CallAction::Claim => {
+                let token = self.calls.get(contact).and_then(Call::bridged_token);
                 let held = stored::HeldContact { contact: contact.to_owned(), token };
-                let questions = self.questions.iter().filter(|(_, about)| *about == contact);
-                let asked = questions.map(|(question, _)| stored::HeldContact {
-                    contact: question.clone(),
+                let consultations =
+                    self.consultations.iter().filter(|(_, about)| *about == contact);
+                let asked = consultations.map(|(consultation, _)| stored::HeldContact {
+                    contact: consultation.clone(),
                     token: None,
                 });
                 let contacts = std::iter::once(held).chain(asked).collect();
-                self.tell(Command::Reattach(Reattach { contacts }));
+                self.submit(Command::Reattach(Reattach { contacts }));
             }
-            Act::Reenqueue { line, arrival } => {
-                self.forget(contact);
-                self.enters_anew(contact, line, arrival);
+            CallAction::Reenqueue { line, arrival } => {
+                self.remove_call(contact);
+                self.re_enqueue(contact, line, arrival);
             }
-            Act::ReportPhoneInUse => self.on_untracked_conversation(contact),
-            Act::Forget => self.forget(contact),
+            CallAction::ReportPhoneInUse => self.on_untracked_conversation(contact),
+            CallAction::DropCall => self.remove_call(contact),
         }
     }
 
-    fn forget(&mut self, contact: &str) {
+    fn remove_call(&mut self, contact: &str) {
         self.calls.remove(contact);
         self.streams.current.forget(contact);
         self.streams.forget_hang_up(contact);
-        self.questions.retain(|_, about| about != contact);
+        self.consultations.retain(|_, about| about != contact);
     }
 
-    fn on_deadline(&mut self, due: Due) {
+    fn on_deadline(&mut self, due: Scheduled) {
         match due {
-            Due::Wake(contact, alarm) => self.with_call(&contact, |call| call.on_timer(alarm)),
-            Due::Reconciliation if self.reconciliation.is_due(Instant::now()) => self.reconcile(),
-            Due::Reconciliation => {}
-            Due::HangUp(channel) => self.ask(Request::hang_up(&channel, NORMAL)),
-            Due::AllowTransferRetry(line) => self.transfers.forget(&line),
-            Due::SecondCallTimeout(second) => self.second_is_over(&second),
-            Due::DeliverChannelEnd(line) => self.deliver_withheld_end(&line),
-            Due::CheckRemoteCall(ended) => self.end_remote_call(ended),
-            Due::NeedsAgent(line) => self.hang_up_for_requeue(&line),
-            Due::CheckOfflineEndpoint(endpoint, since) => self.check_offline_holds(endpoint, since),
-            Due::FreeAgents => {
-                if let Reach::Away { refused_since: Some(since) } = self.asterisk.reach
+            Scheduled::CallTimer(contact, alarm) => {
+                self.with_call(&contact, |call| call.on_timer(alarm))
+            }
+            Scheduled::Reconciliation if self.reconciliation.is_due(Instant::now()) => {
+                self.reconcile()
+            }
+            Scheduled::Reconciliation => {}
+            Scheduled::HangUp(channel) => self.request(Request::hang_up(&channel, NORMAL)),
+            Scheduled::AllowTransferRetry(line) => self.transfers.remove(&line),
+            Scheduled::SecondCallTimeout(second) => self.on_consult_channel_ended(&second),
+            Scheduled::DeliverChannelEnd(line) => self.deliver_withheld_end(&line),
+            Scheduled::CheckRemoteCall(ended) => self.end_remote_call(ended),
+            Scheduled::HangUpUnattended(line) => self.hang_up_for_requeue(&line),
+            Scheduled::CheckOfflineEndpoint(endpoint, since) => {
+                self.check_offline_holds(endpoint, since)
+            }
+            Scheduled::ReleaseAgents => {
+                if let AsteriskState::Disconnected { refused_since: Some(since) } =
+                    self.asterisk.state
                     && since.elapsed() >= EXITED_TIMEOUT
                 {
                     self.release_agents_after_exit();
                 }
             }
-            Due::Recordings => self.review_recordings(),
-            Due::CardRules => self.refresh_crm_rules(),
-            Due::Copy(name) => self.archive.copy(name),
-            Due::Leave if matches!(self.asterisk.reach, Reach::Connected) => {}
-            Due::Leave => self.leave(),
-            Due::CheckOtherCall(line) => self.lasts(&line),
-            Due::Stays(line) => self.renew_open_channel(&line),
+            Scheduled::ReviewRecordings => self.review_recordings(),
+            Scheduled::ReadLookupRules => self.refresh_crm_rules(),
+            Scheduled::CopyRecording(name) => self.archive.copy(name),
+            Scheduled::CloseStreams if matches!(self.asterisk.state, AsteriskState::Connected) => {}
+            Scheduled::CloseStreams => self.close_streams(),
+            Scheduled::CheckOtherCall(line) => self.on_other_call_confirmed(&line),
+            Scheduled::CheckHandOff(line) => self.renew_open_channel(&line),
         }
     }
 
     /// Closes the cluster streams. Callers keep their queue positions but are not offered. The
     /// streams reopen once the remaining calls are known.
-    fn leave(&mut self) {
+    fn close_streams(&mut self) {
         self.streams.successor = None;
         let streams = self.open_ingress_streams();
         self.streams.replace(streams);
-        self.reconciliation.forget();
+        self.reconciliation.cancel();
     }
 }
 
-async fn next_ingress_event(streams: &mut Option<Ingress>) -> IngressNews {
+async fn next_ingress_event(streams: &mut Option<Ingress>) -> IngressUpdate {
     match streams {
         Some(streams) => streams.next().await,
         None => std::future::pending().await,

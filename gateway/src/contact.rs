@@ -8,7 +8,7 @@ use prost::Message;
 use proto::stored::v1 as stored;
 
 /// The attribute that holds the callback number.
-pub(crate) const CALLBACK: &str = "callback";
+pub(crate) const CALLBACK_ATTRIBUTE: &str = "callback";
 
 /// Decodes the attributes that the ingress set on a contact.
 pub(crate) fn attributes(encoded: &[u8]) -> BTreeMap<String, String> {
@@ -29,11 +29,11 @@ mod tests {
     #[test]
     fn first_duplicate_callback_number_wins() {
         let item = |value: &str| {
-            let (name, value) = (CALLBACK.to_owned(), value.to_owned());
+            let (name, value) = (CALLBACK_ATTRIBUTE.to_owned(), value.to_owned());
             stored::Attribute { name, value }
         };
         let items = vec![item("0671234567"), item("112")];
         let shown = attributes(&stored::Attributes { items }.encode_to_vec());
-        assert_eq!(shown.get(CALLBACK).map(String::as_str), Some("0671234567"));
+        assert_eq!(shown.get(CALLBACK_ATTRIBUTE).map(String::as_str), Some("0671234567"));
     }
 }

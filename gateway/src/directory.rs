@@ -12,7 +12,7 @@ use proto::stored::v1 as stored;
 use tokio::time::{Instant, timeout};
 
 use crate::call::QueueEstimate;
-use crate::recordings::Keep;
+use crate::recordings::RetentionPeriods;
 
 /// Lifetime of a cached response.
 const CACHE_TTL: Duration = Duration::from_secs(10);
@@ -26,10 +26,10 @@ const LOGGED_IN_TTL: Duration = Duration::from_secs(1);
 const RECORDING_RULES_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Agents, each with their current phone.
-pub type Phones = Vec<(String, stored::Phone)>;
+pub type AgentPhones = Vec<(String, stored::Phone)>;
 
 /// Where an agent who dials a break code is logged in.
-pub enum Seat {
+pub enum LoginKind {
     /// On a phone alone; a connector holds the session.
     Phone,
     /// On a desktop, with the session's epoch.
@@ -37,50 +37,50 @@ pub enum Seat {
 }
 
 /// What to do about a customer who is not on the line.
-pub enum Absent {
+pub enum DialDecision {
     /// Dial the customer at this number, or `None` if it is unknown.
     CallBack(Option<String>),
     /// Nothing: the customer hung up without requesting a callback.
     HungUp,
     /// Nothing: this offer has ended, and another agent may call the customer.
-    Over,
+    OfferEnded,
 }
 
-type Rules = Arc<api::GetRulesResponse>;
+type CachedRules = Arc<api::GetRulesResponse>;
 
 /// Partly cached lookups of agents, contacts and queues in the cluster.
 #[derive(Clone)]
 pub struct Directory {
     client: Client,
-    rules: Arc<Mutex<Option<(Instant, Rules)>>>,
+    rules: Arc<Mutex<Option<(Instant, CachedRules)>>>,
     /// Queues that have been looked up before.
     queues: Arc<Mutex<HashSet<String>>>,
     /// The logged-in agents. Concurrent callers wait for the lookup in progress.
-    seated: Arc<tokio::sync::Mutex<Option<(Instant, Phones)>>>,
+    logged_in: Arc<tokio::sync::Mutex<Option<(Instant, AgentPhones)>>>,
 }
 
 impl Directory {
     pub fn new(client: Client) -> Self {
-        Self { client, rules: Arc::default(), queues: Arc::default(), seated: Arc::default() }
+        Self { client, rules: Arc::default(), queues: Arc::default(), logged_in: Arc::default() }
     }
 
     /// Returns the centre's rules, from the cache if newer than `fresh_for`.
-    async fn rules(&self, fresh_for: Duration) -> Result<Rules, ClientError> {
+    async fn rules(&self, fresh_for: Duration) -> Result<CachedRules, ClientError> {
         if let Some((_, rules)) = self.cached_rules().filter(|(at, _)| at.elapsed() < fresh_for) {
             return Ok(rules);
         }
         let rules = Arc::new(self.client.ask(api::GetRulesRequest {}).await?);
-        let mut known = self.rules.lock().unwrap_or_else(PoisonError::into_inner);
-        *known = Some((Instant::now(), rules.clone()));
+        let mut cached = self.rules.lock().unwrap_or_else(PoisonError::into_inner);
+        *cached = Some((Instant::now(), rules.clone()));
         Ok(rules)
     }
 
-    fn cached_rules(&self) -> Option<(Instant, Rules)> {
+    fn cached_rules(&self) -> Option<(Instant, CachedRules)> {
         self.rules.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Returns a queue's recording rules, or `None` if it is not recorded.
-    pub async fn recording(&self, queue: &str) -> Option<stored::RecordingRules> {
+    pub async fn recording_rules(&self, queue: &str) -> Option<stored::RecordingRules> {
         let is_new = {
             let mut queues = self.queues.lock().unwrap_or_else(PoisonError::into_inner);
             queues.insert(queue.to_owned())
@@ -94,7 +94,7 @@ impl Directory {
     }
 
     /// Returns the retention period of recordings, by queue.
-    pub async fn keep(&self) -> Result<Keep, ClientError> {
+    pub async fn retention(&self) -> Result<RetentionPeriods, ClientError> {
         let rules = self.rules(CACHE_TTL).await?;
         let keep = rules.recordings.iter().filter_map(|of| {
             Some((of.queue.clone(), Duration::from_millis(of.rules.as_ref()?.keep_ms)))
@@ -104,11 +104,11 @@ impl Directory {
 
     /// Returns the references, without the site prefix, of this site's recordings whose customers
     /// were erased.
-    pub async fn erased(&self, site: &str) -> Result<Vec<String>, ClientError> {
+    pub async fn erased_recordings(&self, site: &str) -> Result<Vec<String>, ClientError> {
         let (mut places, mut after) = (Vec::new(), None);
         loop {
-            let ask = api::ListErasuresRequest { linearizable: false, after };
-            let page = self.client.ask(ask).await?;
+            let request = api::ListErasuresRequest { linearizable: false, after };
+            let page = self.client.ask(request).await?;
             let references = page.customers.into_iter().flat_map(|erasure| erasure.recordings);
             places.extend(references.filter_map(|reference| {
                 Some(reference.strip_prefix(site)?.strip_prefix(':')?.to_owned())
@@ -122,29 +122,29 @@ impl Directory {
 
     /// Returns the codes in one of the `centre.toml` lists that have the DTMF code `key`. Two
     /// queues may use the same key for different dispositions.
-    pub async fn choices(
+    pub async fn codes_for_key(
         &self,
         list: stored::ChoiceList,
         key: &str,
     ) -> Result<Vec<stored::Choice>, ClientError> {
         let rules = self.rules(CACHE_TTL).await?;
         let choices = rules.choices.iter().filter_map(|entry| entry.config.as_ref());
-        let is_meant =
+        let predicate =
             |choice: &&stored::Choice| choice.list() == list && choice.key.as_deref() == Some(key);
-        Ok(choices.filter(is_meant).cloned().collect())
+        Ok(choices.filter(predicate).cloned().collect())
     }
 
     /// Returns the agent at a phone, if any. A hot-desking guest takes precedence over the phone's
     /// owner on the roster.
     pub async fn agent_of(&self, phone: &str, site: &str) -> Result<Option<String>, ClientError> {
-        let there = self.agents_at(phone, site).await?;
+        let at_phone = self.agents_at(phone, site).await?;
         let owner = self.owner_of(phone, site).await?;
-        Ok(there.into_iter().find(|agent| Some(agent) != owner.as_ref()).or(owner))
+        Ok(at_phone.into_iter().find(|agent| Some(agent) != owner.as_ref()).or(owner))
     }
 
     /// Returns the agents currently logged in at a phone.
     pub async fn agents_at(&self, phone: &str, site: &str) -> Result<Vec<String>, ClientError> {
-        let mut seated = self.seated.lock().await;
+        let mut seated = self.logged_in.lock().await;
         if seated.as_ref().is_none_or(|(at, _)| at.elapsed() >= LOGGED_IN_TTL) {
             let phones = |presence| self.phones_of(presence, None, |_| true);
             let (ready, not_ready, unreachable) =
@@ -152,25 +152,29 @@ impl Directory {
             *seated = Some((Instant::now(), [ready, not_ready, unreachable].concat()));
         }
         let all = seated.iter().flat_map(|(_, phones)| phones);
-        let there = all.filter(|(_, at)| at.name == phone && at.site == site);
-        Ok(there.map(|(agent, _)| agent.clone()).collect())
+        let at_phone = all.filter(|(_, at)| at.name == phone && at.site == site);
+        Ok(at_phone.map(|(agent, _)| agent.clone()).collect())
     }
 
     /// Returns the agents who are unavailable while this phone is in another call: those logged in
     /// at it, and its owner, who may be about to log in. An owner logged in elsewhere is excluded.
-    pub async fn concerned(&self, phone: &str, site: &str) -> Result<Vec<String>, ClientError> {
-        let mut there = self.agents_at(phone, site).await?;
+    pub async fn affected_agents(
+        &self,
+        phone: &str,
+        site: &str,
+    ) -> Result<Vec<String>, ClientError> {
+        let mut at_phone = self.agents_at(phone, site).await?;
         if let Some(owner) = self.owner_of(phone, site).await?
-            && !there.contains(&owner)
+            && !at_phone.contains(&owner)
         {
             // The owner may have logged in here since the list was cached.
             let found = self.agent(&owner).await?;
             let is_elsewhere = found.phone.is_some_and(|at| at.name != phone || at.site != site);
             if found.session.is_none() || !is_elsewhere {
-                there.push(owner);
+                at_phone.push(owner);
             }
         }
-        Ok(there)
+        Ok(at_phone)
     }
 
     /// Returns the phone's owner on the roster. An agent with no phone on the roster owns the phone
@@ -192,7 +196,11 @@ impl Directory {
 
     /// Returns the hot-desking agent who identifies by the name of their own phone, which may be at
     /// another site.
-    pub async fn guest(&self, own: &str, site: &str) -> Result<Option<String>, ClientError> {
+    pub async fn hot_desking_agent(
+        &self,
+        own: &str,
+        site: &str,
+    ) -> Result<Option<String>, ClientError> {
         if let Some(owner) = self.owner_of(own, site).await? {
             return Ok(Some(owner));
         }
@@ -214,15 +222,15 @@ impl Directory {
     }
 
     /// Returns whether an agent's phone is on the public network.
-    pub async fn is_outside(&self, agent: &str) -> Result<bool, ClientError> {
+    pub async fn has_external_phone(&self, agent: &str) -> Result<bool, ClientError> {
         Ok(self.agent(agent).await?.phone.is_some_and(|phone| phone.name.starts_with('+')))
     }
 
-    pub async fn seat(&self, agent: &str) -> Result<Option<Seat>, ClientError> {
+    pub async fn login_kind(&self, agent: &str) -> Result<Option<LoginKind>, ClientError> {
         let agent = self.agent(agent).await?;
         Ok(match agent.session {
-            Some(_) if agent.alone => Some(Seat::Phone),
-            session => session.map(|session| Seat::Desktop(session.epoch)),
+            Some(_) if agent.alone => Some(LoginKind::Phone),
+            session => session.map(|session| LoginKind::Desktop(session.epoch)),
         })
     }
 
@@ -234,7 +242,7 @@ impl Directory {
         site: &str,
         contact: &str,
     ) -> Result<bool, ClientError> {
-        for agent in self.concerned(phone, site).await? {
+        for agent in self.affected_agents(phone, site).await? {
             // Read linearizably: a stale response may come from an earlier epoch.
             if has_call(&self.look_up_agent(&agent, true).await?.work, contact) {
                 return Ok(true);
@@ -252,17 +260,17 @@ impl Directory {
         agent: &str,
         linearizable: bool,
     ) -> Result<api::AgentStatus, ClientError> {
-        let ask = api::GetAgentRequest { linearizable, agent: agent.to_owned() };
-        Ok(self.client.ask(ask).await?.agent.unwrap_or_default())
+        let request = api::GetAgentRequest { linearizable, agent: agent.to_owned() };
+        Ok(self.client.ask(request).await?.agent.unwrap_or_default())
     }
 
     /// Returns the phone-only agents at a site whose session was lost.
-    pub async fn left_alone(&self, site: &str) -> Result<Phones, ClientError> {
+    pub async fn disconnected_agents(&self, site: &str) -> Result<AgentPhones, ClientError> {
         self.phones_of("unreachable", Some(site), |agent| agent.alone).await
     }
 
     /// Returns the agents at a site who are not ready because their phones were in another call.
-    pub async fn on_other_calls(&self, site: &str) -> Result<Phones, ClientError> {
+    pub async fn on_other_calls(&self, site: &str) -> Result<AgentPhones, ClientError> {
         use stored::presence::Presence as P;
         let is_on_call = |agent: &api::AgentStatus| {
             let presence = agent.presence.as_ref().and_then(|presence| presence.presence.as_ref());
@@ -276,12 +284,12 @@ impl Directory {
         };
         // This order ensures that an agent who logs in between the two reads is not missed.
         let away = self.phones_of("unreachable", Some(site), is_on_call).await?;
-        let there = self.phones_of("not-ready", Some(site), is_on_call).await?;
-        Ok([away, there].concat())
+        let at_phone = self.phones_of("not-ready", Some(site), is_on_call).await?;
+        Ok([away, at_phone].concat())
     }
 
     /// Returns the agents who can receive offers on a phone at `site`.
-    pub async fn ready_at(&self, site: &str) -> Result<Phones, ClientError> {
+    pub async fn ready_at(&self, site: &str) -> Result<AgentPhones, ClientError> {
         self.phones_of("ready", Some(site), |agent| agent.pending.is_none()).await
     }
 
@@ -291,8 +299,8 @@ impl Directory {
         &self,
         presence: &str,
         site: Option<&str>,
-        is_meant: impl Fn(&api::AgentStatus) -> bool,
-    ) -> Result<Phones, ClientError> {
+        predicate: impl Fn(&api::AgentStatus) -> bool,
+    ) -> Result<AgentPhones, ClientError> {
         let (mut found, mut after) = (Vec::new(), String::new());
         loop {
             let request = api::ListAgentsRequest {
@@ -306,7 +314,7 @@ impl Directory {
                 return Ok(found);
             };
             after.clone_from(&last.id);
-            found.extend(page.into_iter().filter(&is_meant).filter_map(|agent| {
+            found.extend(page.into_iter().filter(&predicate).filter_map(|agent| {
                 let (id, session) = (agent.config?.id, agent.session);
                 // An agent with no phone on the roster uses the phone named after them, at the
                 // session's site.
@@ -321,8 +329,8 @@ impl Directory {
     pub async fn estimate(&self, contact: &str) -> Result<Option<QueueEstimate>, ClientError> {
         let Some(live) = self.contact(contact, false).await? else { return Ok(None) };
         let Some(ahead) = live.ahead else { return Ok(None) };
-        let ask = api::ListQueuesRequest { linearizable: false, queue: Some(live.queue) };
-        let queue = self.client.ask(ask).await?.queues.into_iter().next();
+        let request = api::ListQueuesRequest { linearizable: false, queue: Some(live.queue) };
+        let queue = self.client.ask(request).await?.queues.into_iter().next();
         Ok(Some(QueueEstimate {
             ahead,
             wait: queue.and_then(|queue| estimated_wait(ahead, &queue)),
@@ -331,15 +339,19 @@ impl Directory {
 
     /// Returns whether, and at which number, to dial a customer who is not on the line. If `offer`
     /// is given, it must be the current offer.
-    pub async fn absent(&self, contact: &str, offer: Option<u64>) -> Result<Absent, ClientError> {
+    pub async fn dial_decision(
+        &self,
+        contact: &str,
+        offer: Option<u64>,
+    ) -> Result<DialDecision, ClientError> {
         // Read linearizably: a lagging node would take a new offer as ended.
         let live = self.contact(contact, true).await?;
         let is_called = |live: &api::ContactStatus| {
             matches!(live.channel(), stored::Channel::Callback | stored::Channel::Outgoing)
         };
-        let Some(live) = live.filter(is_called) else { return Ok(Absent::HungUp) };
+        let Some(live) = live.filter(is_called) else { return Ok(DialDecision::HungUp) };
         if offer.is_some() && offer != live.with.as_ref().map(|with| with.token) {
-            return Ok(Absent::Over);
+            return Ok(DialDecision::OfferEnded);
         }
         let names: &[&str] = match live.channel() {
             // For an outbound call, use only the number that the agent chose.
@@ -349,11 +361,11 @@ impl Directory {
         let items = stored::Attributes::decode(live.attributes).unwrap_or_default().items;
         let named = |name: &&str| items.iter().find(|item| item.name == *name);
         let number = names.iter().find_map(named).map(|item| item.value.clone());
-        Ok(Absent::CallBack(number))
+        Ok(DialDecision::CallBack(number))
     }
 
     /// Returns whether an agent is logged in and reachable.
-    pub async fn is_at_work(&self, agent: &str) -> Result<bool, ClientError> {
+    pub async fn is_logged_in(&self, agent: &str) -> Result<bool, ClientError> {
         use stored::presence::Presence as P;
         let presence = self.agent(agent).await?.presence.and_then(|now| now.presence);
         Ok(!matches!(presence, None | Some(P::Offline(_) | P::Unreachable(_))))
@@ -365,8 +377,8 @@ impl Directory {
         contact: &str,
         linearizable: bool,
     ) -> Result<Option<api::ContactStatus>, ClientError> {
-        let ask = api::GetContactRequest { linearizable, contact: contact.to_owned() };
-        match self.client.ask(ask).await {
+        let request = api::GetContactRequest { linearizable, contact: contact.to_owned() };
+        match self.client.ask(request).await {
             Err(ClientError::NotFound { .. }) => Ok(None),
             found => Ok(found?.live),
         }
@@ -377,7 +389,7 @@ impl Directory {
     pub async fn calls_of(&self, ingress: &str, site: &str) -> Result<Vec<String>, ClientError> {
         let is_call = |contact: &api::ContactStatus| match contact.channel() {
             stored::Channel::Voice => true,
-            stored::Channel::Callback | stored::Channel::Outgoing => talks(contact),
+            stored::Channel::Callback | stored::Channel::Outgoing => is_in_conversation(contact),
             _ => false,
         };
         let calls = self.contacts_of(ingress, site, is_call).await?;
@@ -391,15 +403,18 @@ impl Directory {
         ingress: &str,
         site: &str,
     ) -> Result<Vec<(String, u64)>, ClientError> {
-        let found = self.contacts_of(ingress, site, talks).await?;
-        Ok(found.into_iter().filter_map(|talk| Some((talk.id, talk.with?.token))).collect())
+        let found = self.contacts_of(ingress, site, is_in_conversation).await?;
+        Ok(found
+            .into_iter()
+            .filter_map(|conversation| Some((conversation.id, conversation.with?.token)))
+            .collect())
     }
 
     async fn contacts_of(
         &self,
         ingress: &str,
         site: &str,
-        is_meant: impl Fn(&api::ContactStatus) -> bool,
+        predicate: impl Fn(&api::ContactStatus) -> bool,
     ) -> Result<Vec<api::ContactStatus>, ClientError> {
         let mut found = Vec::new();
         let mut skip = 0;
@@ -414,7 +429,7 @@ impl Directory {
             let page = self.client.ask(request).await?;
             let count = page.contacts.len() as u64;
             let own =
-                |contact: &api::ContactStatus| contact.ingress == ingress && is_meant(contact);
+                |contact: &api::ContactStatus| contact.ingress == ingress && predicate(contact);
             found.extend(page.contacts.into_iter().filter(own));
             skip += count;
             if count == 0 || skip >= page.total {
@@ -426,8 +441,8 @@ impl Directory {
 
 /// Returns whether an agent's work includes a conversation or `contact`.
 fn has_call(work: &[api::agent_status::AgentWork], contact: &str) -> bool {
-    let talks = |stage: &str| matches!(stage, "connected" | "held");
-    work.iter().any(|work| work.contact == contact || talks(&work.stage))
+    let is_talking = |stage: &str| matches!(stage, "connected" | "held");
+    work.iter().any(|work| work.contact == contact || is_talking(&work.stage))
 }
 
 /// Returns the estimated wait with `ahead` customers in front. The cluster's estimate is for a new
@@ -439,7 +454,7 @@ fn estimated_wait(ahead: u32, queue: &api::QueueStatus) -> Option<Duration> {
 }
 
 /// Returns whether customer and agent are in conversation.
-fn talks(contact: &api::ContactStatus) -> bool {
+fn is_in_conversation(contact: &api::ContactStatus) -> bool {
     matches!(contact.stage.as_str(), "connected" | "held")
 }
 
@@ -465,8 +480,8 @@ fn other_site<'a>(
     own: &str,
 ) -> Option<&'a str> {
     let phones = phones.iter().filter_map(|of| of.phone.as_ref());
-    let there = phones.filter(|phone| phone.name == name && phone.site != own);
-    let mut sites = there.map(|phone| phone.site.as_str());
+    let at_phone = phones.filter(|phone| phone.name == name && phone.site != own);
+    let mut sites = at_phone.map(|phone| phone.site.as_str());
     let first = sites.next()?;
     sites.all(|site| site == first).then_some(first)
 }

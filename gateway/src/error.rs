@@ -13,7 +13,7 @@ pub enum GatewayError {
     },
     /// The certificate has expired.
     #[error("{error}")]
-    Expired {
+    CertificateExpired {
         /// The certificate's subject and expiry date.
         error: CertificateExpired,
     },
@@ -31,7 +31,7 @@ pub enum GatewayError {
     },
     /// Asterisk rejected the login.
     #[error("{why}")]
-    Refused {
+    LoginRejected {
         /// The reason given by Asterisk.
         why: String,
     },

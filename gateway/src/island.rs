@@ -7,14 +7,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use client::islands::{Decision, Looks, Placement, PlacementTracker, Side, decide};
+use client::islands::{Decision, Placement, PlacementTracker, PollHistory, Side, decide};
 use client::{Client, ClientError, Identity};
 use proto::api::v1::island_status::State;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 
 use crate::error::GatewayError;
-use crate::nodes::{CALL_TIMEOUT, Cluster, Node, ask};
+use crate::nodes::{CALL_TIMEOUT, ClusterView, NodeAddress, query_cluster};
 
 /// The polling interval, which is also the timeout of each poll.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -24,30 +24,31 @@ const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The side (cluster or island) shared by all services of this gateway.
 #[derive(Clone, Debug)]
 pub(crate) struct SharedSide {
-    pub now: watch::Receiver<Side>,
+    pub current: watch::Receiver<Side>,
     /// The nodes that should carry sessions and streams. It gives no advice in island mode.
     pub placement: watch::Receiver<Placement>,
     /// When the cluster last executed a command from one of these services.
-    carried_out: Arc<Mutex<Option<Instant>>>,
-    is_between: Arc<AtomicBool>,
+    last_executed: Arc<Mutex<Option<Instant>>>,
+    is_switching: Arc<AtomicBool>,
 }
 
 impl SharedSide {
     /// Returns whether the gateway is switching sides, and so cannot serve callers for the moment.
-    pub fn is_between(&self) -> bool {
-        self.is_between.load(Ordering::Relaxed)
+    pub fn is_switching(&self) -> bool {
+        self.is_switching.load(Ordering::Relaxed)
     }
 
     /// Records that a command was executed.
-    pub fn note_answer(&self) {
-        if *self.now.borrow() == Side::Cluster {
+    pub fn note_executed(&self) {
+        if *self.current.borrow() == Side::Cluster {
             // Poisoning is harmless: the value is replaced as a whole.
-            *self.carried_out.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
+            *self.last_executed.lock().unwrap_or_else(PoisonError::into_inner) =
+                Some(Instant::now());
         }
     }
 
-    fn carried_out_ms(&self) -> Option<u64> {
-        let last = *self.carried_out.lock().unwrap_or_else(PoisonError::into_inner);
+    fn last_executed_ms(&self) -> Option<u64> {
+        let last = *self.last_executed.lock().unwrap_or_else(PoisonError::into_inner);
         last.map(|at| at.elapsed().as_millis() as u64)
     }
 }
@@ -58,8 +59,8 @@ pub(crate) struct IslandMonitor {
     client: Client,
     site: String,
     /// Whether the nodes of this site have been discovered.
-    knows_city: bool,
-    looks: Looks,
+    has_site_nodes: bool,
+    polls: PollHistory,
     since: Instant,
     side: watch::Sender<Side>,
     tracker: PlacementTracker,
@@ -72,39 +73,40 @@ impl IslandMonitor {
     ///
     /// A node may also be starting, and may host an island with the calls of a previous connector.
     /// `has_callers` is whether the gateway has an Asterisk.
-    pub async fn begin(
+    pub async fn start(
         identity: Arc<Identity>,
         site: &str,
         has_callers: bool,
     ) -> Result<(Self, SharedSide), GatewayError> {
         let client = Client::new(&identity, &[], CALL_TIMEOUT);
         let client = client.map_err(|error| GatewayError::Cluster { error })?;
-        let (side, now) = watch::channel(Side::default());
+        let (side, current) = watch::channel(Side::default());
         let (placement, tracker) = (watch::Sender::default(), PlacementTracker::default());
-        let (carried_out, is_between) = (Arc::default(), Arc::default());
-        let sides = SharedSide { now, placement: placement.subscribe(), carried_out, is_between };
-        let looks = Looks::new(identity.principal.as_str(), site, has_callers);
+        let (last_executed, is_switching) = (Arc::default(), Arc::default());
+        let sides =
+            SharedSide { current, placement: placement.subscribe(), last_executed, is_switching };
+        let polls = PollHistory::new(identity.principal.as_str(), site, has_callers);
         let since = Instant::now();
-        let (site, knows_city, known) = (site.to_owned(), false, sides.clone());
+        let (site, has_site_nodes, shared) = (site.to_owned(), false, sides.clone());
         let mut lookout = Self {
             identity,
             client,
             site,
-            knows_city,
-            looks,
+            has_site_nodes,
+            polls,
             since,
             side,
             tracker,
             placement,
-            sides: known,
+            sides: shared,
         };
-        lookout.look().await;
+        lookout.poll_once().await;
         // Failed polls never complete, hence the deadline.
-        while !lookout.looks.are_complete(lookout.client.nodes().count())
+        while !lookout.polls.are_complete(lookout.client.nodes().count())
             && lookout.since.elapsed() < CALL_TIMEOUT
         {
             sleep(STARTUP_POLL_INTERVAL).await;
-            lookout.look().await;
+            lookout.poll_once().await;
         }
         Ok((lookout, sides))
     }
@@ -115,11 +117,11 @@ impl IslandMonitor {
         seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             seconds.tick().await;
-            self.look().await;
+            self.poll_once().await;
         }
     }
 
-    async fn look(&mut self) {
+    async fn poll_once(&mut self) {
         match self.next_side().await {
             Ok(side) if side == *self.side.borrow() => {}
             Ok(side) => {
@@ -145,18 +147,20 @@ impl IslandMonitor {
     /// Queries only `node`, which has just responded: during a partition, trying other nodes would
     /// use up the timeout.
     async fn discover_site_nodes(&mut self, node: &str) -> Result<(), ClientError> {
-        let there = Client::only_at(&self.identity, &[node.to_owned()], CALL_TIMEOUT)?;
+        let node_client = Client::only_at(&self.identity, &[node.to_owned()], CALL_TIMEOUT)?;
         // The next poll retries.
-        let Ok(Ok(cluster)) = timeout(POLL_INTERVAL, ask(&there)).await else { return Ok(()) };
-        let Cluster { nodes, down, outages, .. } = cluster;
+        let Ok(Ok(cluster)) = timeout(POLL_INTERVAL, query_cluster(&node_client)).await else {
+            return Ok(());
+        };
+        let ClusterView { nodes, down, outages, .. } = cluster;
         self.identity.remember(&nodes);
         self.client = self.client.with_known(&self.identity)?;
         // All nodes of a lost site are reported as down, yet one of them may host an island.
         let is_well = outages.is_some_and(|outages| !outages.contains_key(&self.site));
-        let here = nodes.into_iter().filter(|(site, _)| *site == self.site);
-        let here = here.map(|(_, endpoint)| endpoint);
-        self.looks.note_city(here.filter(|node| !is_well || !down.contains(node)).collect());
-        self.knows_city = true;
+        let local = nodes.into_iter().filter(|(site, _)| *site == self.site);
+        let local = local.map(|(_, endpoint)| endpoint);
+        self.polls.note_city(local.filter(|node| !is_well || !down.contains(node)).collect());
+        self.has_site_nodes = true;
         Ok(())
     }
 
@@ -164,12 +168,12 @@ impl IslandMonitor {
     async fn next_side(&mut self) -> Result<Side, ClientError> {
         self.client = self.client.with_known(&self.identity)?;
         let answers = self.client.islands(POLL_INTERVAL).await;
-        let best = answers.iter().min_by_key(|(_, says)| says.heard_ms.unwrap_or(u64::MAX));
-        if let Some((node, _)) = best.filter(|_| !self.knows_city) {
+        let best = answers.iter().min_by_key(|(_, status)| status.heard_ms.unwrap_or(u64::MAX));
+        if let Some((node, _)) = best.filter(|_| !self.has_site_nodes) {
             self.discover_site_nodes(node).await?;
         }
         let now_ms = self.since.elapsed().as_millis() as u64;
-        let seen = self.looks.take(now_ms, answers, self.sides.carried_out_ms());
+        let seen = self.polls.take(now_ms, answers, self.sides.last_executed_ms());
         let side = self.side.borrow().clone();
         let placement = self.tracker.update(now_ms, &seen);
         let placement = if side == Side::Cluster { placement } else { Placement::default() };
@@ -180,15 +184,15 @@ impl IslandMonitor {
         let decision = decide(&seen, &side);
         // An island that is ending accepts no more commands, and is not fully merged yet.
         let is_between = seen.awaits_island() || matches!(decision, Decision::End(..));
-        self.sides.is_between.store(is_between, Ordering::Relaxed);
+        self.sides.is_switching.store(is_between, Ordering::Relaxed);
         let island = |epoch, address| Side::Island { epoch, site: self.site.clone(), address };
         Ok(match decision {
             Decision::Stay => side,
             Decision::Leave => Side::Cluster,
             Decision::Go(epoch, address) => island(epoch, address),
             Decision::Begin(address) => {
-                let begun = self.client.begin_island(&address, None).await?;
-                island(begun.island.unwrap_or_default().epoch, address)
+                let started = self.client.begin_island(&address, None).await?;
+                island(started.island.unwrap_or_default().epoch, address)
             }
             Decision::End(epoch, address) => {
                 let ended = self.client.end_island(&address, epoch, None).await?;
@@ -203,8 +207,8 @@ impl IslandMonitor {
 pub(crate) fn connection_params(
     side: &Side,
     identity: &Arc<Identity>,
-    nodes: &[Node],
-) -> (Arc<Identity>, Vec<Node>) {
+    nodes: &[NodeAddress],
+) -> (Arc<Identity>, Vec<NodeAddress>) {
     match side {
         Side::Cluster => (identity.clone(), nodes.to_vec()),
         Side::Island { epoch, site, address } => {

@@ -46,7 +46,7 @@ mod recordings;
 mod references;
 mod serve;
 
-pub use config::{Config, ConfigError, Served};
+pub use config::{ConfigError, ConnectorConfig, ServicesConfig};
 pub use connector::Connector;
 pub use error::GatewayError;
 pub use references::References;

@@ -16,17 +16,17 @@ const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout of a read, or of a command sent on an agent's behalf.
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// A node is considered down after being unreachable from its peers for this long.
-const DOWN_AFTER_MS: u64 = 60_000;
+const DOWN_THRESHOLD_MS: u64 = 60_000;
 
 /// A node's site and address.
-pub(crate) type Node = (String, String);
+pub(crate) type NodeAddress = (String, String);
 
 /// The cluster status reported by a node.
 #[derive(Default)]
-pub(crate) struct Cluster {
-    pub nodes: Vec<Node>,
+pub(crate) struct ClusterView {
+    pub nodes: Vec<NodeAddress>,
     /// The active feature level, or 0 if unknown.
-    pub version: u32,
+    pub feature_level: u32,
     /// Addresses of nodes that are down or in a lost site.
     pub down: BTreeSet<String>,
     /// Sites that are out of service. `None` if the reporting node is partitioned.
@@ -46,13 +46,13 @@ pub(crate) enum Outage {
 }
 
 /// Discovers the nodes and the feature level at startup.
-pub(crate) async fn find(
+pub(crate) async fn discover(
     identity: &Identity,
     site: &str,
 ) -> Result<(Client, Vec<Endpoint>, u32), GatewayError> {
     let failed = |error| GatewayError::Cluster { error };
     let first = Client::new(identity, &[], DISCOVERY_TIMEOUT).map_err(failed)?;
-    let Cluster { nodes, version, .. } = match ask(&first).await {
+    let ClusterView { nodes, feature_level, .. } = match query_cluster(&first).await {
         Ok(cluster) => {
             identity.remember(&cluster.nodes);
             cluster
@@ -61,20 +61,21 @@ pub(crate) async fn find(
             tracing::warn!(%error, "no cluster node is reachable yet");
             // The sites of these nodes are unknown, so treat each node as its own site.
             let known = first.nodes().map(|(address, _)| (address.to_owned(), address.to_owned()));
-            Cluster { nodes: known.collect(), ..Cluster::default() }
+            ClusterView { nodes: known.collect(), ..ClusterView::default() }
         }
         Err(error) => return Err(failed(error)),
     };
     let (client, endpoints) = connect(identity, site, nodes).map_err(failed)?;
-    Ok((client, endpoints, version))
+    Ok((client, endpoints, feature_level))
 }
 
 /// Queries the cluster status.
-pub(crate) async fn ask(client: &Client) -> Result<Cluster, ClientError> {
+pub(crate) async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> {
     let answer = client.ask(api::GetClusterRequest::default()).await?;
     // A partitioned node reaches no peers, so its view of their liveness is meaningless.
-    let hears = is_current(&answer);
-    let api::ClusterStatus { nodes, sites, version, .. } = answer.cluster.unwrap_or_default();
+    let has_quorum = is_current(&answer);
+    let api::ClusterStatus { nodes, sites, version: feature_level, .. } =
+        answer.cluster.unwrap_or_default();
     let outage = |site: api::SiteStatus| match site.state?.state? {
         State::Lost(_) => Some((site.id, Outage::Lost)),
         State::Returning(_) => Some((site.id, Outage::Returning)),
@@ -82,19 +83,19 @@ pub(crate) async fn ask(client: &Client) -> Result<Cluster, ClientError> {
     };
     let outages: BTreeMap<_, _> = sites.into_iter().filter_map(outage).collect();
     let is_down = |node: &&api::NodeStatus| {
-        let is_heard = node.heard_ms.is_some_and(|ago| ago < DOWN_AFTER_MS);
-        outages.get(&node.site) == Some(&Outage::Lost) || (hears && !is_heard)
+        let is_reachable = node.heard_ms.is_some_and(|ago| ago < DOWN_THRESHOLD_MS);
+        outages.get(&node.site) == Some(&Outage::Lost) || (has_quorum && !is_reachable)
     };
     let down: BTreeSet<_> = nodes.iter().filter(is_down).map(|node| node.address.clone()).collect();
     let nodes = nodes.into_iter().map(|node| (node.site, node.address)).collect();
-    Ok(Cluster { nodes, version, down, outages: hears.then_some(outages) })
+    Ok(ClusterView { nodes, feature_level, down, outages: has_quorum.then_some(outages) })
 }
 
 /// Creates a client and endpoints for `nodes`, with those of the local site first.
 pub(crate) fn connect(
     identity: &Identity,
     site: &str,
-    nodes: Vec<Node>,
+    nodes: Vec<NodeAddress>,
 ) -> Result<(Client, Vec<Endpoint>), ClientError> {
     let (mut own, others): (Vec<_>, Vec<_>) = nodes.into_iter().partition(|(at, _)| at == site);
     own.extend(others);

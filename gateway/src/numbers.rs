@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use acd::config::{self as centre, NumberSource};
-use acd::naming::{is_withheld, without_fillers};
+use acd::customer_id::{is_withheld, without_fillers};
 use language::numbers::{check_plan, complete_dialled, is_country_code, preload};
 use serde::Deserialize;
 
@@ -48,8 +48,8 @@ fn national() -> String {
 
 impl NumberPlan {
     /// Validates `[numbers]` by the rules of `centre.toml`. The error names the table.
-    pub(crate) fn check(&self) -> Result<(), String> {
-        let check = |table: &str, plan: &Self| match plan.as_in_centre() {
+    pub(crate) fn validate_plan(&self) -> Result<(), String> {
+        let check = |table: &str, plan: &Self| match plan.centre_plan() {
             Some(plan) => {
                 let plan = check_plan(plan).map_err(|why| format!("`{table}`: {why}"))?;
                 // Preload in the background to delay neither startup nor the first caller.
@@ -67,12 +67,12 @@ impl NumberPlan {
         {
             check("numbers", self)?;
         }
-        for (site, there) in &self.sites {
+        for (site, site_plan) in &self.sites {
             let table = format!("numbers.sites.{site}");
-            if !there.sites.is_empty() {
+            if !site_plan.sites.is_empty() {
                 return Err(format!("`{table}` cannot contain nested sites"));
             }
-            check(&table, there)?;
+            check(&table, site_plan)?;
         }
         Ok(())
     }
@@ -91,7 +91,7 @@ impl NumberPlan {
         }
     }
 
-    fn as_in_centre(&self) -> Option<centre::NumberPlan> {
+    fn centre_plan(&self) -> Option<centre::NumberPlan> {
         Some(centre::NumberPlan {
             country: self.country.clone()?,
             area: self.area.clone(),
@@ -102,12 +102,12 @@ impl NumberPlan {
     }
 
     /// Returns the number in E.164. Extensions and non-numbers are returned unchanged.
-    pub fn complete(&self, shown: &str) -> String {
-        self.in_full(shown, NumberSource::Telephone).unwrap_or_else(|| shown.to_owned())
+    pub fn normalise_caller_id(&self, shown: &str) -> String {
+        self.normalise(shown, NumberSource::Telephone).unwrap_or_else(|| shown.to_owned())
     }
 
-    fn in_full(&self, written: &str, source: NumberSource) -> Option<String> {
-        complete_dialled(&self.as_in_centre()?, written, source)
+    fn normalise(&self, written: &str, source: NumberSource) -> Option<String> {
+        complete_dialled(&self.centre_plan()?, written, source)
     }
 
     /// Returns the plan of `site`. A site without an entry is assumed to be in the same country,
@@ -124,16 +124,16 @@ impl NumberPlan {
 
     /// Normalises a customer's number entered by a person or an integration, so that it is the same
     /// at every site.
-    pub fn written(&self, written: &str) -> String {
-        self.complete(&without_fillers(written))
+    pub fn normalise_entered(&self, written: &str) -> String {
+        self.normalise_caller_id(&without_fillers(written))
     }
 
     /// Like `written`, but uses the plan of the agent's site: `elsewhere`, or this site if `None`.
     /// The number is left as is if the required codes are unknown.
-    pub fn normalise_for_site(&self, written: &str, elsewhere: Option<&str>) -> String {
-        match elsewhere {
-            None => self.written(written),
-            Some(site) => self.at(site).written(written),
+    pub fn normalise_for_site(&self, written: &str, other_site: Option<&str>) -> String {
+        match other_site {
+            None => self.normalise_entered(written),
+            Some(site) => self.at(site).normalise_entered(written),
         }
     }
 
@@ -141,38 +141,42 @@ impl NumberPlan {
     ///
     /// Returns `None` if a missing code cannot be determined, or if the text is not a number (an
     /// address, for example).
-    pub fn of_customer(&self, written: &str, site: &str) -> Option<String> {
-        let number = self.at(site).in_full(written, NumberSource::Text);
+    pub fn customer_number(&self, written: &str, site: &str) -> Option<String> {
+        let number = self.at(site).normalise(written, NumberSource::Text);
         let number = number.unwrap_or_else(|| without_fillers(written));
-        let is_whole = number.starts_with('+') && is_customers(&number);
+        let is_whole = number.starts_with('+') && is_callback_number(&number);
         (is_whole && !is_withheld(written)).then_some(number)
     }
 
     /// Normalises a callback number. Returns `None` if the number is not eligible for callbacks.
-    pub fn callback(&self, written: &str) -> Option<String> {
-        Some(self.written(written)).filter(|number| is_customers(number))
+    pub fn callback_number(&self, written: &str) -> Option<String> {
+        Some(self.normalise_entered(written)).filter(|number| is_callback_number(number))
     }
 
     /// Normalises the number of a callback scheduled by an agent at this site or `elsewhere`.
     ///
     /// Also returns `None` if a missing code cannot be determined: any site may place the callback,
     /// and would add its own code.
-    pub fn promised(&self, written: &str, elsewhere: Option<&str>) -> Option<String> {
-        let number = self.normalise_for_site(written, elsewhere);
-        let number = Some(number).filter(|number| is_customers(number));
+    pub fn scheduled_callback_number(
+        &self,
+        written: &str,
+        other_site: Option<&str>,
+    ) -> Option<String> {
+        let number = self.normalise_for_site(written, other_site);
+        let number = Some(number).filter(|number| is_callback_number(number));
         let may_lack_code =
-            self.sites.is_empty() && (elsewhere.is_none() || self.country.is_none());
+            self.sites.is_empty() && (other_site.is_none() || self.country.is_none());
         number.filter(|number| may_lack_code || number.starts_with('+'))
     }
 }
 
 /// Returns whether `text` can be dialled on a keypad. The dial plan can call nothing else.
-pub fn is_number(text: &str) -> bool {
+pub fn is_keypad_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit() || b"+*#".contains(&b))
 }
 
 /// Returns whether `number` is eligible for a callback.
-pub fn is_customers(number: &str) -> bool {
+pub fn is_callback_number(number: &str) -> bool {
     let digits = number.strip_prefix('+').unwrap_or(number);
     digits.len() >= CALLBACK_DIGITS_MIN && is_dialable(number) && !is_withheld(number)
 }
@@ -226,68 +230,86 @@ mod tests {
             ("anonymous", "anonymous"),
             ("+12", "+12"),
         ] {
-            assert_eq!(NumberPlan::kyiv().complete(shown), whole, "{shown}");
+            assert_eq!(NumberPlan::kyiv().normalise_caller_id(shown), whole, "{shown}");
         }
         assert_eq!(
             NumberPlan::kyiv().normalise_for_site("089 2180-0", Some("berlin")),
             "+498921800"
         );
-        assert_eq!(NumberPlan::default().complete("0441234567"), "0441234567");
+        assert_eq!(NumberPlan::default().normalise_caller_id("0441234567"), "0441234567");
     }
 
     #[test]
     fn callback_number_is_dialable_from_every_site() {
         let lviv = NumberPlan { area: "32".into(), local_digits: 6, ..NumberPlan::kyiv() };
         let whole = |digits: &str| Some(digits.to_owned());
-        assert_eq!(lviv.callback("61-23-45"), whole("+38032612345"));
-        assert_eq!(lviv.callback("(044) 123-45-67"), whole("+380441234567"));
-        assert_eq!(lviv.callback("112"), None);
-        let nowhere = NumberPlan::default();
-        assert_eq!(nowhere.callback("+380 44 123 45 67"), whole("+380441234567"));
-        assert_eq!(nowhere.callback("612345"), None);
-        assert_eq!(nowhere.callback("n/a"), None);
+        assert_eq!(lviv.callback_number("61-23-45"), whole("+38032612345"));
+        assert_eq!(lviv.callback_number("(044) 123-45-67"), whole("+380441234567"));
+        assert_eq!(lviv.callback_number("112"), None);
+        let no_plan = NumberPlan::default();
+        assert_eq!(no_plan.callback_number("+380 44 123 45 67"), whole("+380441234567"));
+        assert_eq!(no_plan.callback_number("612345"), None);
+        assert_eq!(no_plan.callback_number("n/a"), None);
 
         // Other sites have different area codes and local number lengths.
         for local in ["61-23-45", "123-45-67"] {
-            assert_eq!(lviv.promised(local, Some("kyiv")), None, "{local}");
+            assert_eq!(lviv.scheduled_callback_number(local, Some("kyiv")), None, "{local}");
         }
-        assert_eq!(lviv.promised("(044) 123-45-67", Some("kyiv")), whole("+380441234567"));
-        assert_eq!(nowhere.promised("0441234567", Some("kyiv")), whole("0441234567"));
+        assert_eq!(
+            lviv.scheduled_callback_number("(044) 123-45-67", Some("kyiv")),
+            whole("+380441234567")
+        );
+        assert_eq!(
+            no_plan.scheduled_callback_number("0441234567", Some("kyiv")),
+            whole("0441234567")
+        );
         // In Berlin, the prefix is a German area code, although it looks like a Ukrainian one.
         for (written, number) in
             [("030 1234 5678", "+493012345678"), ("8765 4321", "+493087654321")]
         {
-            assert_eq!(lviv.promised(written, Some("berlin")), whole(number), "{written}");
+            assert_eq!(
+                lviv.scheduled_callback_number(written, Some("berlin")),
+                whole(number),
+                "{written}"
+            );
         }
         // Berlin would treat a number without codes as local.
-        let alone = NumberPlan { sites: BTreeMap::new(), ..lviv.clone() };
-        assert_eq!(lviv.promised("61-23-45", None), whole("+38032612345"));
-        assert_eq!(lviv.promised("44 123 45 67", None), None);
-        assert_eq!(alone.promised("44 123 45 67", None), whole("441234567"));
+        let single_site = NumberPlan { sites: BTreeMap::new(), ..lviv.clone() };
+        assert_eq!(lviv.scheduled_callback_number("61-23-45", None), whole("+38032612345"));
+        assert_eq!(lviv.scheduled_callback_number("44 123 45 67", None), None);
+        assert_eq!(single_site.scheduled_callback_number("44 123 45 67", None), whole("441234567"));
         let without_country = NumberPlan { country: None, ..lviv.clone() };
-        assert_eq!(without_country.promised("044 123 45 67", None), None);
+        assert_eq!(without_country.scheduled_callback_number("044 123 45 67", None), None);
         let without_areas = NumberPlan { area: String::new(), local_digits: 9, ..lviv };
-        assert_eq!(without_areas.promised("501 234 567", Some("kyiv")), whole("+380501234567"));
+        assert_eq!(
+            without_areas.scheduled_callback_number("501 234 567", Some("kyiv")),
+            whole("+380501234567")
+        );
     }
 
     #[test]
     fn only_digits_are_dialled() {
-        for good in ["+380441234567", "112", "0441234567"] {
-            assert!(is_dialable(good), "{good}");
+        for valid in ["+380441234567", "112", "0441234567"] {
+            assert!(is_dialable(valid), "{valid}");
         }
         for bad in ["", "12", "anna", "+38044&Local/1", "380441234567@trunk", "1234567890123456"] {
             assert!(!is_dialable(bad), "{bad}");
         }
-        assert!(is_number("201") && is_number("*45#") && !is_number("vira") && !is_number(""));
+        assert!(
+            is_keypad_number("201")
+                && is_keypad_number("*45#")
+                && !is_keypad_number("vira")
+                && !is_keypad_number("")
+        );
     }
 
     #[test]
     fn emergency_numbers_are_not_called_back() {
-        for good in ["+380441234567", "2345678"] {
-            assert!(is_customers(good), "{good}");
+        for valid in ["+380441234567", "2345678"] {
+            assert!(is_callback_number(valid), "{valid}");
         }
         for bad in ["112", "+112", "118118", "201", "anonymous", "+266696687", "0000000000"] {
-            assert!(!is_customers(bad), "{bad}");
+            assert!(!is_callback_number(bad), "{bad}");
         }
     }
 }

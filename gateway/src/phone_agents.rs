@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use client::islands::Placement;
-use client::{ClientError, Committed, Desktop, DesktopNews, Endpoint};
+use client::{ClientError, Committed, Desktop, DesktopUpdate, Endpoint};
 use proto::api::v1 as api;
 use proto::api::v1::desktop_event::{Stage, Standing};
 use proto::api::v1::desktop_request::{LogOut, NotReady, Ready, Request, UsePhone};
@@ -18,17 +18,17 @@ use tokio::sync::{mpsc, watch};
 
 /// The request timeout, long enough to cover an election. The agent waits on the phone for the
 /// result.
-pub const PATIENCE: Duration = Duration::from_secs(5);
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// An agent's request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wish {
+pub enum KeypadRequest {
     /// Receive calls on this phone.
     Ready,
     /// Take a break with this reason code.
     Break(String),
     /// End wrap-up with one of these dispositions.
-    Done(Vec<Disposition>),
+    EndWrapUp(Vec<Disposition>),
     LogOut,
     /// Resume the session held by a previous connector.
     Resume,
@@ -52,11 +52,11 @@ impl Disposition {
 #[derive(Debug, PartialEq, Eq)]
 pub enum PhoneAgentEvent {
     /// The result of a request made from the keypad.
-    Answered {
+    Outcome {
         /// The channel that is waiting for a confirmation tone.
         line: String,
         /// Whether the cluster executed the request.
-        is_done: bool,
+        succeeded: bool,
     },
     /// The agent's availability for calls.
     Availability {
@@ -67,7 +67,7 @@ pub enum PhoneAgentEvent {
         ready: bool,
     },
     /// The session has ended.
-    Over { agent: String },
+    SessionEnded { agent: String },
 }
 
 /// A lamp's device state, as reported by Asterisk.
@@ -78,27 +78,27 @@ pub struct Lamp {
 }
 
 /// An agent's request and the phone it came from.
-struct Asked {
-    wish: Wish,
+struct PhoneRequest {
+    request: KeypadRequest,
     phone: stored::Phone,
     /// The channel on which the agent made the request.
     line: Option<String>,
 }
 
 /// A handle to an agent's session on a phone at this site.
-struct Seat {
+struct SessionHandle {
     phone: String,
-    wishes: mpsc::UnboundedSender<Asked>,
+    requests: mpsc::UnboundedSender<PhoneRequest>,
 }
 
 /// The sessions of a site's phone-only agents.
 pub struct PhoneAgents {
     endpoints: watch::Sender<Vec<Endpoint>>,
     /// Signals that all sessions must fail over to other nodes immediately.
-    goes_over: watch::Sender<()>,
+    failover: watch::Sender<()>,
     placement: watch::Receiver<Placement>,
-    sessions: BTreeMap<String, Seat>,
-    news: mpsc::UnboundedSender<PhoneAgentEvent>,
+    sessions: BTreeMap<String, SessionHandle>,
+    events: mpsc::UnboundedSender<PhoneAgentEvent>,
     /// Whether each phone's agent is ready for calls. Only phones that agents log in from have a
     /// lamp.
     lamps: BTreeMap<String, bool>,
@@ -106,11 +106,11 @@ pub struct PhoneAgents {
 
 impl PhoneAgents {
     /// Creates an empty set of sessions, whose events will be sent to `news`.
-    pub fn new(endpoints: Vec<Endpoint>, news: mpsc::UnboundedSender<PhoneAgentEvent>) -> Self {
-        let (endpoints, goes_over) = (watch::Sender::new(endpoints), watch::Sender::new(()));
+    pub fn new(endpoints: Vec<Endpoint>, events: mpsc::UnboundedSender<PhoneAgentEvent>) -> Self {
+        let (endpoints, failover) = (watch::Sender::new(endpoints), watch::Sender::new(()));
         let placement = watch::Sender::default().subscribe();
         let (sessions, lamps) = (BTreeMap::new(), BTreeMap::new());
-        Self { endpoints, goes_over, placement, sessions, news, lamps }
+        Self { endpoints, failover, placement, sessions, events, lamps }
     }
 
     /// Makes all sessions follow this placement.
@@ -119,72 +119,73 @@ impl PhoneAgents {
     }
 
     /// Updates the list of nodes. Open sessions are not moved.
-    pub fn learn(&self, endpoints: Vec<Endpoint>) {
+    pub fn update_endpoints(&self, endpoints: Vec<Endpoint>) {
         self.endpoints.send_replace(endpoints);
     }
 
     /// Moves all sessions and their pending requests to `endpoints` immediately, on entering or
     /// leaving island mode.
-    pub fn go_over(&self, endpoints: Vec<Endpoint>) {
-        self.learn(endpoints);
-        self.goes_over.send_replace(());
+    pub fn fail_over(&self, endpoints: Vec<Endpoint>) {
+        self.update_endpoints(endpoints);
+        self.failover.send_replace(());
     }
 
     /// Sends a request to the agent's session, starting a session if necessary. The result for
-    /// `line` is reported as [`Answered`](PhoneAgentEvent::Answered).
+    /// `line` is reported as [`Outcome`](PhoneAgentEvent::Outcome).
     ///
     /// Returns `false` if the agent has no session and the request does not start one.
-    pub fn wish(
+    pub fn submit(
         &mut self,
         agent: &str,
         phone: stored::Phone,
-        wish: Wish,
+        request: KeypadRequest,
         line: Option<String>,
     ) -> bool {
-        if wish == Wish::Ready {
+        if request == KeypadRequest::Ready {
             self.evict_other_agent(agent, &phone);
         }
-        let asked = Asked { wish, phone: phone.clone(), line };
-        let asked = match self.sessions.get_mut(agent) {
-            None => asked,
-            Some(seat) => {
-                if asked.wish == Wish::Ready {
-                    seat.phone.clone_from(&phone.name);
+        let phone_request = PhoneRequest { request, phone: phone.clone(), line };
+        let phone_request = match self.sessions.get_mut(agent) {
+            None => phone_request,
+            Some(handle) => {
+                if phone_request.request == KeypadRequest::Ready {
+                    handle.phone.clone_from(&phone.name);
                 }
-                match seat.wishes.send(asked) {
+                match handle.requests.send(phone_request) {
                     Ok(()) => return true,
                     // The previous session has ended.
-                    Err(mpsc::error::SendError(asked)) => asked,
+                    Err(mpsc::error::SendError(phone_request)) => phone_request,
                 }
             }
         };
-        if matches!(asked.wish, Wish::LogOut | Wish::Done(_)) {
+        if matches!(phone_request.request, KeypadRequest::LogOut | KeypadRequest::EndWrapUp(_)) {
             return false;
         }
-        let (wishes, wished) = mpsc::unbounded_channel();
+        let (requests, wished) = mpsc::unbounded_channel();
         // Cannot fail: the receiver is still held here.
-        let _ = wishes.send(asked);
-        let seat = Seat { phone: phone.name.clone(), wishes };
+        let _ = requests.send(phone_request);
+        let handle = SessionHandle { phone: phone.name.clone(), requests };
         let (endpoints, placement) = (self.endpoints.subscribe(), self.placement.clone());
-        let session = Session::new(agent, phone, endpoints, placement, self.news.clone());
-        tokio::spawn(session.run(wished, self.goes_over.subscribe()));
-        self.sessions.insert(agent.to_owned(), seat);
+        let session = PhoneSession::new(agent, phone, endpoints, placement, self.events.clone());
+        tokio::spawn(session.run(wished, self.failover.subscribe()));
+        self.sessions.insert(agent.to_owned(), handle);
         true
     }
 
     /// Logs out any other agent who is still logged in on `phone`.
     fn evict_other_agent(&self, to: &str, phone: &stored::Phone) {
         let others = self.sessions.iter().filter(|(agent, _)| *agent != to);
-        for (_, seat) in others.filter(|(_, seat)| seat.phone == phone.name) {
-            let asked = Asked { wish: Wish::LogOut, phone: phone.clone(), line: None };
+        for (_, handle) in others.filter(|(_, handle)| handle.phone == phone.name) {
+            let phone_request =
+                PhoneRequest { request: KeypadRequest::LogOut, phone: phone.clone(), line: None };
             // An error means that the session has ended.
-            let _ = seat.wishes.send(asked);
+            let _ = handle.requests.send(phone_request);
         }
     }
 
     pub fn agent_at(&self, phone: &str) -> Option<&str> {
-        let mut there = self.sessions.iter().filter(|(_, seat)| !seat.wishes.is_closed());
-        there.find(|(_, seat)| seat.phone == phone).map(|(agent, _)| agent.as_str())
+        let mut at_phone = self.sessions.iter().filter(|(_, handle)| !handle.requests.is_closed());
+        at_phone.find(|(_, handle)| handle.phone == phone).map(|(agent, _)| agent.as_str())
     }
 
     pub fn record_lamp(&mut self, phone: &str, is_lit: bool) {
@@ -208,54 +209,54 @@ impl PhoneAgents {
     }
 
     /// Removes an ended session, unless the agent has already started another.
-    pub fn over(&mut self, agent: &str) {
-        if self.sessions.get(agent).is_some_and(|seat| seat.wishes.is_closed()) {
+    pub fn remove_ended(&mut self, agent: &str) {
+        if self.sessions.get(agent).is_some_and(|handle| handle.requests.is_closed()) {
             self.sessions.remove(agent);
         }
     }
 }
 
-struct Session {
+struct PhoneSession {
     agent: String,
     phone: stored::Phone,
     endpoints: watch::Receiver<Vec<Endpoint>>,
     placement: watch::Receiver<Placement>,
-    desk: Desktop,
+    desktop: Desktop,
     /// The queue of each contact in wrap-up, keyed by contact id and offer token.
     wrap_ups: BTreeMap<(String, u64), String>,
     /// Whether the cluster has accepted the phone for offers. `None` while the request is pending.
-    rings: Option<bool>,
+    is_phone_registered: Option<bool>,
     /// The channels of ready requests that are deferred until the cluster accepts the phone.
-    waits: Vec<Option<String>>,
+    deferred_ready: Vec<Option<String>>,
     /// Channels awaiting a result, each with the tags of its pending requests.
-    lines: Vec<(String, BTreeSet<u64>)>,
+    pending_channels: Vec<(String, BTreeSet<u64>)>,
     /// Whether the session was ever open.
     was_open: bool,
-    news: mpsc::UnboundedSender<PhoneAgentEvent>,
+    events: mpsc::UnboundedSender<PhoneAgentEvent>,
 }
 
-impl Session {
+impl PhoneSession {
     fn new(
         agent: &str,
         phone: stored::Phone,
         mut endpoints: watch::Receiver<Vec<Endpoint>>,
         placement: watch::Receiver<Placement>,
-        news: mpsc::UnboundedSender<PhoneAgentEvent>,
+        events: mpsc::UnboundedSender<PhoneAgentEvent>,
     ) -> Self {
-        let desk = Desktop::new(agent, endpoints.borrow_and_update().clone(), PATIENCE)
+        let desktop = Desktop::new(agent, endpoints.borrow_and_update().clone(), REQUEST_TIMEOUT)
             .with_placement(placement.clone());
         Self {
             agent: agent.to_owned(),
             phone,
             endpoints,
             placement,
-            desk,
+            desktop,
             wrap_ups: BTreeMap::new(),
-            rings: None,
-            waits: Vec::new(),
-            lines: Vec::new(),
+            is_phone_registered: None,
+            deferred_ready: Vec::new(),
+            pending_channels: Vec::new(),
             was_open: false,
-            news,
+            events,
         }
     }
 
@@ -263,61 +264,61 @@ impl Session {
     /// while requests are pending.
     fn switch_nodes(&mut self) {
         // An error means that the connector is shutting down.
-        if self.desk.pending() == 0 && self.endpoints.has_changed().unwrap_or(false) {
+        if self.desktop.pending() == 0 && self.endpoints.has_changed().unwrap_or(false) {
             let endpoints = self.endpoints.borrow_and_update().clone();
-            self.desk = Desktop::new(&self.agent, endpoints, PATIENCE)
+            self.desktop = Desktop::new(&self.agent, endpoints, REQUEST_TIMEOUT)
                 .with_placement(self.placement.clone());
         }
     }
 
     async fn run(
         mut self,
-        mut wished: mpsc::UnboundedReceiver<Asked>,
+        mut wished: mpsc::UnboundedReceiver<PhoneRequest>,
         mut goes_over: watch::Receiver<()>,
     ) {
-        self.use_phone();
+        self.register_phone();
         loop {
             tokio::select! {
-                asked = wished.recv() => match asked {
-                    Some(asked) => self.fulfil(asked),
+                phone_request = wished.recv() => match phone_request {
+                    Some(phone_request) => self.execute(phone_request),
                     None => break,
                 },
-                heard = self.desk.next() => if !self.handle_news(heard) { break },
+                event = self.desktop.next() => if !self.on_desktop_event(event) { break },
                 Ok(()) = goes_over.changed() => {
-                    self.desk.go_over(self.endpoints.borrow_and_update().clone());
+                    self.desktop.switch_endpoints(self.endpoints.borrow_and_update().clone());
                 }
             }
         }
         wished.close();
-        while let Ok(Asked { line, .. }) = wished.try_recv() {
-            self.waits.push(line);
+        while let Ok(PhoneRequest { line, .. }) = wished.try_recv() {
+            self.deferred_ready.push(line);
         }
-        let lines = std::mem::take(&mut self.lines).into_iter().map(|(line, _)| line);
-        for line in lines.chain(std::mem::take(&mut self.waits).into_iter().flatten()) {
-            self.answer(line, false);
+        let lines = std::mem::take(&mut self.pending_channels).into_iter().map(|(line, _)| line);
+        for line in lines.chain(std::mem::take(&mut self.deferred_ready).into_iter().flatten()) {
+            self.report_outcome(line, false);
         }
         self.set_lamp(false);
-        self.tell(PhoneAgentEvent::Over { agent: self.agent.clone() });
+        self.emit(PhoneAgentEvent::SessionEnded { agent: self.agent.clone() });
     }
 
-    fn tell(&self, news: PhoneAgentEvent) {
+    fn emit(&self, news: PhoneAgentEvent) {
         // An error means that the connector is shutting down.
-        let _ = self.news.send(news);
+        let _ = self.events.send(news);
     }
 
-    fn answer(&self, line: String, is_done: bool) {
-        self.tell(PhoneAgentEvent::Answered { line, is_done });
+    fn report_outcome(&self, line: String, succeeded: bool) {
+        self.emit(PhoneAgentEvent::Outcome { line, succeeded });
     }
 
     /// Registers the phone for offers. Answering the phone accepts an offer.
-    fn use_phone(&mut self) {
-        self.rings = None;
+    fn register_phone(&mut self) {
+        self.is_phone_registered = None;
         let phone = Some(self.phone.clone());
-        self.ask(Request::UsePhone(UsePhone { phone, alone: true }));
+        self.submit(Request::UsePhone(UsePhone { phone, alone: true }));
     }
 
-    fn ask(&mut self, request: Request) -> Option<u64> {
-        let tag = self.desk.ask(request);
+    fn submit(&mut self, request: Request) -> Option<u64> {
+        let tag = self.desktop.ask(request);
         if tag.is_none() {
             tracing::warn!(agent = self.agent, "too many pending requests from the agent's phone");
         }
@@ -325,25 +326,27 @@ impl Session {
     }
 
     /// Sends `requests`; `line` gets its result once they complete.
-    fn ask_for(&mut self, line: Option<String>, requests: Vec<Request>) {
+    fn submit_for_channel(&mut self, line: Option<String>, requests: Vec<Request>) {
         let tags: Option<Vec<u64>> =
-            requests.into_iter().map(|request| self.ask(request)).collect();
+            requests.into_iter().map(|request| self.submit(request)).collect();
         let Some(line) = line else { return };
         match tags.filter(|tags| !tags.is_empty()) {
-            Some(tags) => self.lines.push((line, tags.into_iter().collect())),
-            None => self.answer(line, false),
+            Some(tags) => self.pending_channels.push((line, tags.into_iter().collect())),
+            None => self.report_outcome(line, false),
         }
     }
 
-    fn fulfil(&mut self, asked: Asked) {
-        let Asked { wish, phone, line } = asked;
-        match wish {
-            Wish::Ready => self.begin(phone, line),
-            Wish::Break(reason) => {
-                self.ask_for(line, vec![Request::NotReady(NotReady { reason })]);
+    fn execute(&mut self, phone_request: PhoneRequest) {
+        let PhoneRequest { request, phone, line } = phone_request;
+        match request {
+            KeypadRequest::Ready => self.make_ready(phone, line),
+            KeypadRequest::Break(reason) => {
+                self.submit_for_channel(line, vec![Request::NotReady(NotReady { reason })]);
             }
-            Wish::LogOut => self.ask_for(line, vec![Request::LogOut(LogOut {})]),
-            Wish::Done(dispositions) => {
+            KeypadRequest::LogOut => {
+                self.submit_for_channel(line, vec![Request::LogOut(LogOut {})])
+            }
+            KeypadRequest::EndWrapUp(dispositions) => {
                 let done = self.wrap_ups.iter().map(|((contact, token), queue)| {
                     let this = dispositions.iter().find(|disposition| disposition.is_for(queue));
                     let disposition = this.map(|disposition| disposition.id.clone());
@@ -352,71 +355,71 @@ impl Session {
                     let command = Some(work::Command::Complete(done));
                     Request::Work(stored::WorkCommand { command })
                 });
-                self.ask_for(line, done.collect());
+                self.submit_for_channel(line, done.collect());
             }
-            Wish::Resume => {}
+            KeypadRequest::Resume => {}
         }
     }
 
     /// Makes the agent ready, first registering the phone so that offers ring it.
-    fn begin(&mut self, phone: stored::Phone, line: Option<String>) {
-        self.waits.push(line);
+    fn make_ready(&mut self, phone: stored::Phone, line: Option<String>) {
+        self.deferred_ready.push(line);
         if phone != self.phone {
             self.set_lamp(false);
             self.phone = phone;
-            return self.use_phone();
+            return self.register_phone();
         }
-        match self.rings {
+        match self.is_phone_registered {
             Some(true) => self.on_ready(),
-            Some(false) => self.use_phone(),
+            Some(false) => self.register_phone(),
             None => {}
         }
     }
 
     fn on_ready(&mut self) {
-        for line in std::mem::take(&mut self.waits) {
-            self.ask_for(line, vec![Request::Ready(Ready {})]);
+        for line in std::mem::take(&mut self.deferred_ready) {
+            self.submit_for_channel(line, vec![Request::Ready(Ready {})]);
         }
     }
 
     /// Handles a session event. Returns `false` if the session has ended.
-    fn handle_news(&mut self, heard: DesktopNews) -> bool {
-        match heard {
-            DesktopNews::Opened { all, .. } => {
+    fn on_desktop_event(&mut self, event: DesktopUpdate) -> bool {
+        match event {
+            DesktopUpdate::Opened { all, .. } => {
                 self.was_open = true;
                 self.wrap_ups.clear();
                 for item in &all.items {
-                    self.note(item);
+                    self.track_wrap_up(item);
                 }
-                self.show(all.standing.as_ref());
+                self.update_lamp(all.standing.as_ref());
                 // After a long disconnection the agent was logged out, so the phone must be
                 // registered again.
-                if self.rings.is_some() {
-                    self.use_phone();
+                if self.is_phone_registered.is_some() {
+                    self.register_phone();
                 }
             }
-            DesktopNews::Standing { standing, .. } => self.show(Some(&standing)),
-            DesktopNews::Changed { item, .. } => self.note(&item),
-            DesktopNews::Gone { gone, .. } => {
+            DesktopUpdate::Standing { standing: status, .. } => self.update_lamp(Some(&status)),
+            DesktopUpdate::Changed { item, .. } => self.track_wrap_up(&item),
+            DesktopUpdate::Gone { gone, .. } => {
                 self.wrap_ups.remove(&(gone.contact, gone.token));
                 // Registration is rejected while an offer is open on the agent's previous desktop,
                 // so retry now.
-                if self.rings == Some(false) {
-                    self.use_phone();
+                if self.is_phone_registered == Some(false) {
+                    self.register_phone();
                 }
             }
-            DesktopNews::Answered { tag, request, result } => {
+            DesktopUpdate::Answered { tag, request, result } => {
                 if let Err(error) = &result {
                     tracing::warn!(agent = self.agent, %error, "request from the agent's phone failed");
                 }
-                self.answered(tag, result.is_ok());
+                self.on_reply(tag, result.is_ok());
                 if let Request::UsePhone(UsePhone { phone, .. }) = request
                     && phone.as_ref() == Some(&self.phone)
                 {
                     return self.on_phone_registered(result);
                 }
             }
-            DesktopNews::Broken { endpoint, why } => {
+            DesktopUpdate::Broken { endpoint, why } => {
                 tracing::debug!(
                     agent = self.agent,
                     endpoint,
@@ -425,7 +428,7 @@ impl Session {
                 );
                 self.switch_nodes();
             }
-            DesktopNews::Over { why, .. } => {
+            DesktopUpdate::Over { why, .. } => {
                 tracing::info!(agent = self.agent, why = why.as_str_name(), "agent session ended");
                 return false;
             }
@@ -435,52 +438,56 @@ impl Session {
 
     /// Records a reply. The channel gets its result after its last request completes, or on the
     /// first failure.
-    fn answered(&mut self, tag: u64, is_done: bool) {
-        let Some(at) = self.lines.iter().position(|(_, tags)| tags.contains(&tag)) else { return };
-        let tags = &mut self.lines[at].1;
+    fn on_reply(&mut self, tag: u64, is_done: bool) {
+        let Some(at) = self.pending_channels.iter().position(|(_, tags)| tags.contains(&tag))
+        else {
+            return;
+        };
+        let tags = &mut self.pending_channels[at].1;
         tags.remove(&tag);
         if !is_done || tags.is_empty() {
-            let (line, _) = self.lines.swap_remove(at);
-            self.answer(line, is_done);
+            let (line, _) = self.pending_channels.swap_remove(at);
+            self.report_outcome(line, is_done);
         }
     }
 
     /// Handles the reply to the phone registration. Returns `false` if the session has ended.
     fn on_phone_registered(&mut self, result: Result<Committed, ClientError>) -> bool {
-        self.rings = Some(result.is_ok());
+        self.is_phone_registered = Some(result.is_ok());
         let Err(error) = result else {
             self.on_ready();
             return true;
         };
-        let waits: Vec<String> = std::mem::take(&mut self.waits).into_iter().flatten().collect();
+        let waits: Vec<String> =
+            std::mem::take(&mut self.deferred_ready).into_iter().flatten().collect();
         let was_refused = !waits.is_empty();
         for line in waits {
-            self.answer(line, false);
+            self.report_outcome(line, false);
         }
         // Older feature levels do not support phone-only agents. Log the agent out, since they
         // could not answer offers.
         if matches!(&error, ClientError::Refused { code, .. } if code == "needs-upgrade") {
-            self.ask(Request::LogOut(LogOut {}));
+            self.submit(Request::LogOut(LogOut {}));
         }
         // After a failed login, the agent must not be logged in later when a node responds.
         self.was_open || !was_refused
     }
 
-    fn note(&mut self, item: &api::desktop_event::Item) {
+    fn track_wrap_up(&mut self, item: &api::desktop_event::Item) {
         if item.stage() == Stage::WrapUp {
             let queue = item.queue.clone();
             self.wrap_ups.insert((item.contact.clone(), item.token), queue);
         }
     }
 
-    fn show(&self, standing: Option<&Standing>) {
-        let presence = standing.and_then(|standing| standing.presence.as_ref()?.presence.as_ref());
+    fn update_lamp(&self, status: Option<&Standing>) {
+        let presence = status.and_then(|status| status.presence.as_ref()?.presence.as_ref());
         self.set_lamp(matches!(presence, Some(stored::presence::Presence::Ready(_))));
     }
 
     fn set_lamp(&self, ready: bool) {
         let (agent, phone) = (self.agent.clone(), self.phone.name.clone());
-        self.tell(PhoneAgentEvent::Availability { agent, phone, ready });
+        self.emit(PhoneAgentEvent::Availability { agent, phone, ready });
     }
 }
 

@@ -16,7 +16,7 @@ use std::time::{Duration, SystemTime};
 
 use tokio::sync::mpsc;
 
-use crate::config::Recordings;
+use crate::config::RecordingsConfig;
 
 /// A file that has not grown for this long is considered finished, and is copied if it has no copy
 /// yet.
@@ -27,10 +27,10 @@ const EMPTY_DIR_RETENTION: Duration = Duration::from_secs(2 * 86_400);
 const PARTIAL_EXTENSION: &str = "part";
 
 /// The retention period of recordings, by queue.
-pub type Keep = BTreeMap<String, Duration>;
+pub type RetentionPeriods = BTreeMap<String, Duration>;
 
 /// Returns the name prefix shared by a contact's recordings.
-pub fn place(contact: &str) -> String {
+pub fn name_prefix(contact: &str) -> String {
     // Sanitise the id so that the path is one directory and one file, whatever Asterisk's
     // `systemname` is.
     let plain = |c: char| if c.is_ascii_alphanumeric() || "-._".contains(c) { c } else { '_' };
@@ -40,7 +40,7 @@ pub fn place(contact: &str) -> String {
 
 /// Returns whether a contact is in the `share` percent sampled for recording. The result is the
 /// same for all its parts.
-pub fn is_drawn(contact: &str, share: u32) -> bool {
+pub fn is_sampled(contact: &str, share: u32) -> bool {
     // FNV-1a is stable across restarts.
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     let hash = contact.bytes().fold(0xcbf2_9ce4_8422_2325, mix);
@@ -49,8 +49,8 @@ pub fn is_drawn(contact: &str, share: u32) -> bool {
 
 enum ArchiveJob {
     Copy(String),
-    Review(Keep),
-    Forget(Vec<String>),
+    Review(RetentionPeriods),
+    Delete(Vec<String>),
 }
 
 /// Runs file operations sequentially in the background, because a network mount may hang.
@@ -61,7 +61,7 @@ pub struct Archive {
 impl Archive {
     /// Starts the background task. After each review, `over` receives the names of the original
     /// files to delete; only Asterisk may delete those.
-    pub fn open(recordings: Recordings, over: impl Fn(Vec<String>) + Send + 'static) -> Self {
+    pub fn open(recordings: RecordingsConfig, over: impl Fn(Vec<String>) + Send + 'static) -> Self {
         let (jobs, mut given) = mpsc::unbounded_channel();
         tokio::spawn(async move {
             while let Some(job) = given.recv().await {
@@ -72,7 +72,7 @@ impl Archive {
                         None
                     }
                     ArchiveJob::Review(keep) => Some(recordings.review(&keep)),
-                    ArchiveJob::Forget(places) => Some(recordings.forget(&places)),
+                    ArchiveJob::Delete(places) => Some(recordings.delete_copies(&places)),
                 });
                 if let Ok(Some(names)) = done.await {
                     over(names);
@@ -89,17 +89,17 @@ impl Archive {
     }
 
     /// Deletes recordings, identified by the names stored in the cluster.
-    pub fn forget(&self, places: Vec<String>) {
-        let _ = self.jobs.send(ArchiveJob::Forget(places));
+    pub fn delete(&self, places: Vec<String>) {
+        let _ = self.jobs.send(ArchiveJob::Delete(places));
     }
 
     /// Creates missing copies and deletes expired recordings.
-    pub fn review(&self, keep: Keep) {
+    pub fn review(&self, keep: RetentionPeriods) {
         let _ = self.jobs.send(ArchiveJob::Review(keep));
     }
 }
 
-impl Recordings {
+impl RecordingsConfig {
     /// Returns the names of all parts of a recording, in order. `place` is the name stored in the
     /// cluster, such as `2026-12-21/pbx1-…-*`.
     pub fn parts(&self, place: &str) -> Vec<String> {
@@ -107,7 +107,7 @@ impl Recordings {
     }
 
     /// Deletes the copies and returns the names of the originals.
-    fn forget(&self, places: &[String]) -> Vec<String> {
+    fn delete_copies(&self, places: &[String]) -> Vec<String> {
         if let Some(copies) = &self.copy_to {
             for name in parts(copies, places.iter().map(String::as_str)) {
                 let path = copies.join(format!("{name}.wav"));
@@ -124,29 +124,29 @@ impl Recordings {
         let file = PathBuf::from(format!("{name}.wav"));
         let is_within = file.components().all(|part| matches!(part, Component::Normal(_)));
         let Some(copies) = self.copy_to.as_ref().filter(|_| is_within) else { return };
-        if let Err(error) = copy(&self.folder.join(&file), &copies.join(&file)) {
+        if let Err(error) = copy_atomically(&self.folder.join(&file), &copies.join(&file)) {
             tracing::error!(name, %error, "failed to copy recording; will retry");
         }
     }
 
     /// Creates missing copies, deletes expired copies, and returns the names of expired originals.
-    fn review(&self, keep: &Keep) -> Vec<String> {
+    fn review(&self, keep: &RetentionPeriods) -> Vec<String> {
         let now = SystemTime::now();
         let mut over = Vec::new();
-        for file in files(&self.folder) {
-            if file.is_over(keep, now) {
+        for file in scan_recordings(&self.folder) {
+            if file.is_expired(keep, now) {
                 over.push(file.name);
             } else if let Some(copies) = &self.copy_to
                 && file.age(now) > FINISHED_IDLE_TIME
             {
                 let copied = fs::metadata(copies.join(format!("{}.wav", file.name)));
-                if copied.map_or(0, |copied| copied.len()) != file.found.len() {
+                if copied.map_or(0, |copied| copied.len()) != file.metadata.len() {
                     self.copy(&file.name);
                 }
             }
         }
-        for file in self.copy_to.iter().flat_map(|copies| files(copies)) {
-            if file.is_over(keep, now)
+        for file in self.copy_to.iter().flat_map(|copies| scan_recordings(copies)) {
+            if file.is_expired(keep, now)
                 && let Err(error) = fs::remove_file(&file.path)
             {
                 tracing::error!(path = %file.path.display(), %error, "failed to delete recording copy");
@@ -157,7 +157,7 @@ impl Recordings {
 }
 
 /// Returns the names of all parts of the given recordings in `folder`, in order.
-fn parts<'a>(folder: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+fn parts<'a>(dir: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let mut days: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for place in places {
         let place = place.strip_suffix('*').and_then(|all| all.split_once('/'));
@@ -167,7 +167,7 @@ fn parts<'a>(folder: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<St
     }
     let mut parts = Vec::new();
     for (day, starts) in days {
-        let files = match fs::read_dir(folder.join(day)) {
+        let files = match fs::read_dir(dir.join(day)) {
             Ok(files) => files,
             // All recordings of that day were deleted.
             Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
@@ -177,7 +177,7 @@ fn parts<'a>(folder: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<St
             }
         };
         let numbered = |file: DirEntry| {
-            let part = Recording::of(day, &file)?;
+            let part = RecordingFile::of(day, &file)?;
             let (_, name) = part.name.split_once('/')?;
             // The text before the part number.
             let (whole, _) = name.split_once('@')?;
@@ -192,36 +192,36 @@ fn parts<'a>(folder: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<St
     parts
 }
 
-struct Recording {
+struct RecordingFile {
     name: String,
     path: PathBuf,
-    found: Metadata,
+    metadata: Metadata,
 }
 
-impl Recording {
+impl RecordingFile {
     fn of(day: &str, entry: &DirEntry) -> Option<Self> {
         let path = entry.path();
         let stem = path.file_stem()?.to_str()?;
         let is_one = path.extension() == Some(OsStr::new("wav")) && stem.contains('@');
-        let found = entry.metadata().ok().filter(|found| is_one && found.is_file())?;
-        Some(Self { name: format!("{day}/{stem}"), path, found })
+        let metadata = entry.metadata().ok().filter(|metadata| is_one && metadata.is_file())?;
+        Some(Self { name: format!("{day}/{stem}"), path, metadata })
     }
 
     fn age(&self, now: SystemTime) -> Duration {
-        let changed = self.found.modified().ok();
+        let changed = self.metadata.modified().ok();
         changed.and_then(|at| now.duration_since(at).ok()).unwrap_or_default()
     }
 
     /// Returns whether the recording has expired. Without a retention period for its queue, it
     /// never does.
-    fn is_over(&self, keep: &Keep, now: SystemTime) -> bool {
+    fn is_expired(&self, keep: &RetentionPeriods, now: SystemTime) -> bool {
         let queue = self.name.rsplit_once('@').map(|(_, queue)| queue);
         queue.and_then(|queue| keep.get(queue)).is_some_and(|keep| self.age(now) > *keep)
     }
 }
 
 /// Lists the recordings in `folder` and removes old, empty day directories.
-fn files(folder: &Path) -> Vec<Recording> {
+fn scan_recordings(folder: &Path) -> Vec<RecordingFile> {
     let days = match fs::read_dir(folder) {
         Ok(days) => days,
         // Nothing has been recorded yet.
@@ -238,7 +238,7 @@ fn files(folder: &Path) -> Vec<Recording> {
         let mut count = 0;
         for file in fs::read_dir(&path).into_iter().flatten().flatten() {
             count += 1;
-            found.extend(Recording::of(day, &file));
+            found.extend(RecordingFile::of(day, &file));
         }
         let changed = entry.metadata().and_then(|found| found.modified()).ok();
         let is_old =
@@ -258,7 +258,7 @@ fn is_day_dir(name: &str) -> bool {
 }
 
 /// Copies a file atomically.
-fn copy(from: &Path, to: &Path) -> io::Result<()> {
+fn copy_atomically(from: &Path, to: &Path) -> io::Result<()> {
     // Create only the day's directory: a missing parent means that the share is not mounted.
     match to.parent().map(fs::create_dir) {
         Some(Err(error)) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
@@ -279,8 +279,8 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
 mod tests {
     use super::*;
 
-    fn write(folder: &Path, name: &str, age: Duration) {
-        let path = folder.join(format!("{name}.wav"));
+    fn write(dir: &Path, name: &str, age: Duration) {
+        let path = dir.join(format!("{name}.wav"));
         fs::create_dir_all(path.parent().expect("a day")).expect("writable");
         fs::write(&path, name).expect("writable");
         let file = File::options().write(true).open(&path).expect("writable");
@@ -289,10 +289,13 @@ mod tests {
 
     #[test]
     fn recordings_are_copied_and_expire_per_queue() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let (own, copies) = (folder.path().join("own"), folder.path().join("copies"));
-        let recordings =
-            Recordings { folder: own.clone(), copy_to: Some(copies.clone()), ..Default::default() };
+        let dir = tempfile::tempdir().expect("a folder");
+        let (own, copies) = (dir.path().join("own"), dir.path().join("copies"));
+        let recordings = RecordingsConfig {
+            folder: own.clone(),
+            copy_to: Some(copies.clone()),
+            ..Default::default()
+        };
         let (hour, day) = (Duration::from_secs(3_600), Duration::from_secs(86_400));
         write(&own, "2026-12-20/a-1@support", 2 * day);
         write(&own, "2026-12-20/a-2@sales", 2 * day);
@@ -300,52 +303,56 @@ mod tests {
         write(&own, "2026-12-21/goes-on-1@support", Duration::ZERO);
         write(&own, "2026-12-21/something else", 900 * day);
         write(&copies, "2026-12-20/a-1@support", 2 * day);
-        let keep = Keep::from([("support".to_owned(), day)]);
+        let keep = RetentionPeriods::from([("support".to_owned(), day)]);
         assert_eq!(recordings.review(&keep), ["2026-12-20/a-1@support"]);
-        let mut copied: Vec<_> = files(&copies).into_iter().map(|file| file.name).collect();
+        let mut copied: Vec<_> =
+            scan_recordings(&copies).into_iter().map(|file| file.name).collect();
         copied.sort();
         assert_eq!(copied, ["2026-12-20/a-2@sales", "2026-12-21/b-1@support"]);
         fs::remove_file(own.join("2026-12-20/a-1@support.wav"))
             .expect("the file is deleted, as Asterisk would do");
         // A copy has the same age as its original, so both expire together.
-        let keep = Keep::from([("sales".to_owned(), day)]);
+        let keep = RetentionPeriods::from([("sales".to_owned(), day)]);
         assert!(recordings.review(&keep).contains(&"2026-12-20/a-2@sales".to_owned()));
-        assert_eq!(files(&copies).len(), 1);
+        assert_eq!(scan_recordings(&copies).len(), 1);
         recordings.copy("2026-12-21/goes-on-1@support");
-        assert_eq!(files(&copies).len(), 2);
+        assert_eq!(scan_recordings(&copies).len(), 2);
         recordings.copy("../own/2026-12-20/a-2@sales");
-        assert_eq!(files(&copies).len(), 2, "files outside the directory are untouched");
+        assert_eq!(scan_recordings(&copies).len(), 2, "files outside the directory are untouched");
     }
 
     #[test]
     fn recording_parts_are_listed_in_order() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let recordings = Recordings { folder: folder.path().into(), ..Default::default() };
+        let dir = tempfile::tempdir().expect("a folder");
+        let recordings = RecordingsConfig { folder: dir.path().into(), ..Default::default() };
         for part in ["a.1-10@support", "a.1-9@support", "a.1-11@sales", "a.10-1@support", "b-1@x"] {
-            write(folder.path(), &format!("2026-12-21/{part}"), Duration::ZERO);
+            write(dir.path(), &format!("2026-12-21/{part}"), Duration::ZERO);
         }
         let names = ["a.1-9@support", "a.1-10@support", "a.1-11@sales"];
         let names = names.map(|name| format!("2026-12-21/{name}"));
         assert_eq!(recordings.parts("2026-12-21/a.1-*"), names);
-        for wrong in ["2026-12-21/a.1-", "../2026-12-21/a.1-*", "/etc/*", "*", ""] {
-            assert!(recordings.parts(wrong).is_empty(), "{wrong}");
+        for invalid in ["2026-12-21/a.1-", "../2026-12-21/a.1-*", "/etc/*", "*", ""] {
+            assert!(recordings.parts(invalid).is_empty(), "{invalid}");
         }
     }
 
     #[test]
     fn erasure_deletes_recordings_and_copies() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let (own, copies) = (folder.path().join("own"), folder.path().join("copies"));
-        let recordings =
-            Recordings { folder: own.clone(), copy_to: Some(copies.clone()), ..Default::default() };
+        let dir = tempfile::tempdir().expect("a folder");
+        let (own, copies) = (dir.path().join("own"), dir.path().join("copies"));
+        let recordings = RecordingsConfig {
+            folder: own.clone(),
+            copy_to: Some(copies.clone()),
+            ..Default::default()
+        };
         for name in ["2026-12-21/a-1@support", "2026-12-21/a-2@sales", "2026-12-21/ab-1@support"] {
             write(&own, name, Duration::ZERO);
             write(&copies, name, Duration::ZERO);
         }
         let erased = ["2026-12-21/a-*".to_owned(), "2026-12-20/gone-*".to_owned()];
         let gone = ["2026-12-21/a-1@support", "2026-12-21/a-2@sales"];
-        assert_eq!(recordings.forget(&erased), gone);
-        let left: Vec<_> = files(&copies).into_iter().map(|file| file.name).collect();
+        assert_eq!(recordings.delete_copies(&erased), gone);
+        let left: Vec<_> = scan_recordings(&copies).into_iter().map(|file| file.name).collect();
         assert_eq!(left, ["2026-12-21/ab-1@support"]);
     }
 
@@ -353,7 +360,7 @@ mod tests {
     fn recording_share_is_sampled_per_contact() {
         let count = |share| {
             let contacts = (0..10_000).map(|n| format!("pbx1-{}.{n}", 1_797_746_878 + n / 9));
-            contacts.filter(|contact| is_drawn(contact, share)).count()
+            contacts.filter(|contact| is_sampled(contact, share)).count()
         };
         assert_eq!((count(0), count(100)), (0, 10_000));
         assert!((1_500..2_500).contains(&count(20)), "{}", count(20));

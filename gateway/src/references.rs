@@ -61,12 +61,12 @@ impl References {
         let cluster = client.ask(api::GetClusterRequest { linearizable }).await?.cluster;
         let api::ClusterStatus { sites, nodes, .. } = cluster.unwrap_or_default();
         let sites = sites.into_iter().map(|site| site.id);
-        let known: BTreeSet<_> = sites.chain(nodes.into_iter().map(|node| node.site)).collect();
-        if !known.contains(site) {
-            let (site, known) = (site.to_owned(), known.into_iter().collect());
-            return Ok(Some(GatewayError::UnknownSite { site, known }));
+        let existing: BTreeSet<_> = sites.chain(nodes.into_iter().map(|node| node.site)).collect();
+        if !existing.contains(site) {
+            let (site, existing) = (site.to_owned(), existing.into_iter().collect());
+            return Ok(Some(GatewayError::UnknownSite { site, known: existing }));
         }
-        for site in self.sites.difference(&known) {
+        for site in self.sites.difference(&existing) {
             tracing::warn!(
                 site,
                 "gateway.toml: the cluster has no such site; its settings have no effect"
@@ -75,8 +75,8 @@ impl References {
         if !self.queues.is_empty() {
             let queues =
                 client.ask(api::ListQueuesRequest { linearizable, queue: None }).await?.queues;
-            let known = queues.into_iter().filter_map(|queue| Some(queue.config?.id)).collect();
-            for queue in self.queues.difference(&known) {
+            let existing = queues.into_iter().filter_map(|queue| Some(queue.config?.id)).collect();
+            for queue in self.queues.difference(&existing) {
                 tracing::warn!(
                     queue,
                     "gateway.toml: the cluster has no such queue; transfers to it will fail"

@@ -15,9 +15,9 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use crate::certificates::CertificateUpkeep;
-use crate::http::{Explain, HttpConfig, HttpServer};
+use crate::http::{HelpPageFn, HttpConfig, HttpServer};
 use crate::island::{IslandMonitor, SharedSide};
-use crate::{Config, Connector, GatewayError, Served};
+use crate::{Connector, ConnectorConfig, GatewayError, ServicesConfig};
 
 /// The delay before a failed service is restarted.
 const RESTART_DELAY: Duration = Duration::from_secs(10);
@@ -33,11 +33,12 @@ const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
 /// Fails if the identity is unusable, the only service fails, or another connector takes over this
 /// Asterisk.
 pub async fn serve(
-    served: Served,
-    explain: Explain,
+    served: ServicesConfig,
+    explain: HelpPageFn,
     stop: impl Future<Output = ()>,
 ) -> Result<(), GatewayError> {
-    let Served { identity: identity_file, source, site, connector, http, references } = served;
+    let ServicesConfig { identity: identity_file, source, site, connector, http, references } =
+        served;
     let numbers = connector.as_ref().map(|connector| &connector.numbers);
     if let Some(numbers) = numbers.or(http.as_ref().map(|http| &http.numbers)).cloned() {
         tokio::task::spawn_blocking(move || numbers.warn_of_unknown_countries());
@@ -47,21 +48,21 @@ pub async fn serve(
             signal(SignalKind::hangup()).map_err(|error| GatewayError::Signal { error })?;
         let identity = Identity::load(&identity_file);
         let mut identity = identity.map_err(|error| GatewayError::Identity { error })?;
-        if let Some(folder) = env::var_os(STATE_DIR_VARIABLE) {
-            identity = identity.remembering_in(Path::new(&folder));
+        if let Some(dir) = env::var_os(STATE_DIR_VARIABLE) {
+            identity = identity.remembering_in(Path::new(&dir));
         }
         if let Some(source) = source {
             identity = identity.from_address(source);
         }
         identity.load_renewal();
-        identity.check_expiry().map_err(|error| GatewayError::Expired { error })?;
+        identity.check_expiry().map_err(|error| GatewayError::CertificateExpired { error })?;
         let identity = Arc::new(identity);
         let site = site.as_str();
         let (lookout, sides) =
-            IslandMonitor::begin(identity.clone(), site, connector.is_some()).await?;
+            IslandMonitor::start(identity.clone(), site, connector.is_some()).await?;
         // Dropping the set aborts its tasks.
-        let mut looks = JoinSet::new();
-        looks.spawn(lookout.run());
+        let mut tasks = JoinSet::new();
+        tasks.spawn(lookout.run());
         let client = Client::new(&identity, &[], crate::nodes::CALL_TIMEOUT);
         let upkeep = CertificateUpkeep {
             identity: identity.clone(),
@@ -69,15 +70,15 @@ pub async fn serve(
             https: http.as_ref().and_then(|http| http.tls.clone()),
             client: client.map_err(|error| GatewayError::Cluster { error })?,
         };
-        looks.spawn(upkeep.run(hangup));
-        let connect = |config| connect(config, &identity, &sides);
-        let answer = |http| answer(http, &identity, site, &sides, explain);
+        tasks.spawn(upkeep.run(hangup));
+        let connect = |config| run_connector(config, &identity, &sides);
+        let answer = |http| run_http(http, &identity, site, &sides, explain);
         let services = async {
             match (connector, http) {
                 (Some(connector), Some(http)) => {
                     let telephone = supervise_service("telephony", || connect(connector.clone()));
-                    let programs = supervise_service("HTTP", || answer(http.clone()));
-                    tokio::try_join!(telephone, programs).map(|_| ())
+                    let http_service = supervise_service("HTTP", || answer(http.clone()));
+                    tokio::try_join!(telephone, http_service).map(|_| ())
                 }
                 (Some(connector), None) => connect(connector).await,
                 (None, Some(http)) => answer(http).await,
@@ -115,22 +116,22 @@ where
     Ok(())
 }
 
-async fn connect(
-    config: Config,
+async fn run_connector(
+    config: ConnectorConfig,
     identity: &Arc<Identity>,
     sides: &SharedSide,
 ) -> Result<(), GatewayError> {
     Connector::start(config, identity.clone(), sides.clone()).await?.run(pending()).await
 }
 
-async fn answer(
+async fn run_http(
     config: HttpConfig,
     identity: &Arc<Identity>,
     site: &str,
     sides: &SharedSide,
-    explain: Explain,
+    explain: HelpPageFn,
 ) -> Result<(), GatewayError> {
-    let (side, placement) = (sides.now.clone(), sides.placement.clone());
+    let (side, placement) = (sides.current.clone(), sides.placement.clone());
     let server =
         HttpServer::start(config, identity.clone(), site, side, placement, explain).await?;
     server.run(pending()).await;
@@ -147,7 +148,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn failed_service_restarts_without_stopping_others() {
-        let (begun, failures) = (Instant::now(), Cell::new(0));
+        let (start, failures) = (Instant::now(), Cell::new(0));
         let fails_twice = || async {
             if failures.get() == 2 {
                 return pending().await;
@@ -155,9 +156,9 @@ mod tests {
             failures.set(failures.get() + 1);
             Err(GatewayError::Http { why: "the port is taken".to_owned() })
         };
-        let kept = timeout(Duration::from_secs(60), supervise_service("HTTP", fails_twice));
-        assert!(kept.await.is_err(), "the connection is still being served");
-        assert_eq!((failures.get(), begun.elapsed().as_secs()), (2, 60));
+        let result = timeout(Duration::from_secs(60), supervise_service("HTTP", fails_twice));
+        assert!(result.await.is_err(), "the connection is still being served");
+        assert_eq!((failures.get(), start.elapsed().as_secs()), (2, 60));
     }
 
     #[tokio::test(start_paused = true)]

@@ -8,26 +8,26 @@ use std::process::Command;
 use std::{fs, str};
 
 /// The minimum Node.js version that the tests need.
-const NODE_MIN: u32 = 20;
+const NODE_VERSION_MIN: u32 = 20;
 
 /// Returns the installed major version of Node.js, if any.
 fn node() -> Option<u32> {
-    let said = Command::new("node").arg("--version").output().ok()?.stdout;
-    let (major, _) = str::from_utf8(&said).ok()?.strip_prefix('v')?.split_once('.')?;
+    let stdout = Command::new("node").arg("--version").output().ok()?.stdout;
+    let (major, _) = str::from_utf8(&stdout).ok()?.strip_prefix('v')?.split_once('.')?;
     major.parse().ok()
 }
 
 /// Returns whether a suitable Node.js is installed, and reports the test as skipped if not.
 fn has_node() -> bool {
-    let is_there = node().is_some_and(|version| version >= NODE_MIN);
-    if !is_there {
-        test_support::skip(format_args!("there is no Node.js {NODE_MIN} (`node`)"));
+    let is_installed = node().is_some_and(|version| version >= NODE_VERSION_MIN);
+    if !is_installed {
+        test_support::skip(format_args!("there is no Node.js {NODE_VERSION_MIN} (`node`)"));
     }
-    is_there
+    is_installed
 }
 
 /// Returns the directory of the test scripts.
-fn folder() -> PathBuf {
+fn dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/pages")
 }
 
@@ -36,12 +36,12 @@ fn web_app_scripts_pass_their_tests() {
     if !has_node() {
         return;
     }
-    let files = fs::read_dir(folder()).expect("a folder").map(|file| file.expect("a file").path());
+    let files = fs::read_dir(dir()).expect("a folder").map(|file| file.expect("a file").path());
     let tests: Vec<PathBuf> =
         files.filter(|file| file.to_string_lossy().ends_with(".test.js")).collect();
     assert!(!tests.is_empty(), "there are tests");
-    let ran = Command::new("node").arg("--test").args(tests).output().expect("the entry exists");
-    let (said, errors) =
-        (String::from_utf8_lossy(&ran.stdout), String::from_utf8_lossy(&ran.stderr));
-    assert!(ran.status.success(), "{said}\n{errors}");
+    let output = Command::new("node").arg("--test").args(tests).output().expect("the entry exists");
+    let (stdout, errors) =
+        (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success(), "{stdout}\n{errors}");
 }

@@ -35,7 +35,7 @@ pub enum InvalidHours {
         "{text:?} are no opening hours: write HH:MM-HH:MM, from 00:00 to 24:00, such as \
          \"09:00-18:00\" or, over midnight, \"22:00-02:00\""
     )]
-    Form {
+    Malformed {
         /// The beginning of the invalid text.
         text: String,
     },
@@ -93,7 +93,7 @@ impl FromStr for Opening {
     type Err = InvalidHours;
 
     fn from_str(text: &str) -> Result<Self, InvalidHours> {
-        let invalid = || InvalidHours::Form { text: text.chars().take(64).collect() };
+        let invalid = || InvalidHours::Malformed { text: text.chars().take(64).collect() };
         let (from, to) = text.split_once('-').ok_or_else(invalid)?;
         let from = parse_clock(from).filter(|from| *from < DAY_MINUTES).ok_or_else(invalid)?;
         let to = parse_clock(to).ok_or_else(invalid)?;
@@ -206,7 +206,7 @@ mod tests {
             "٠٩:00-13:00",
         ] {
             let error = bad.parse::<Opening>().expect_err(bad);
-            assert!(matches!(error, InvalidHours::Form { .. }), "{bad}: {error}");
+            assert!(matches!(error, InvalidHours::Malformed { .. }), "{bad}: {error}");
         }
         for empty in ["09:00-09:00", "00:00-00:00"] {
             let error = empty.parse::<Opening>().expect_err(empty);

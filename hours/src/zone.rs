@@ -96,7 +96,7 @@ impl Zone {
     }
 
     /// Returns the underlying time zone, for formatting dates and times.
-    pub fn rules(&self) -> &TimeZone {
+    pub fn time_zone(&self) -> &TimeZone {
         &self.0
     }
 
@@ -110,8 +110,8 @@ impl Zone {
     /// of range.
     pub fn days_later(&self, at: LogTime, days: i32) -> Option<LogTime> {
         let at = Timestamp::from_millisecond(i64::try_from(at.0).ok()?).ok()?;
-        let there = self.0.to_datetime(at).checked_add(days.days()).ok()?;
-        self.opening_at(there).ok()
+        let shifted = self.0.to_datetime(at).checked_add(days.days()).ok()?;
+        self.opening_at(shifted).ok()
     }
 
     /// Returns the next instant after `now` with the local time `time`, or `None` if out of range.
@@ -119,8 +119,8 @@ impl Zone {
     pub fn next(&self, now: LogTime, time: Time) -> Option<LogTime> {
         let today = self.date_at(now).ok()?;
         (0_i32..=2).find_map(|days| {
-            let there = today.checked_add(days.days()).ok()?.to_datetime(time);
-            let both = [self.opening_at(there), self.closing_at(there)];
+            let shifted = today.checked_add(days.days()).ok()?.to_datetime(time);
+            let both = [self.opening_at(shifted), self.closing_at(shifted)];
             both.into_iter().flatten().find(|at| *at > now)
         })
     }

@@ -3,7 +3,7 @@
 //! Mail servers deliver the same address in either form: `anna@bücher.example` or
 //! `anna@xn--bcher-kva.example`.
 
-use acd::naming::canonical;
+use acd::customer_id::canonical;
 use idna::punycode;
 
 const PREFIX: &str = "xn--";

@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 
 use acd::board::Board;
 use acd::config::{NumberPlan, NumberSource};
-use acd::naming::{is_withheld, plain, without_fillers};
+use acd::customer_id::{is_withheld, plain, without_fillers};
 use acd::rejection::Rejection;
 use phonenumber::metadata::DATABASE;
 use phonenumber::{Metadata, Mode, PhoneNumber};
@@ -133,7 +133,7 @@ fn complete_in_centre(board: &Board, written: &str) -> Option<String> {
 }
 
 /// Returns the name under which a customer is recorded today: the number in E.164, or else the
-/// [canonical](acd::naming::canonical) form, with the domain of an address in Unicode.
+/// [canonical](acd::customer_id::canonical) form, with the domain of an address in Unicode.
 pub fn primary_name(board: &Board, customer: &str) -> String {
     let (general, sites) = board.number_plans();
     let mut plans = general.into_iter().chain(sites.iter().copied());
@@ -144,7 +144,7 @@ pub fn primary_name(board: &Board, customer: &str) -> String {
 }
 
 /// Returns every name under which records may have the customer who is looked up as `customer`, each in its
-/// [canonical](acd::naming::canonical) form.
+/// [canonical](acd::customer_id::canonical) form.
 ///
 /// That includes both forms of an internationalised domain, and the wrong numbers that feature level 4 made of the same digits.
 pub fn recorded_names(board: &Board, customer: &str) -> Vec<String> {

@@ -37,8 +37,10 @@ use acd::limits::REATTACH_CONTACTS_MAX;
 use acd::roles::{Role, Roles};
 use acd::time::Millis;
 use bed::client::{Client, channel, origin};
-use bed::load::{Maker, Size, Times, attributes, fill, ready, run, steadily};
-use bed::{ADMIN, Bed, Running, SITES, Tokio, machine};
+use bed::load::{
+    CentreSize, CommandFactory, Timings, attributes, populate, ready, run, with_steady_load,
+};
+use bed::{ADMIN, RunningNode, SITES, TestBed, Tokio, machine};
 use node::rpc::Channel;
 use proto::api::v1 as api;
 use proto::api::v1::islands_client::IslandsClient;
@@ -51,7 +53,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: usize = 3;
 /// The remaining agents and contacts. Half of these agents are in conversation.
-const OTHERS: Size = Size { agents: 9_500, waiting: 10_250 };
+const OTHER_SITES: CentreSize = CentreSize { agents: 9_500, waiting: 10_250 };
 /// Number of calls at the partitioned site. `ANSWERED` of them end before the link returns.
 const CALLS: usize = 5_000;
 const ANSWERED: usize = 2_500;
@@ -60,44 +62,44 @@ const AGENTS: usize = 500;
 /// Default command rate per second at the other sites: three times what 10,000 agents generate.
 const RATE: u64 = 500;
 /// Baseline period before the partition.
-const CALM: Duration = Duration::from_secs(10);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const BASELINE_PERIOD: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Timeout for each step.
-const PATIENCE: Duration = Duration::from_secs(60);
+const STEP_TIMEOUT: Duration = Duration::from_secs(60);
 
 const CONNECTOR: &str = "connector";
 const QUEUE: &str = "calls";
 
 /// The partitioned site.
-struct City<'a> {
-    bed: &'a Bed,
+struct PartitionedSite<'a> {
+    test_bed: &'a TestBed,
     id: SiteId,
-    node: &'a Running,
+    node: &'a RunningNode,
     /// The leader, which is at another site.
-    leader: &'a Running,
+    leader: &'a RunningNode,
 }
 
 /// The timeline of a run.
-struct Story {
-    began: Instant,
-    cut: Instant,
+struct RunTimeline {
+    started: Instant,
+    partitioned: Instant,
     /// The time that the node took to start the island.
-    island_took: Duration,
-    back: Instant,
-    given_back: Instant,
+    island_start_time: Duration,
+    healed: Instant,
+    merged: Instant,
 }
 
 fn main() {
     bed::without_huge_pages();
     let rate = std::env::args().find_map(|rate| rate.parse().ok()).unwrap_or(RATE);
-    let bed = Bed::found(NODES);
-    machine::say_disk(bed.data(1).root());
-    let nodes: Vec<_> = (1..=NODES as u64).map(|number| bed.start(number, None)).collect();
-    let (runtime, mut maker) = (bed::runtime("client"), Maker::default());
+    let test_bed = TestBed::bootstrap(NODES);
+    machine::print_disk_latency(test_bed.data_dir(1).root());
+    let nodes: Vec<_> = (1..=NODES as u64).map(|number| test_bed.start(number, None)).collect();
+    let (runtime, mut maker) = (bed::runtime("client"), CommandFactory::default());
     let first = bed::leader(&nodes);
     runtime.block_on(async {
-        first.wait_founded(NODES).await;
-        fill(first, &mut maker, OTHERS, NODES).await;
+        first.wait_bootstrapped(NODES).await;
+        populate(first, &mut maker, OTHER_SITES, NODES).await;
     });
     // The leader may have changed by now.
     let leader = bed::leader(&nodes);
@@ -105,13 +107,13 @@ fn main() {
     let mut followers = nodes[1..].iter().filter(|node| node.node.number() != leader.node.number());
     let node = followers.next().expect("at most one of two nodes is the leader");
     let id = SiteId::new(SITES[node.node.number() as usize - 1]).expect("a valid site ID");
-    let city = City { bed: &bed, id, node, leader };
-    let (times, story) = runtime.block_on(async {
-        city.prepare().await;
-        steadily(leader, &mut maker, rate, city.go_through()).await
+    let site = PartitionedSite { test_bed: &test_bed, id, node, leader };
+    let (times, timeline) = runtime.block_on(async {
+        site.prepare().await;
+        with_steady_load(leader, &mut maker, rate, site.run_partition()).await
     });
-    story.say(&times, rate);
-    nodes.into_iter().for_each(Running::stop);
+    timeline.say(&times, rate);
+    nodes.into_iter().for_each(RunningNode::stop);
 }
 
 fn queue() -> QueueId {
@@ -136,32 +138,32 @@ fn by_connector(command: impl Into<Command>) -> Submission {
 }
 
 /// Waits until a node's state satisfies `is_so`.
-async fn until(what: &str, at: &Running, is_so: impl Fn(&Centre) -> bool) {
+async fn wait_until(what: &str, at: &RunningNode, condition: impl Fn(&Centre) -> bool) {
     let begin = Instant::now();
-    while !is_so(at.node.state().view().centre()) {
-        assert!(begin.elapsed() < PATIENCE, "timed out: {what}");
-        tokio::time::sleep(LOOK_EVERY).await;
+    while !condition(at.node.state().view().centre()) {
+        assert!(begin.elapsed() < STEP_TIMEOUT, "timed out: {what}");
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Retries a request until it succeeds. Returns the response and the duration of the successful
 /// attempt.
-async fn agreed<T>(ask: impl AsyncFn() -> Result<Response<T>, Status>) -> (T, Duration) {
+async fn retry_until_ok<T>(call: impl AsyncFn() -> Result<Response<T>, Status>) -> (T, Duration) {
     let begin = Instant::now();
     loop {
-        let asked = Instant::now();
-        match ask().await {
-            Ok(answer) => return (answer.into_inner(), asked.elapsed()),
-            Err(status) => assert!(begin.elapsed() < PATIENCE, "{status}"),
+        let started = Instant::now();
+        match call().await {
+            Ok(answer) => return (answer.into_inner(), started.elapsed()),
+            Err(status) => assert!(begin.elapsed() < STEP_TIMEOUT, "{status}"),
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-impl City<'_> {
+impl PartitionedSite<'_> {
     /// Opens a new connection from the connector to its node.
-    fn line(&self) -> Channel<Tokio> {
-        channel(self.bed, self.node.node.number(), CONNECTOR)
+    fn connect(&self) -> Channel<Tokio> {
+        channel(self.test_bed, self.node.node.number(), CONNECTOR)
     }
 
     fn attach(&self) -> Submission {
@@ -210,7 +212,7 @@ impl City<'_> {
             by_connector(ContactCommand::Enqueue(enqueue))
         };
         run(self.leader, once(self.attach()).chain(calls().map(call))).await;
-        until("all cities are well", self.leader, |centre| {
+        wait_until("all cities are well", self.leader, |centre| {
             let mut sites = centre.tables().sites();
             sites.all(|site| site.state == SiteState::Active && !site.silent)
         })
@@ -218,11 +220,11 @@ impl City<'_> {
     }
 
     /// Partitions the site for as long as it takes to handle half of its calls.
-    async fn go_through(&self) -> Story {
-        let began = Instant::now();
-        tokio::time::sleep(CALM).await;
+    async fn run_partition(&self) -> RunTimeline {
+        let started = Instant::now();
+        tokio::time::sleep(BASELINE_PERIOD).await;
 
-        let cut = Instant::now();
+        let partitioned = Instant::now();
         let plan = DrillPlan {
             scenario: Scenario::SiteLoss { site: self.id.clone() },
             duration: Millis::minutes(5),
@@ -231,34 +233,34 @@ impl City<'_> {
             overload: true,
         };
         run(self.leader, [by_admin(DrillCommand::Isolate { plan, expected: None })]).await;
-        let islands = IslandsClient::with_origin(self.line(), origin());
+        let islands = IslandsClient::with_origin(self.connect(), origin());
         let begin = async || islands.clone().begin(api::BeginIslandRequest::default()).await;
-        let (status, island_took) = agreed(begin).await;
+        let (status, island_start_time) = retry_until_ok(begin).await;
         let epoch = status.island.expect("the state is in island mode").epoch;
         self.serve(epoch).await;
-        until("the others count it as lost", self.leader, |centre| {
+        wait_until("the others count it as lost", self.leader, |centre| {
             centre.site(&self.id).is_some_and(|site| site.state == SiteState::Lost)
         })
         .await;
 
-        let back = Instant::now();
+        let healed = Instant::now();
         let (drill, why) = (DrillId(1), label("enough seen"));
         run(self.leader, [by_admin(DrillCommand::Abort { drill, why })]).await;
         let end = api::EndIslandRequest { epoch, ..Default::default() };
-        agreed(async || islands.clone().end(end.clone()).await).await;
-        let given_back = Instant::now();
+        retry_until_ok(async || islands.clone().end(end.clone()).await).await;
+        let merged = Instant::now();
         let view = self.node.node.state().view();
-        let given = view.centre().given_back_by(epoch).expect("the state is in island mode");
+        let given = view.centre().merge_of(epoch).expect("the state is in island mode");
         let expected = (ANSWERED as u32, (CALLS - ANSWERED) as u32);
         assert_eq!((given.closed, given.live), expected, "each call is either closed or live");
-        Story { began, cut, island_took, back, given_back }
+        RunTimeline { started, partitioned, island_start_time, healed, merged }
     }
 
     /// Attaches the connector to the island with its calls, and has agents answer some of them.
     async fn serve(&self, epoch: u64) {
         let island = format!("https://{}", proto::island_authority(epoch));
         let island: hyper::Uri = island.parse().expect("a valid address");
-        let line = self.line();
+        let line = self.connect();
         let mut reads = ReadsClient::with_origin(line.clone(), island.clone());
         let mut connector = Client::open(line, island).await;
 
@@ -282,7 +284,7 @@ impl City<'_> {
             };
             let page = reads.list_contacts(request).await.expect("contacts").into_inner();
             assert_eq!(page.contacts.len(), AGENTS, "each agent is offered a call");
-            let talk = page.contacts.into_iter().flat_map(|offered| {
+            let conversation = page.contacts.into_iter().flat_map(|offered| {
                 let contact = ContactId::new(&offered.id).expect("a valid ID");
                 let token = OfferToken(offered.with.expect("an agent").token);
                 [
@@ -291,24 +293,24 @@ impl City<'_> {
                     by_connector(ContactCommand::HangUp { contact }),
                 ]
             });
-            connector.run_all(talk).await;
+            connector.run_all(conversation).await;
         }
     }
 }
 
-impl Story {
-    fn say(&self, times: &Times, rate: u64) {
-        let Self { began, cut, island_took, back, given_back } = *self;
+impl RunTimeline {
+    fn say(&self, times: &Timings, rate: u64) {
+        let Self { started, partitioned, island_start_time, healed, merged } = *self;
         let p99 = |from: Instant, to: Instant| {
             let within = times.iter().filter(|(end, _)| (from..to).contains(end));
             let mut took: Vec<_> = within.map(|(_, took)| *took).collect();
             took.sort();
             machine::at(&took, 990).as_secs_f64() * 1e3
         };
-        let (before, meanwhile) = (p99(began, cut), p99(back, given_back));
+        let (before, meanwhile) = (p99(started, partitioned), p99(healed, merged));
         let rows = [
-            ("an island begins, s", island_took.as_secs_f64(), "3"),
-            ("it has given back all calls, s", (given_back - back).as_secs_f64(), "30"),
+            ("an island begins, s", island_start_time.as_secs_f64(), "3"),
+            ("it has given back all calls, s", (merged - healed).as_secs_f64(), "30"),
             ("p99 of other commands before the cut, ms", before, ""),
             ("the same while it gives back, ms", meanwhile, ""),
             ("the same as a ratio", meanwhile / before, "2"),

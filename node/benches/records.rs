@@ -23,14 +23,14 @@ use std::time::{Duration, Instant};
 
 use acd::channel::Channel;
 use acd::config::{Priority, ServiceTarget};
+use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use acd::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId};
 use acd::record::{ContactRecord, Outcome, Record};
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
-use acd::way::{Happened, Moment, Plain};
-use node::seams::RealDisk;
+use node::environment::RealDisk;
 use node::storage::records::{
-    By, LoggedRecord, Query, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex,
+    By, LoggedRecord, RECORD_DIR, RecordQuery, RecordStore, SORTED_INDEX_DIR, SortedIndex,
 };
 use rustix::fs::{Advice, fadvise};
 
@@ -43,9 +43,9 @@ const RECORDS_PER_SEGMENT: u64 = 10_000;
 const AGENTS: u64 = 10_000;
 const QUEUES: u64 = 100;
 /// Interval between contacts, for 500,000 a day.
-const EVERY_MS: u64 = 172;
+const ARRIVAL_INTERVAL_MS: u64 = 172;
 /// Rows per page.
-const ROWS: usize = 50;
+const PAGE_ROWS: usize = 50;
 /// Number of starts per scenario.
 const STARTS: u64 = 5;
 
@@ -78,32 +78,32 @@ fn attributes(n: u64) -> Attributes {
     for part in 0..17 {
         note += &format!("{:012x} ", scattered(32 * n + part));
     }
-    let attributes = Attributes::default().behind("note", &note).expect("a short text");
-    let attributes = attributes.behind("from", &customer(n)).expect("a short text");
+    let attributes = Attributes::default().with_prepended("note", &note).expect("a short text");
+    let attributes = attributes.with_prepended("from", &customer(n)).expect("a short text");
     assert!((250..=260).contains(&attributes.as_bytes().len()));
     attributes
 }
 
 /// Returns a history in which one agent answers and transfers the contact, and another answers it.
-fn way(n: u64) -> Vec<Moment> {
+fn history(n: u64) -> Vec<HistoryEntry> {
     let site = SiteId::new("kyiv").expect("a valid ID");
-    let offered = |n| Happened::Offered { agent: agent_id(n), site: site.clone() };
+    let offered = |n| HistoryEvent::Offered { agent: agent_id(n), site: site.clone() };
     let all = [
-        (0, Happened::Enqueued(queue_id(n + 1))),
+        (0, HistoryEvent::Enqueued(queue_id(n + 1))),
         (8_000, offered(n + 1)),
-        (12_000, Happened::Plain(Plain::Connected)),
-        (90_000, Happened::Transferred(queue_id(n))),
+        (12_000, HistoryEvent::Plain(SimpleEvent::Connected)),
+        (90_000, HistoryEvent::Transferred(queue_id(n))),
         (95_000, offered(n)),
-        (100_000, Happened::Plain(Plain::Connected)),
-        (110_000, Happened::WrappedUp(agent_id(n + 1))),
-        (270_000, Happened::Plain(Plain::HungUp)),
-        (270_000, Happened::Plain(Plain::WrapUp)),
+        (100_000, HistoryEvent::Plain(SimpleEvent::Connected)),
+        (110_000, HistoryEvent::WrappedUp(agent_id(n + 1))),
+        (270_000, HistoryEvent::Plain(SimpleEvent::HungUp)),
+        (270_000, HistoryEvent::Plain(SimpleEvent::WrapUp)),
     ];
-    all.into_iter().map(|(after, what)| Moment { after: Millis(after), what }).collect()
+    all.into_iter().map(|(after, what)| HistoryEntry { after: Millis(after), what }).collect()
 }
 
 fn record(n: u64) -> LoggedRecord {
-    let at = LogTime(1_790_000_000_000 + n * EVERY_MS);
+    let at = LogTime(1_790_000_000_000 + n * ARRIVAL_INTERVAL_MS);
     let site = SiteId::new("kyiv").expect("a valid ID");
     let (within, short_abandon) = (Millis(20_000), Millis(5_000));
     let target = ServiceTarget { percent: 80, within, short_abandon };
@@ -133,34 +133,39 @@ fn record(n: u64) -> LoggedRecord {
         recording: None,
         consult_of: None,
         attributes: attributes(n),
-        way: way(n),
+        way: history(n),
         notes: None,
         origin: None,
         targets: vec![target; 2],
         about: Attributes::default(),
         passages: None,
     };
-    LoggedRecord { index: 3 * n, ordinal: 0, stamp: at, record: Record::Contact(Box::new(record)) }
+    LoggedRecord {
+        index: 3 * n,
+        ordinal: 0,
+        timestamp: at,
+        record: Record::Contact(Box::new(record)),
+    }
 }
 
-fn open(folder: &Path) -> RecordStore {
-    let disk = RealDisk::new(folder);
+fn open(dir: &Path) -> RecordStore {
+    let disk = RealDisk::new(dir);
     let index = SortedIndex::open(disk.clone()).expect("an index");
     RecordStore::open(Arc::new(disk), Box::new(index)).expect("valid records")
 }
 
-fn tend(store: &RecordStore) {
-    while store.tend().expect("the disk has free space") {}
+fn maintain(store: &RecordStore) {
+    while store.maintain_index().expect("the disk has free space") {}
 }
 
-fn files(folder: &Path) -> Vec<PathBuf> {
-    let folders = [RECORD_DIR, SORTED_INDEX_DIR].map(|name| folder.join(name));
-    let files = folders.iter().filter_map(|folder| folder.read_dir().ok()).flatten();
+fn files(dir: &Path) -> Vec<PathBuf> {
+    let dirs = [RECORD_DIR, SORTED_INDEX_DIR].map(|name| dir.join(name));
+    let files = dirs.iter().filter_map(|dir| dir.read_dir().ok()).flatten();
     files.map(|file| file.expect("a file").path()).collect()
 }
 
-fn drop_from_cache(folder: &Path) {
-    for path in files(folder) {
+fn drop_from_cache(dir: &Path) {
+    for path in files(dir) {
         let file = File::open(path).expect("a file");
         fadvise(&file, 0, None, Advice::DontNeed).expect("a file can be dropped from the cache");
     }
@@ -170,11 +175,11 @@ fn main() {
     let records = std::env::args().find_map(|n| n.parse().ok()).unwrap_or(RECORDS);
     let root = std::env::var_os("QUORUMCALL_BENCH_DIR").map(PathBuf::from);
     let root = root.unwrap_or_else(std::env::temp_dir);
-    let folder = tempfile::tempdir_in(root).expect("a directory can be created");
-    let folder = folder.path();
-    machine::say_disk(folder);
+    let dir = tempfile::tempdir_in(root).expect("a directory can be created");
+    let dir = dir.path();
+    machine::print_disk_latency(dir);
 
-    let store = open(folder);
+    let store = open(dir);
     let begin = Instant::now();
     let mut writing = Duration::ZERO;
     for first in (0..records).step_by(RECORDS_PER_SEGMENT as usize) {
@@ -183,16 +188,16 @@ fn main() {
         let begin = Instant::now();
         store.write_segment(3 * first..=3 * end - 1, segment).expect("the disk has free space");
         writing += begin.elapsed();
-        tend(&store);
+        maintain(&store);
     }
     let each = |bytes: u64| bytes as f64 / records as f64;
     let micros = |time: Duration| time.as_secs_f64() * 1e6 / records as f64;
     println!(
         "{records} records: {:.0} B each, their index {:.0} B each in {} files; written in {:.1} µs each, \
          {:.1} with merging",
-        each(machine::bytes_under(&folder.join(RECORD_DIR))),
-        each(machine::bytes_under(&folder.join(SORTED_INDEX_DIR))),
-        folder.join(SORTED_INDEX_DIR).read_dir().expect("the index").count(),
+        each(machine::bytes_under(&dir.join(RECORD_DIR))),
+        each(machine::bytes_under(&dir.join(SORTED_INDEX_DIR))),
+        dir.join(SORTED_INDEX_DIR).read_dir().expect("the index").count(),
         micros(writing),
         micros(begin.elapsed()),
     );
@@ -213,16 +218,17 @@ fn main() {
         ];
         let mut times = Vec::new();
         for by in by {
-            drop_from_cache(folder);
+            drop_from_cache(dir);
             let begin = Instant::now();
-            let store = open(folder);
+            let store = open(dir);
             let opened = begin.elapsed();
             // Give the search a start time, since there are more matches than a user would read.
             let from = match by {
                 By::Contact(_) | By::Customer(_) => LogTime(0),
-                _ => record(n / 2).stamp,
+                _ => record(n / 2).timestamp,
             };
-            let query = Query { by, from, to: LogTime(u64::MAX), limit: ROWS, after: None };
+            let query =
+                RecordQuery { by, from, to: LogTime(u64::MAX), limit: PAGE_ROWS, after: None };
             let begin = Instant::now();
             let page = store.find(&query).expect("an index");
             times.push((opened, begin.elapsed()));
@@ -238,9 +244,9 @@ fn main() {
     if records > RECORDS {
         return; // That would take many minutes.
     }
-    std::fs::remove_dir_all(folder.join(SORTED_INDEX_DIR)).expect("the index");
-    let store = open(folder);
+    std::fs::remove_dir_all(dir.join(SORTED_INDEX_DIR)).expect("the index");
+    let store = open(dir);
     let begin = Instant::now();
-    tend(&store);
+    maintain(&store);
     println!("the index made anew: {:.1} s", begin.elapsed().as_secs_f64());
 }

@@ -29,11 +29,11 @@ use acd::record::Record;
 use acd::report::Subject;
 use acd::time::LogTime;
 use bed::client::{channel, origin};
-use bed::{ADMIN, Bed, machine};
-use month::{Plan, play, requests};
-use node::seams::RealDisk;
+use bed::{ADMIN, TestBed, machine};
+use month::{SimulationPlan, requests, simulate};
+use node::environment::RealDisk;
 use node::storage::records::{
-    Expiry, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, Unrecorded,
+    Expiry, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, UnrecordedContacts,
 };
 use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
@@ -45,27 +45,28 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const CONTACTS: u64 = 1_000_000;
 const DAYS: u64 = 30;
 /// Number of runs per report.
-const TIMES: usize = 5;
+const RUNS: usize = 5;
 /// Default number of contacts shown by `quorumcall report contacts`.
-const LAST: usize = 1_000;
+const DEFAULT_CONTACT_LIMIT: usize = 1_000;
 /// Larger than the largest report.
-const ANSWER_BYTES_MAX: usize = 64 << 20;
+const RESPONSE_BYTES_MAX: usize = 64 << 20;
 
 fn main() {
     bed::without_huge_pages();
     let contacts = std::env::args().find_map(|n| n.parse().ok()).unwrap_or(CONTACTS);
-    let bed = Bed::found(1);
-    let data = bed.data(1).root().to_owned();
-    machine::say_disk(&data);
+    let test_bed = TestBed::bootstrap(1);
+    let data = test_bed.data_dir(1).root().to_owned();
+    machine::print_disk_latency(&data);
     let runtime = bed::runtime("client");
-    let node = bed.start(1, None);
-    runtime.block_on(node.wait_founded(1));
+    let node = test_bed.start(1, None);
+    runtime.block_on(node.wait_bootstrapped(1));
     node.stop();
 
     let begin = Instant::now();
     let admin = PrincipalId::new(ADMIN).expect("a valid principal");
-    let played = runtime.block_on(play(&data, &Plan { admin, contacts, days: DAYS, seed: 1 }));
-    let each = |folder: &str| machine::bytes_under(&data.join(folder)) as f64 / contacts as f64;
+    let played =
+        runtime.block_on(simulate(&data, &SimulationPlan { admin, contacts, days: DAYS, seed: 1 }));
+    let each = |dir: &str| machine::bytes_under(&data.join(dir)) as f64 / contacts as f64;
     println!(
         "{contacts} contacts in {DAYS} days, played in {:.0} s: records {:.0} B each, \
          their index {:.0} B each",
@@ -74,14 +75,14 @@ fn main() {
         each(SORTED_INDEX_DIR),
     );
 
-    let node = bed.start(1, None);
+    let node = test_bed.start(1, None);
     println!("{:>8} {:>10} {:>8} {:>10} {:>10}", "report", "by", "rows", "median ms", "max ms");
     runtime.block_on(async {
-        let reads = ReadsClient::with_origin(channel(&bed, 1, ADMIN), origin());
-        let mut reads = reads.max_decoding_message_size(ANSWER_BYTES_MAX);
+        let reads = ReadsClient::with_origin(channel(&test_bed, 1, ADMIN), origin());
+        let mut reads = reads.max_decoding_message_size(RESPONSE_BYTES_MAX);
         for request in requests(played.from) {
             let (mut times, mut rows) = (Vec::new(), 0);
-            for _ in 0..TIMES {
+            for _ in 0..RUNS {
                 let begin = Instant::now();
                 let answer = reads.get_report(request).await.expect("a report").into_inner();
                 times.push(begin.elapsed());
@@ -111,7 +112,7 @@ fn main() {
         ];
         for (name, request) in more {
             let (mut longest, mut rows) = (Duration::ZERO, 0);
-            for _ in 0..TIMES {
+            for _ in 0..RUNS {
                 let begin = Instant::now();
                 rows = reads.get_report(request).await.expect("a report").into_inner().rows.len();
                 longest = longest.max(begin.elapsed());
@@ -122,7 +123,7 @@ fn main() {
         let all = api::ListRecordsRequest {
             from_ms,
             newest_first,
-            page_size: LAST as u32,
+            page_size: DEFAULT_CONTACT_LIMIT as u32,
             ..Default::default()
         };
         let abandoned = vec![Outcome::Abandoned.into()];
@@ -155,7 +156,7 @@ fn main() {
                 let page = page.into_inner();
                 rows += page.contacts.len();
                 request.after = page.next;
-                if request.after.is_none() || rows >= LAST {
+                if request.after.is_none() || rows >= DEFAULT_CONTACT_LIMIT {
                     break;
                 }
             }
@@ -163,29 +164,29 @@ fn main() {
         }
     });
     node.stop();
-    say_counters(&data);
+    print_stats_size(&data);
 }
 
 /// Deletes the contact records and audit entries, and prints the size of what remains: 15-minute
 /// interval statistics and agent states.
-fn say_counters(data: &Path) {
+fn print_stats_size(data: &Path) {
     let disk = RealDisk::new(data);
     let index = SortedIndex::open(disk.clone()).expect("an index");
     let records = RecordStore::open(Arc::new(disk), Box::new(index)).expect("valid records");
     let end = LogTime(u64::MAX);
     let expiry = Expiry { contacts: end, audit: end, ..Expiry::default() };
-    while records.expire(expiry, Unrecorded::default).expect("the disk has free space") {}
+    while records.expire(expiry, UnrecordedContacts::default).expect("the disk has free space") {}
 
     // Index 0 is for queues and sites, and index 1 for agents.
     let (mut bytes, mut rows) = ([0; 2], [BTreeSet::new(), BTreeSet::new()]);
     let visited = records.visit(LogTime(0)..end, |logged| {
         let mut kind = 1;
-        if let Record::Tally(tally) = &logged.record {
-            kind = usize::from(tally.is_of_agents());
-            let counted = tally.rows.iter();
+        if let Record::Tally(stats) = &logged.record {
+            kind = usize::from(stats.is_of_agents());
+            let counted = stats.rows.iter();
             rows[kind]
                 .extend(counted.map(|(key, _)| (key.quarter, key.subject, key.id.to_string())));
-            let times = tally.times.iter();
+            let times = stats.times.iter();
             rows[kind].extend(times.map(|((at, id), _)| (*at, Subject::Agent, id.to_string())));
         }
         bytes[kind] += encode_record(&logged.record).len();

@@ -16,11 +16,11 @@ mod bed;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use bed::load::{DESIGN, Half, Maker, come_and_go, fill, run};
-use bed::{Bed, Running, machine};
+use bed::load::{CommandFactory, DESIGN_CAPACITY, Half, churn_contacts, populate, run};
+use bed::{RunningNode, TestBed, machine};
 use node::config::LogSettings;
 use node::raft::LogId;
-use node::replica::{Applied, Observer};
+use node::replica::{ObservedEntry, Observer};
 use node::storage::FileLog;
 use node::storage::log::LOG_DIR;
 use node::storage::records::SORTED_INDEX_DIR;
@@ -34,41 +34,41 @@ const STARTS: usize = 3;
 
 /// Records when a node finished loading its snapshot, and the entries that it applied.
 #[derive(Default)]
-struct Watcher(Mutex<Seen>);
+struct ApplyTimer(Mutex<ReplayProgress>);
 
 #[derive(Default)]
-struct Seen {
+struct ReplayProgress {
     restored: Option<Instant>,
     applied: Option<Instant>,
     commands: usize,
 }
 
-impl Observer for Watcher {
-    fn applied(&self, entry: Applied<'_>) {
+impl Observer for ApplyTimer {
+    fn applied(&self, entry: ObservedEntry<'_>) {
         let mut seen = self.0.lock().expect("the lock is not poisoned");
         seen.applied = Some(Instant::now());
         seen.commands += entry.submissions.len();
     }
 
-    fn restored(&self, _: Option<LogId>, _: u128) {
+    fn on_restored(&self, _: Option<LogId>, _: u128) {
         self.0.lock().expect("the lock is not poisoned").restored = Some(Instant::now());
     }
 }
 
-struct Start {
+struct RestartTimes {
     check: Duration,
     log: Duration,
     records: Duration,
     snapshot: Duration,
     replay: Duration,
     replayed: usize,
-    leading: Duration,
+    election: Duration,
     /// Time from startup to the first command, excluding the extra check made for this measurement.
-    all: Duration,
+    total: Duration,
 }
 
-impl Start {
-    fn say_titles() {
+impl RestartTimes {
+    fn print_header() {
         println!(
             "{:>44} {:>8} {:>8} {:>8} {:>8} {:>8} {:>8} {:>8}  commands replayed",
             "(ms)", "log", "of that", "records", "snapshot", "replay", "first", "all"
@@ -85,8 +85,8 @@ impl Start {
             ms(self.records),
             ms(self.snapshot),
             ms(self.replay),
-            ms(self.leading),
-            ms(self.all),
+            ms(self.election),
+            ms(self.total),
             self.replayed
         );
     }
@@ -94,108 +94,122 @@ impl Start {
 
 fn main() {
     bed::without_huge_pages();
-    let bed = Bed::found(1);
-    machine::say_disk(bed.data(1).root());
+    let test_bed = TestBed::bootstrap(1);
+    machine::print_disk_latency(test_bed.data_dir(1).root());
     let runtime = bed::runtime("client");
-    let mut maker = Maker::default();
+    let mut maker = CommandFactory::default();
 
-    let node = begin(&bed);
+    let node = start_node(&test_bed);
     runtime.block_on(async {
-        node.wait_founded(1).await;
-        fill(&node, &mut maker, DESIGN, 1).await;
+        node.wait_bootstrapped(1).await;
+        populate(&node, &mut maker, DESIGN_CAPACITY, 1).await;
         node.snapshot().await;
-        come_and_go(&node, &mut maker, 500).await;
+        churn_contacts(&node, &mut maker, 500).await;
     });
     node.stop();
-    Start::say_titles();
-    restarts(&bed, &runtime, &mut maker, "snapshot, small tail");
+    RestartTimes::print_header();
+    report_restarts(&test_bed, &runtime, &mut maker, "snapshot, small tail");
 
-    for tail in tails() {
-        let node = begin(&bed);
+    for tail in log_tail_sizes() {
+        let node = start_node(&test_bed);
         runtime.block_on(async {
             node.snapshot().await;
             // Log files fully covered by the snapshot are deleted shortly afterwards.
             tokio::time::sleep(Duration::from_secs(1)).await;
-            let before = log_bytes(&bed);
-            while log_bytes(&bed) < before + tail {
-                come_and_go(&node, &mut maker, 4_096).await;
+            let before = log_bytes(&test_bed);
+            while log_bytes(&test_bed) < before + tail {
+                churn_contacts(&node, &mut maker, 4_096).await;
             }
         });
         node.stop();
         let what = format!("snapshot, {} MiB of log behind it", tail >> 20);
-        restarts(&bed, &runtime, &mut maker, &what);
+        report_restarts(&test_bed, &runtime, &mut maker, &what);
     }
     // After this snapshot, the records of all those contacts are in segments, so startup reads
     // their index.
-    let node = begin(&bed);
+    let node = start_node(&test_bed);
     runtime.block_on(node.snapshot());
     node.stop();
-    restarts(&bed, &runtime, &mut maker, "snapshot, and records of all that went");
+    report_restarts(&test_bed, &runtime, &mut maker, "snapshot, and records of all that went");
 }
 
 /// Returns the sizes of the log after the snapshot to test, in bytes, from the arguments or the
 /// default.
-fn tails() -> Vec<u64> {
-    let told: Vec<u64> = std::env::args().filter_map(|mib| mib.parse().ok()).collect();
-    match told.is_empty() {
-        false => told.into_iter().map(|mib| mib << 20).collect(),
+fn log_tail_sizes() -> Vec<u64> {
+    let requested: Vec<u64> = std::env::args().filter_map(|mib| mib.parse().ok()).collect();
+    match requested.is_empty() {
+        false => requested.into_iter().map(|mib| mib << 20).collect(),
         true => vec![LogSettings::default().snapshot_after_bytes - (1 << 20)],
     }
 }
 
-fn log_bytes(bed: &Bed) -> u64 {
-    machine::bytes_under(&bed.data(1).root().join(LOG_DIR))
+fn log_bytes(test_bed: &TestBed) -> u64 {
+    machine::bytes_under(&test_bed.data_dir(1).root().join(LOG_DIR))
 }
 
 /// Starts a node with automatic snapshots disabled.
-fn begin(bed: &Bed) -> Running {
-    bed.start_with(1, None, |config| config.log.snapshot_after_bytes = u64::MAX)
+fn start_node(test_bed: &TestBed) -> RunningNode {
+    test_bed.start_with(1, None, |config| config.log.snapshot_after_bytes = u64::MAX)
 }
 
-fn restarts(bed: &Bed, runtime: &tokio::runtime::Runtime, maker: &mut Maker, what: &str) {
-    let root = bed.data(1).root().to_owned();
+fn report_restarts(
+    test_bed: &TestBed,
+    runtime: &tokio::runtime::Runtime,
+    maker: &mut CommandFactory,
+    what: &str,
+) {
+    let root = test_bed.data_dir(1).root().to_owned();
     let snapshot = machine::bytes_under(&root.join(SNAPSHOT_DIR));
     let index = machine::bytes_under(&root.join(SORTED_INDEX_DIR));
     let mb = |bytes: u64| bytes / 1_000_000;
-    println!("log {} MB, snapshot {} MB, index {} MB", mb(log_bytes(bed)), mb(snapshot), mb(index));
+    println!(
+        "log {} MB, snapshot {} MB, index {} MB",
+        mb(log_bytes(test_bed)),
+        mb(snapshot),
+        mb(index)
+    );
     for _ in 0..STARTS {
-        restart(bed, runtime, maker).say(what);
+        measure_restart(test_bed, runtime, maker).say(what);
     }
 }
 
-fn restart(bed: &Bed, runtime: &tokio::runtime::Runtime, maker: &mut Maker) -> Start {
+fn measure_restart(
+    test_bed: &TestBed,
+    runtime: &tokio::runtime::Runtime,
+    maker: &mut CommandFactory,
+) -> RestartTimes {
     let begin = Instant::now();
-    FileLog::<bed::Tokio>::verify(&bed.data(1)).expect("a valid log");
+    FileLog::<bed::Tokio>::verify(&test_bed.data_dir(1)).expect("a valid log");
     let check = begin.elapsed();
 
-    let watcher = Arc::new(Watcher::default());
+    let watcher = Arc::new(ApplyTimer::default());
     let begin = Instant::now();
-    let running = bed.start(1, Some(watcher.clone()));
+    let running = test_bed.start(1, Some(watcher.clone()));
     let started = Instant::now();
     // Sample as early as possible, before the node writes entries of its own.
     let seen = std::mem::take(&mut *watcher.0.lock().expect("the lock is not poisoned"));
-    let (contact, enqueue) = maker.enqueue(Half::Free);
+    let (contact, enqueue) = maker.enqueue(Half::Available);
     runtime.block_on(async {
         while !matches!(running.node.call(&enqueue).await, node::submit::Answer::Committed { .. }) {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     });
-    let (all, leading) = (begin.elapsed(), started.elapsed());
+    let (total, election) = (begin.elapsed(), started.elapsed());
     runtime.block_on(run(&running, [maker.hang_up(contact)]));
-    let took = running.took;
+    let took = running.startup_times;
     let replay = match (seen.restored, seen.applied) {
         (Some(restored), Some(applied)) => applied - restored,
         _ => Duration::ZERO,
     };
     running.stop();
-    Start {
+    RestartTimes {
         check,
         log: took.log,
         records: took.records,
         snapshot: took.node.saturating_sub(replay),
         replay,
         replayed: seen.commands,
-        leading,
-        all,
+        election,
+        total,
     }
 }

@@ -17,10 +17,10 @@ mod bed;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use bed::load::{DESIGN, Maker, Times, fill, steadily};
-use bed::{Bed, Running, machine};
+use bed::load::{CommandFactory, DESIGN_CAPACITY, Timings, populate, with_steady_load};
+use bed::{RunningNode, TestBed, machine};
 use node::raft::LogId;
-use node::replica::{Applied, Observer};
+use node::replica::{ObservedEntry, Observer};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -28,21 +28,21 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// Default number of commands per second.
 const RATE: u64 = 10_000;
 /// Baseline period without a snapshot.
-const CALM: Duration = Duration::from_secs(10);
-/// Number of snapshots. `BETWEEN` is the pause between them.
+const BASELINE_PERIOD: Duration = Duration::from_secs(10);
+/// Number of snapshots. `SNAPSHOT_PAUSE` is the pause between them.
 const SNAPSHOTS: usize = 10;
-const BETWEEN: Duration = Duration::from_secs(1);
+const SNAPSHOT_PAUSE: Duration = Duration::from_secs(1);
 
 /// Measures the apply time of each entry.
 #[derive(Default)]
-struct Watcher(Mutex<(Option<Instant>, Times)>);
+struct ApplyTimer(Mutex<(Option<Instant>, Timings)>);
 
-impl Observer for Watcher {
-    fn applying(&self, _: LogId) {
+impl Observer for ApplyTimer {
+    fn before_apply(&self, _: LogId) {
         self.0.lock().expect("the lock is not poisoned").0 = Some(Instant::now());
     }
 
-    fn applied(&self, _: Applied<'_>) {
+    fn applied(&self, _: ObservedEntry<'_>) {
         let now = Instant::now();
         let mut watcher = self.0.lock().expect("the lock is not poisoned");
         if let Some(since) = watcher.0.take() {
@@ -50,29 +50,30 @@ impl Observer for Watcher {
         }
     }
 
-    fn restored(&self, _: Option<LogId>, _: u128) {}
+    fn on_restored(&self, _: Option<LogId>, _: u128) {}
 }
 
 fn main() {
     bed::without_huge_pages();
     let rate = std::env::args().find_map(|rate| rate.parse().ok()).unwrap_or(RATE);
-    let bed = Bed::found(1);
-    machine::say_disk(bed.data(1).root());
-    let watcher = Arc::new(Watcher::default());
+    let test_bed = TestBed::bootstrap(1);
+    machine::print_disk_latency(test_bed.data_dir(1).root());
+    let watcher = Arc::new(ApplyTimer::default());
     // Only the benchmark triggers snapshots.
-    let node = bed.start_with(1, Some(watcher.clone()), |config| {
+    let node = test_bed.start_with(1, Some(watcher.clone()), |config| {
         config.log.snapshot_after_bytes = u64::MAX;
     });
     let runtime = bed::runtime("client");
-    let mut maker = Maker::default();
+    let mut maker = CommandFactory::default();
     runtime.block_on(async {
-        node.wait_founded(1).await;
-        fill(&node, &mut maker, DESIGN, 1).await;
+        node.wait_bootstrapped(1).await;
+        populate(&node, &mut maker, DESIGN_CAPACITY, 1).await;
         // Warm up with the state's first snapshot.
         node.snapshot().await;
         watcher.0.lock().expect("the lock is not poisoned").1.clear();
         let begin = Instant::now();
-        let (latencies, writing) = steadily(&node, &mut maker, rate, snapshots(&node)).await;
+        let (latencies, writing) =
+            with_steady_load(&node, &mut maker, rate, take_snapshots(&node)).await;
         let applies = std::mem::take(&mut watcher.0.lock().expect("the lock is not poisoned").1);
         let took: Duration = writing.iter().map(|(from, to)| *to - *from).sum();
         println!(
@@ -83,10 +84,10 @@ fn main() {
             took / writing.len() as u32
         );
         println!("{:<44} {:>10} {:>10} {:>10} {:>10}", "", "p50", "p99", "p99.9", "max");
-        for when in [When::Before, When::Beside, When::Between] {
+        for when in [SnapshotPhase::Before, SnapshotPhase::During, SnapshotPhase::Between] {
             say("applying an entry", &applies, &writing, when);
         }
-        for when in [When::Before, When::Beside, When::Between] {
+        for when in [SnapshotPhase::Before, SnapshotPhase::During, SnapshotPhase::Between] {
             say("a command", &latencies, &writing, when);
         }
     });
@@ -94,58 +95,58 @@ fn main() {
 }
 
 /// Takes snapshots after a baseline period, and returns the start and end time of each.
-async fn snapshots(node: &Running) -> Vec<(Instant, Instant)> {
-    tokio::time::sleep(CALM).await;
+async fn take_snapshots(node: &RunningNode) -> Vec<(Instant, Instant)> {
+    tokio::time::sleep(BASELINE_PERIOD).await;
     let mut writing = Vec::new();
     for _ in 0..SNAPSHOTS {
         let begin = Instant::now();
         node.snapshot().await;
         writing.push((begin, Instant::now()));
-        tokio::time::sleep(BETWEEN).await;
+        tokio::time::sleep(SNAPSHOT_PAUSE).await;
     }
     writing
 }
 
 /// When a measured event ended, relative to the snapshots.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum When {
+enum SnapshotPhase {
     /// Before the first snapshot.
     Before,
     /// While a snapshot was being written.
-    Beside,
+    During,
     /// After the first snapshot, while none was being written.
     Between,
 }
 
-impl When {
+impl SnapshotPhase {
     fn of(end: Instant, writing: &[(Instant, Instant)]) -> Self {
         if writing.iter().all(|(from, _)| end < *from) {
             Self::Before
         } else if writing.iter().any(|(from, to)| *from <= end && end <= *to) {
-            Self::Beside
+            Self::During
         } else {
             Self::Between
         }
     }
 
-    fn words(self) -> &'static str {
+    fn label(self) -> &'static str {
         match self {
             Self::Before => "before the first snapshot",
-            Self::Beside => "a snapshot is written",
+            Self::During => "a snapshot is written",
             Self::Between => "after one was",
         }
     }
 }
 
 /// Prints the durations of the events that ended in phase `when`.
-fn say(what: &str, times: &Times, writing: &[(Instant, Instant)], when: When) {
-    let chosen = times.iter().filter(|(end, _)| When::of(*end, writing) == when);
+fn say(what: &str, times: &Timings, writing: &[(Instant, Instant)], when: SnapshotPhase) {
+    let chosen = times.iter().filter(|(end, _)| SnapshotPhase::of(*end, writing) == when);
     let mut chosen: Vec<_> = chosen.map(|(_, took)| *took).collect();
     chosen.sort();
     let at = |per_mille| machine::at(&chosen, per_mille);
     println!(
         "{:<44} {:>10.1?} {:>10.1?} {:>10.1?} {:>10.1?}  ({})",
-        format!("{what}, {}", when.words()),
+        format!("{what}, {}", when.label()),
         at(500),
         at(990),
         at(999),

@@ -19,8 +19,8 @@ mod bed;
 use std::time::Duration;
 
 use bed::client::Client;
-use bed::load::{DESIGN, Maker, fill};
-use bed::{Bed, Running, machine};
+use bed::load::{CommandFactory, DESIGN_CAPACITY, populate};
+use bed::{RunningNode, TestBed, machine};
 use node::storage::log::LOG_DIR;
 use node::storage::records::RECORD_DIR;
 
@@ -40,16 +40,16 @@ fn main() {
         [seconds] => (*seconds as u64, &IN_FLIGHT[..]),
         [seconds, in_flight @ ..] => (*seconds as u64, in_flight),
     };
-    let bed = Bed::found(NODES);
-    machine::say_disk(bed.data(1).root());
-    let nodes: Vec<_> = (1..=NODES as u64).map(|number| bed.start(number, None)).collect();
+    let test_bed = TestBed::bootstrap(NODES);
+    machine::print_disk_latency(test_bed.data_dir(1).root());
+    let nodes: Vec<_> = (1..=NODES as u64).map(|number| test_bed.start(number, None)).collect();
     let runtime = bed::runtime("client");
     let leader = bed::leader(&nodes);
-    let mut maker = Maker::default();
+    let mut maker = CommandFactory::default();
     runtime.block_on(async {
-        leader.wait_founded(NODES).await;
-        fill(leader, &mut maker, DESIGN, NODES).await;
-        let mut client = Client::connect(&bed, leader.node.number()).await;
+        leader.wait_bootstrapped(NODES).await;
+        populate(leader, &mut maker, DESIGN_CAPACITY, NODES).await;
+        let mut client = Client::connect(&test_bed, leader.node.number()).await;
         println!(
             "node {} leads; {seconds} s each\n{:>9} {:>12} {:>9} {:>9} {:>9} {:>9} {:>12} {:>12}",
             leader.node.number(),
@@ -64,30 +64,37 @@ fn main() {
         );
         for &in_flight in in_flight {
             client.run(&mut maker, in_flight, WARM_UP).await;
-            row(&bed, leader, &mut client, &mut maker, in_flight, Duration::from_secs(seconds))
-                .await;
+            measure_row(
+                &test_bed,
+                leader,
+                &mut client,
+                &mut maker,
+                in_flight,
+                Duration::from_secs(seconds),
+            )
+            .await;
         }
     });
-    say_files(&bed, leader);
-    nodes.into_iter().for_each(Running::stop);
+    print_file_sizes(&test_bed, leader);
+    nodes.into_iter().for_each(RunningNode::stop);
 }
 
-async fn row(
-    bed: &Bed,
-    leader: &Running,
+async fn measure_row(
+    test_bed: &TestBed,
+    leader: &RunningNode,
     client: &mut Client,
-    maker: &mut Maker,
+    maker: &mut CommandFactory,
     in_flight: usize,
     time: Duration,
 ) {
-    let (cpu, written) = (machine::processor_seconds(), machine::bytes_written());
-    let before = machine::processor_seconds_by_thread();
+    let (cpu, written) = (machine::cpu_seconds(), machine::bytes_written());
+    let before = machine::cpu_seconds_by_thread();
     let index = leader.node.state().last_applied();
     let outcome = client.run(maker, in_flight, time).await;
     let entries = leader.node.state().last_applied() - index;
-    let cpu = machine::processor_seconds() - cpu;
+    let cpu = machine::cpu_seconds() - cpu;
     let written = machine::bytes_written() - written;
-    let after = machine::processor_seconds_by_thread();
+    let after = machine::cpu_seconds_by_thread();
     let commands = outcome.latencies.len();
     let ms = |per_mille| machine::at(&outcome.latencies, per_mille).as_secs_f64() * 1e3;
     let spent = |name: &String| after[name] - before.get(name).unwrap_or(&0.0);
@@ -100,7 +107,7 @@ async fn row(
         ms(1_000),
         commands as f64 / entries as f64,
         micros(cpu),
-        written / commands as u64 / bed.founded.nodes.len() as u64,
+        written / commands as u64 / test_bed.cluster.nodes.len() as u64,
     );
     let by_thread = after.keys().map(|name| (name, micros(spent(name))));
     let by_thread = by_thread.filter(|(_, micros)| *micros >= 0.05);
@@ -109,8 +116,8 @@ async fn row(
 }
 
 /// Prints the sizes of the leader's files.
-fn say_files(bed: &Bed, leader: &Running) {
-    let folder = bed.data(leader.node.number()).root().to_owned();
-    let of = |name: &str| machine::bytes_under(&folder.join(name)) / 1_000_000;
+fn print_file_sizes(test_bed: &TestBed, leader: &RunningNode) {
+    let dir = test_bed.data_dir(leader.node.number()).root().to_owned();
+    let of = |name: &str| machine::bytes_under(&dir.join(name)) / 1_000_000;
     println!("log {} MB, records {} MB", of(LOG_DIR), of(RECORD_DIR));
 }

@@ -9,7 +9,7 @@ use language::Language;
 pub struct Explanation {
     /// A stable code with an entry in `docs/errors.md`.
     pub code: &'static str,
-    pub what: String,
+    pub problem: String,
     pub why: String,
     pub remedy: String,
 }
@@ -21,15 +21,15 @@ impl Explanation {
         why: impl Into<String>,
         remedy: impl Into<String>,
     ) -> Self {
-        Self { code, what: what.into(), why: why.into(), remedy: remedy.into() }
+        Self { code, problem: what.into(), why: why.into(), remedy: remedy.into() }
     }
 }
 
 /// Formats the error as three lines for a terminal.
 impl fmt::Display for Explanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { code, what, why, remedy } = self;
-        write!(f, "error {code}: {what}\n  why: {why}\n  do:  {remedy}")
+        let Self { code, problem, why, remedy } = self;
+        write!(f, "error {code}: {problem}\n  why: {why}\n  do:  {remedy}")
     }
 }
 
@@ -45,7 +45,8 @@ pub trait Explain: std::error::Error {
     ///
     /// A sentence that was formatted before the error was created stays in the process's language.
     fn line(&self) -> String {
-        let Explanation { code, what, why, remedy } = Language::English.within(|| self.explain());
-        format!("{what}: {why} ({code}; {remedy})")
+        let Explanation { code, problem, why, remedy } =
+            Language::English.within(|| self.explain());
+        format!("{problem}: {why} ({code}; {remedy})")
     }
 }

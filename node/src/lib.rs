@@ -31,15 +31,17 @@ pub mod backup;
 pub mod config;
 #[allow(clippy::disallowed_methods, reason = "this module provides the real system dependencies")]
 pub mod daemon;
+pub mod dir;
 pub mod drill;
+pub mod environment;
 pub mod explain;
-pub mod folder;
 pub mod founding;
 pub mod identity;
 pub mod island;
 pub mod joining;
 pub mod leader;
 pub mod log_time;
+pub mod metric_types;
 #[allow(clippy::disallowed_methods, reason = "daemon code that uses real sockets")]
 pub mod metrics;
 mod node;
@@ -59,7 +61,6 @@ pub mod recovery;
 pub mod replica;
 pub mod rpc;
 mod runtime;
-pub mod seams;
 pub mod sessions;
 pub mod setup;
 pub mod shutdown;
@@ -69,9 +70,8 @@ pub mod stopwatch;
 pub mod storage;
 pub mod streams;
 pub mod submit;
-pub mod tally;
 
 pub use assemble::{Deps, IslandDir, IslandDirs, StartError};
-pub use node::{Freshness, Load, Node, Role};
+pub use node::{CommandBacklog, Freshness, Node, Role};
 pub use read_index::ReadError;
 pub use runtime::TokioRuntime;

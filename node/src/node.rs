@@ -13,18 +13,18 @@ use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use tokio::sync::Semaphore;
 
 use crate::drill::Fence;
-use crate::leader::{Leadership, last_answer};
+use crate::leader::{Leadership, last_quorum_response};
 use crate::log_time::LogClock;
-use crate::peers::{Directory, OwnVitals, PeerProbes, Vitals};
+use crate::peers::{MemberDirectory, OwnVitals, PeerProbes, Vitals};
 use crate::raft::NodeId;
 use crate::read_index::{ReadError, ReadIndex};
-use crate::replica::{Raft, State, View};
+use crate::replica::{Raft, ReplicaState, StateView};
 use crate::rpc::RpcStats;
 use crate::shutdown::Shutdown;
+use crate::storage::dashboard_snapshots::ScreenStore;
 use crate::storage::events::EventStore;
-use crate::storage::reads::ReadAuditOutbox;
+use crate::storage::read_audit::ReadAuditOutbox;
 use crate::storage::records::RecordStore;
-use crate::storage::screens::ScreenStore;
 use crate::streams::Streams;
 use crate::submit::{Answer, CommandRouter, Inbox, SubmitStats, Submitted};
 
@@ -64,12 +64,12 @@ pub struct Freshness {
     /// not done so since startup.
     pub age: Option<Duration>,
     /// The estimated log time of that confirmation.
-    pub heard: Option<LogTime>,
+    pub confirmed_at: Option<LogTime>,
 }
 
 /// The backlog of commands not yet applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Load {
+pub struct CommandBacklog {
     pub commands: usize,
     pub bytes: usize,
     /// The number of entries proposed but not yet applied.
@@ -78,29 +78,29 @@ pub struct Load {
 
 /// A shared handle to a running node. Call [`Node::stop`] to shut it down.
 pub struct Node<RT: AsyncRuntime> {
-    inner: Arc<Inner<RT>>,
+    inner: Arc<NodeInner<RT>>,
 }
 
 /// The components behind the handle.
-pub(crate) struct Inner<RT: AsyncRuntime> {
+pub(crate) struct NodeInner<RT: AsyncRuntime> {
     pub(crate) raft: Raft<RT>,
     pub(crate) node: NodeId,
-    pub(crate) state: State,
-    pub(crate) reads: Arc<ReadIndex<RT>>,
+    pub(crate) state: ReplicaState,
+    pub(crate) read_index: Arc<ReadIndex<RT>>,
     pub(crate) router: CommandRouter<RT>,
     pub(crate) clock: LogClock<RT>,
-    pub(crate) directory: Directory,
-    pub(crate) neighbours: PeerProbes,
-    pub(crate) lead: Leadership<RT>,
+    pub(crate) directory: MemberDirectory,
+    pub(crate) peer_probes: PeerProbes,
+    pub(crate) leadership: Leadership<RT>,
     pub(crate) records: Arc<RecordStore>,
     pub(crate) events: Arc<EventStore>,
-    pub(crate) screens: Arc<ScreenStore>,
-    pub(crate) traces: Arc<ReadAuditOutbox>,
+    pub(crate) dashboard_snapshots: Arc<ScreenStore>,
+    pub(crate) read_audit: Arc<ReadAuditOutbox>,
     pub(crate) rpc: Arc<RpcStats>,
     pub(crate) inbox: Arc<Inbox>,
     /// One permit per in-flight entry. All are available when the node is idle.
-    pub(crate) places: Arc<Semaphore>,
-    pub(crate) places_max: usize,
+    pub(crate) batch_permits: Arc<Semaphore>,
+    pub(crate) batch_permits_max: usize,
     pub(crate) streams: Streams<RT>,
     pub(crate) fence: Fence,
     pub(crate) vitals: OwnVitals,
@@ -114,7 +114,7 @@ impl<RT: AsyncRuntime> Clone for Node<RT> {
 }
 
 impl<RT: AsyncRuntime> Node<RT> {
-    pub(crate) fn new(inner: Inner<RT>) -> Self {
+    pub(crate) fn new(inner: NodeInner<RT>) -> Self {
         Self { inner: Arc::new(inner) }
     }
 
@@ -130,12 +130,12 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns this node's replica, for local reads and watches.
-    pub fn state(&self) -> &State {
+    pub fn state(&self) -> &ReplicaState {
         &self.inner.state
     }
 
     pub fn freshness(&self) -> Freshness {
-        let answered = last_answer(&self.inner.raft);
+        let answered = last_quorum_response(&self.inner.raft);
         let metrics = self.inner.raft.metrics();
         let metrics = metrics.borrow_watched();
         let leads = metrics.state.is_leader();
@@ -150,15 +150,15 @@ impl<RT: AsyncRuntime> Node<RT> {
         let confirmed =
             answered.map(|(_, at)| at).filter(|_| leads).or_else(|| self.inner.clock.last_quorum());
         let age = confirmed.map(|at| RT::Instant::now().saturating_duration_since(at));
-        let heard = confirmed.map(|at| self.inner.clock.time_at(at));
+        let confirmed_at = confirmed.map(|at| self.inner.clock.time_at(at));
         let lag = committed.map_or(0, |id| id.index.saturating_sub(applied));
         let (term, leader) = (metrics.current_term, metrics.current_leader);
-        Freshness { role, term, leader, applied, lag, age, heard }
+        Freshness { role, term, leader, applied, lag, age, confirmed_at }
     }
 
     /// Returns whether a quorum last confirmed `age` ago still counts as available.
     pub fn is_quorum_recent(&self, age: Option<Duration>) -> bool {
-        age.is_some_and(|age| age <= QUORUM_LOSS_TIMEOUT_MIN.max(2 * self.inner.lead.silence))
+        age.is_some_and(|age| age <= QUORUM_LOSS_TIMEOUT_MIN.max(2 * self.inner.leadership.lease))
     }
 
     /// Returns whether this node leads a quorum or follows a leader that does.
@@ -171,12 +171,12 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// Entries can be half a minute apart when the centre is idle, so this advances with each
     /// quorum confirmation. It stops on a partitioned, lagging or halted node, which cannot know
     /// which contacts are still waiting. `known` must be read before the view is taken.
-    pub fn current_as_of(&self, known: Freshness, centre: &Centre) -> LogTime {
+    pub fn current_as_of(&self, freshness: Freshness, centre: &Centre) -> LogTime {
         let entry = centre.now();
-        let keeps_up = known.lag <= NORMAL_LAG_MAX && self.inner.state.halted().is_none();
+        let keeps_up = freshness.lag <= NORMAL_LAG_MAX && self.inner.state.halt_reason().is_none();
         // In a replay, clients control log time.
-        let heard = known.heard.filter(|_| keeps_up && !centre.is_replay());
-        heard.map_or(entry, |heard| heard.max(entry))
+        let confirmed_at = freshness.confirmed_at.filter(|_| keeps_up && !centre.is_replay());
+        confirmed_at.map_or(entry, |confirmed_at| confirmed_at.max(entry))
     }
 
     /// Brings the state up to date for a linearizable read; see [`ReadIndex::catch_up`].
@@ -184,13 +184,13 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// # Errors
     ///
     /// Returns a [`ReadError`] if the node cannot catch up. Local reads remain possible.
-    pub async fn catch_up(&self) -> Result<View<'_>, ReadError> {
-        self.inner.reads.catch_up().await
+    pub async fn catch_up(&self) -> Result<StateView<'_>, ReadError> {
+        self.inner.read_index.catch_up().await
     }
 
     /// Returns the commit index, as confirmed by a leader with a quorum.
-    pub(crate) async fn committed(&self) -> Result<u64, ReadError> {
-        self.inner.reads.committed().await
+    pub(crate) async fn commit_index(&self) -> Result<u64, ReadError> {
+        self.inner.read_index.fetch_commit_index().await
     }
 
     /// Returns the Raft handle, for cluster operations and tests.
@@ -202,7 +202,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         self.inner.node
     }
 
-    pub fn directory(&self) -> &Directory {
+    pub fn directory(&self) -> &MemberDirectory {
         &self.inner.directory
     }
 
@@ -211,22 +211,22 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns the handle for leadership status and transfers.
-    pub fn lead(&self) -> &Leadership<RT> {
-        &self.inner.lead
+    pub fn leadership(&self) -> &Leadership<RT> {
+        &self.inner.leadership
     }
 
     /// Returns whether this node is serving: it is running, knows a leader with a quorum, accepts
     /// streams and is not isolated by a drill.
-    pub fn serves(&self) -> bool {
+    pub fn is_serving(&self) -> bool {
         if !self.has_quorum() {
             return false;
         }
         let metrics = self.inner.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let goes_on = metrics.running_state.is_ok() && !self.inner.state.is_closed();
-        let is_cut_off = self.inner.fence.standing().is_some();
+        let is_running = metrics.running_state.is_ok() && !self.inner.state.is_closed();
+        let is_cut_off = self.inner.fence.active().is_some();
         let knows_a_leader = metrics.current_leader.is_some();
-        goes_on && !is_cut_off && knows_a_leader && self.inner.streams.have_begun()
+        is_running && !is_cut_off && knows_a_leader && self.inner.streams.is_admitting()
     }
 
     /// Returns the fence that isolates this node during a drill.
@@ -249,8 +249,8 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns the peers' latest status reports: clocks, log positions and disks.
-    pub fn neighbours(&self) -> &PeerProbes {
-        &self.inner.neighbours
+    pub fn peer_probes(&self) -> &PeerProbes {
+        &self.inner.peer_probes
     }
 
     pub fn records(&self) -> &Arc<RecordStore> {
@@ -263,18 +263,18 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns the store of the last month's dashboard snapshots.
-    pub fn screens(&self) -> &Arc<ScreenStore> {
-        &self.inner.screens
+    pub fn dashboard_snapshots(&self) -> &Arc<ScreenStore> {
+        &self.inner.dashboard_snapshots
     }
 
     /// Returns the pending audit entries for reads of customer data.
-    pub(crate) fn traces(&self) -> &Arc<ReadAuditOutbox> {
-        &self.inner.traces
+    pub(crate) fn read_audit(&self) -> &Arc<ReadAuditOutbox> {
+        &self.inner.read_audit
     }
 
     /// Returns this node's estimate of the current log time.
     pub fn now(&self) -> LogTime {
-        self.inner.clock.reading()
+        self.inner.clock.estimate()
     }
 
     /// Returns this node's wall-clock time in milliseconds since the Unix epoch.
@@ -285,7 +285,7 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// Returns log time as this node would set it from its own wall clock, without a quorum.
     pub(crate) fn local_log_time(&self) -> LogTime {
         let clock = &self.inner.clock;
-        clock.correction(clock.wall_ms()).unwrap_or_else(|| clock.reading())
+        clock.correction(clock.wall_ms()).unwrap_or_else(|| clock.estimate())
     }
 
     pub(crate) fn shutdown(&self) -> &Shutdown {
@@ -293,29 +293,33 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns the current command backlog.
-    pub fn load(&self) -> Load {
-        let Inner { inbox, places, places_max, .. } = &*self.inner;
+    pub fn backlog(&self) -> CommandBacklog {
+        let NodeInner { inbox, batch_permits, batch_permits_max, .. } = &*self.inner;
         let (commands, bytes) = inbox.load();
-        Load { commands, bytes, batches: places_max.saturating_sub(places.available_permits()) }
+        CommandBacklog {
+            commands,
+            bytes,
+            batches: batch_permits_max.saturating_sub(batch_permits.available_permits()),
+        }
     }
 
     /// Returns outcome counters for the commands received by this node.
-    pub fn commands(&self) -> &SubmitStats {
-        self.inner.router.tally()
+    pub fn submit_stats(&self) -> &SubmitStats {
+        self.inner.router.stats()
     }
 
-    pub fn rpc(&self) -> &RpcStats {
+    pub fn rpc_stats(&self) -> &RpcStats {
         &self.inner.rpc
     }
 
     /// Waits until this node fails or stops, and returns the reason.
-    pub async fn failed(&self) -> String {
+    pub async fn wait_for_failure(&self) -> String {
         // Watch only the server metrics: the full metrics change with every entry and would keep
         // waking this task's thread.
         let mut roles = self.inner.raft.server_metrics();
         loop {
             let fatal = self.inner.raft.metrics().borrow_watched().running_state.clone().err();
-            match (fatal, self.inner.state.halted()) {
+            match (fatal, self.inner.state.halt_reason()) {
                 (_, Some(halt)) => return halt.to_string(),
                 (Some(Fatal::Stopped), None) => return "the node was stopped".to_owned(),
                 (Some(fatal), None) => return fatal.to_string(),
@@ -335,7 +339,7 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// and leaves the disk ready for a restart.
     pub async fn stop(&self) {
         if self.inner.raft.as_leader().is_ok()
-            && let Some(to) = self.inner.lead.successor()
+            && let Some(to) = self.inner.leadership.successor()
         {
             // Shut down even if the transfer fails.
             let _ = self.transfer_leadership_to(to).await;
@@ -347,8 +351,8 @@ impl<RT: AsyncRuntime> Node<RT> {
         // End watches while their connections are still open.
         self.inner.state.close();
         RT::sleep(POLL_INTERVAL).await;
-        self.inner.shutdown.pull();
-        let _ = RT::timeout(ISLAND_STOP_TIMEOUT, self.inner.shutdown.released()).await;
+        self.inner.shutdown.trigger();
+        let _ = RT::timeout(ISLAND_STOP_TIMEOUT, self.inner.shutdown.wait_released()).await;
         if let Err(error) = self.inner.raft.shutdown().await {
             tracing::error!(%error, "Raft shutdown failed");
         }
@@ -356,8 +360,8 @@ impl<RT: AsyncRuntime> Node<RT> {
 
     /// Waits until no command is queued or in flight.
     async fn wait_until_idle(&self) {
-        let Inner { inbox, places, places_max, .. } = &*self.inner;
-        while !inbox.is_empty() || places.available_permits() < *places_max {
+        let NodeInner { inbox, batch_permits, batch_permits_max, .. } = &*self.inner;
+        while !inbox.is_empty() || batch_permits.available_permits() < *batch_permits_max {
             RT::sleep(POLL_INTERVAL).await;
         }
         // Allow time for the answers to be sent.
@@ -367,6 +371,6 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// Transfers leadership, blocking writes in the meantime. Returns whether this node's
     /// leadership ended within one second.
     pub async fn transfer_leadership_to(&self, to: NodeId) -> bool {
-        self.inner.lead.hand_over(to, SHUTDOWN_STEP_TIMEOUT).await
+        self.inner.leadership.transfer_to(to, SHUTDOWN_STEP_TIMEOUT).await
     }
 }

@@ -43,16 +43,19 @@ pub fn contain_panic<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
 ///
 /// The hook calls `end_log`, then prints the panic message and `last_words` to standard error. If
 /// the output blocks, the process exits after a timeout.
-pub fn install_panic_hook(end_log: fn(), last_words: impl Fn() -> String + Send + Sync + 'static) {
-    let tell = panic::take_hook();
+pub fn install_panic_hook(
+    end_log: fn(),
+    final_message: impl Fn() -> String + Send + Sync + 'static,
+) {
+    let previous_hook = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
         if is_contained() {
-            return tell(panic);
+            return previous_hook(panic);
         }
         exit_after_timeout(EXIT_CODE);
         end_log();
-        tell(panic);
-        eprintln!("{}", last_words());
+        previous_hook(panic);
+        eprintln!("{}", final_message());
         std::process::exit(EXIT_CODE);
     }));
 }

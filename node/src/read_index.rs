@@ -7,8 +7,8 @@ use openraft::raft::ReadPolicy;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::read_index_response::Result as Answer;
 
-use crate::peers::{Directory, Peers};
-use crate::replica::{Raft, State, View};
+use crate::peers::{MemberDirectory, Peers};
+use crate::replica::{Raft, ReplicaState, StateView};
 use crate::submit::COMMAND_DEADLINE;
 
 /// An error returned when a linearizable read is not currently possible. The caller may retry.
@@ -31,8 +31,8 @@ pub enum ReadError {
 /// Brings this node's state up to date for a linearizable read.
 pub struct ReadIndex<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
-    pub state: State,
-    pub directory: Directory,
+    pub state: ReplicaState,
+    pub directory: MemberDirectory,
     pub peers: Peers<RT>,
 }
 
@@ -43,11 +43,11 @@ impl<RT: AsyncRuntime> ReadIndex<RT> {
     /// # Errors
     ///
     /// Returns a [`ReadError`] if the node cannot catch up. Local reads remain possible.
-    pub async fn catch_up(&self) -> Result<View<'_>, ReadError> {
-        if self.state.halted().is_some() {
+    pub async fn catch_up(&self) -> Result<StateView<'_>, ReadError> {
+        if self.state.halt_reason().is_some() {
             return Err(ReadError::Halted);
         }
-        let index = self.committed().await?;
+        let index = self.fetch_commit_index().await?;
         match RT::timeout(COMMAND_DEADLINE, self.state.wait_applied(index)).await {
             Ok(Ok(())) => Ok(self.state.view()),
             Ok(Err(_)) | Err(_) => Err(ReadError::Behind),
@@ -59,7 +59,7 @@ impl<RT: AsyncRuntime> ReadIndex<RT> {
     /// # Errors
     ///
     /// Returns [`ReadError::NoLeader`] if no leader confirms it in time.
-    pub async fn committed(&self) -> Result<u64, ReadError> {
+    pub async fn fetch_commit_index(&self) -> Result<u64, ReadError> {
         if self.raft.as_leader().is_ok() {
             let read = self.raft.get_read_log_id(ReadPolicy::ReadIndex).await;
             return read.map(|(read, _)| read.log_id().index).map_err(|_| ReadError::NoLeader);

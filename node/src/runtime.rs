@@ -94,9 +94,9 @@ mod tests {
 
     #[tokio::test]
     async fn blocking_work_runs_without_being_awaited() {
-        let (done, told) = mpsc::channel();
+        let (done, finished) = mpsc::channel();
         drop(TokioRuntime::spawn_blocking(move || done.send(7)));
-        assert_eq!(told.recv(), Ok(7));
+        assert_eq!(finished.recv(), Ok(7));
         assert_eq!(TokioRuntime::spawn_blocking(|| 8).await.unwrap(), 8);
     }
 }

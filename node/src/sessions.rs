@@ -16,10 +16,10 @@ use openraft_rt::AsyncRuntime;
 use rand::RngExt;
 use tonic::Status;
 
+use crate::environment::WallClock;
 use crate::identity::sha256;
 use crate::node::Node;
-use crate::rpc::{Caller, Proof, not_done};
-use crate::seams::WallClock;
+use crate::rpc::{Caller, CallerCredential, not_started};
 
 /// The prefix of per-call session secrets, which makes them recognisable to people and secret
 /// scanners.
@@ -58,7 +58,7 @@ pub fn is_secret(secret: &[u8]) -> bool {
 }
 
 /// Returns the hash of a secret, as stored in the state.
-pub fn key_of(secret: &[u8]) -> PublicKey {
+pub fn hash_secret(secret: &[u8]) -> PublicKey {
     PublicKey::of_session(sha256(&[secret]))
 }
 
@@ -90,12 +90,12 @@ impl<RT: AsyncRuntime> Sessions<RT> {
 
     /// Returns the owner and remaining lifetime of a session or other key, according to the local
     /// state.
-    pub fn known(&self, key: &PublicKey) -> Option<(Caller, Duration)> {
+    pub fn find_local(&self, key: &PublicKey) -> Option<(Caller, Duration)> {
         let view = self.node.state().view();
         let now = self.now(view.centre());
         let (principal, until) = view.centre().owner_of(key, now)?;
         let left = until.map_or(SESSION_MAX, |until| until.since(now));
-        let caller = Caller::new(principal.clone(), Proof::Key(key.clone()));
+        let caller = Caller::new(principal.clone(), CallerCredential::Key(key.clone()));
         Some((caller, Duration::from_millis(left.0)))
     }
 
@@ -106,7 +106,7 @@ impl<RT: AsyncRuntime> Sessions<RT> {
     /// Returns `UNAUTHENTICATED` if the session has ended, or `UNAVAILABLE` if it is unknown
     /// locally and no quorum is available to confirm that.
     pub async fn find(&self, key: &PublicKey) -> Result<(Caller, Duration), Status> {
-        if let Some(found) = self.known(key) {
+        if let Some(found) = self.find_local(key) {
             return Ok(found);
         }
         // The session may have just been created on another node, or this node may have just
@@ -114,7 +114,7 @@ impl<RT: AsyncRuntime> Sessions<RT> {
         let is_current = RT::timeout(QUORUM_READ_TIMEOUT, self.node.catch_up())
             .await
             .is_ok_and(|view| view.is_ok());
-        self.known(key).ok_or_else(|| match is_current {
+        self.find_local(key).ok_or_else(|| match is_current {
             true => Status::unauthenticated("this session has ended"),
             false => unconfirmed_session_status(),
         })
@@ -123,5 +123,5 @@ impl<RT: AsyncRuntime> Sessions<RT> {
 
 /// Returns the status for a call whose session has not been confirmed by a quorum.
 pub fn unconfirmed_session_status() -> Status {
-    not_done("cannot validate the session without a quorum; try again")
+    not_started("cannot validate the session without a quorum; try again")
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::config::{ConfigError, NodeConfig};
 use crate::explain::{Explain, Explanation};
 use crate::founding::{
-    BOOTSTRAP_DONE_FILE, BootstrapConfig, CONFIG_FILE, FOUNDING_FILE, IDENTITY_FILE,
+    BOOTSTRAP_DONE_FILE, BOOTSTRAP_FILE, BootstrapConfig, CONFIG_FILE, IDENTITY_FILE,
 };
 use crate::identity::{Identity, IdentityError};
 use crate::joining::{JOINED_FILE, JoinedRecord};
@@ -14,12 +14,12 @@ use language::tr;
 
 /// The contents of a node's data directory.
 #[derive(Debug)]
-pub struct Setup {
+pub struct NodeSetup {
     pub folder: PathBuf,
     pub config: NodeConfig,
     pub identity: Identity,
     /// The bootstrap configuration, if this node has yet to bootstrap the cluster.
-    pub founding: Option<BootstrapConfig>,
+    pub bootstrap: Option<BootstrapConfig>,
     /// The members learnt when joining, if this is not a bootstrap node.
     pub joined: Option<JoinedRecord>,
 }
@@ -68,27 +68,27 @@ fn none_if_missing<T>(read: Result<T, ConfigError>) -> Result<Option<T>, ConfigE
     }
 }
 
-impl Setup {
+impl NodeSetup {
     /// Reads `node.toml`, `node.identity` and, if present, `founding.toml` and `joined.toml`.
     ///
     /// Checks that the files are consistent and that peers would accept the identity at `now_ms`,
     /// in milliseconds since the Unix epoch.
-    pub fn load(folder: &Path, now_ms: u64) -> Result<Self, SetupError> {
-        let config = NodeConfig::load(&folder.join(CONFIG_FILE))?;
-        let identity = Identity::load(&folder.join(IDENTITY_FILE))?;
+    pub fn load(dir: &Path, now_ms: u64) -> Result<Self, SetupError> {
+        let config = NodeConfig::load(&dir.join(CONFIG_FILE))?;
+        let identity = Identity::load(&dir.join(IDENTITY_FILE))?;
         identity.check(now_ms)?;
-        let founding = none_if_missing(BootstrapConfig::load(&folder.join(FOUNDING_FILE)))?;
-        if founding.is_some() && folder.join(BOOTSTRAP_DONE_FILE).exists() {
+        let bootstrap = none_if_missing(BootstrapConfig::load(&dir.join(BOOTSTRAP_FILE)))?;
+        if bootstrap.is_some() && dir.join(BOOTSTRAP_DONE_FILE).exists() {
             return Err(SetupError::AlreadyBootstrapped);
         }
-        let joined = none_if_missing(JoinedRecord::load(&folder.join(JOINED_FILE)))?;
-        let setup = Self { folder: folder.to_owned(), config, identity, founding, joined };
+        let joined = none_if_missing(JoinedRecord::load(&dir.join(JOINED_FILE)))?;
+        let setup = Self { folder: dir.to_owned(), config, identity, bootstrap, joined };
         setup.check()?;
         Ok(setup)
     }
 
     fn check(&self) -> Result<(), SetupError> {
-        let Self { config, identity, founding, .. } = self;
+        let Self { config, identity, bootstrap, .. } = self;
         let node = config.node.0;
         let refused = |what| Err(SetupError::Mismatch { what });
         if identity.node() != Some(config.node) {
@@ -103,15 +103,15 @@ impl Setup {
         {
             return refused(tr!("node-files-joined-mismatch", node));
         }
-        let Some(founding) = founding else { return Ok(()) };
-        if founding.cluster != identity.cluster() {
+        let Some(bootstrap) = bootstrap else { return Ok(()) };
+        if bootstrap.cluster != identity.cluster() {
             return refused(tr!(
                 "node-files-cluster-mismatch",
-                cluster = founding.cluster,
+                cluster = bootstrap.cluster,
                 another = identity.cluster()
             ));
         }
-        let Some(founder) = founding.member(config.node) else {
+        let Some(founder) = bootstrap.member(config.node) else {
             return refused(tr!("node-files-node-unlisted", node));
         };
         // The address may change after bootstrap, but a disk's site cannot.

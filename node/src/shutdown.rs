@@ -15,10 +15,10 @@ pub struct Shutdown {
 
 #[derive(Debug, Default)]
 struct Shared {
-    has_come: AtomicBool,
+    is_triggered: AtomicBool,
     waiters: Notify,
     /// Number of outstanding `ShutdownGuard` guards.
-    held_up: AtomicUsize,
+    guards: AtomicUsize,
     released: Notify,
 }
 
@@ -27,20 +27,20 @@ pub struct ShutdownGuard(Shutdown);
 
 impl Drop for ShutdownGuard {
     fn drop(&mut self) {
-        self.0.shared.held_up.fetch_sub(1, Ordering::AcqRel);
+        self.0.shared.guards.fetch_sub(1, Ordering::AcqRel);
         self.0.shared.released.notify_waiters();
     }
 }
 
 impl Shutdown {
-    pub fn pull(&self) {
-        self.shared.has_come.store(true, Ordering::Release);
+    pub fn trigger(&self) {
+        self.shared.is_triggered.store(true, Ordering::Release);
         self.shared.waiters.notify_waiters();
     }
 
     /// Returns whether shutdown has begun.
-    pub fn has_come(&self) -> bool {
-        self.shared.has_come.load(Ordering::Acquire)
+    pub fn is_triggered(&self) -> bool {
+        self.shared.is_triggered.load(Ordering::Acquire)
     }
 
     /// Waits until shutdown begins.
@@ -48,7 +48,7 @@ impl Shutdown {
         let mut notified = pin!(self.shared.waiters.notified());
         // Register before reading the flag, so that a concurrent signal is not missed.
         notified.as_mut().enable();
-        if !self.has_come() {
+        if !self.is_triggered() {
             notified.await;
         }
     }
@@ -56,16 +56,16 @@ impl Shutdown {
     /// Returns a guard that delays the node's exit, for work that must finish after shutdown has
     /// begun.
     pub fn delay_exit(&self) -> ShutdownGuard {
-        self.shared.held_up.fetch_add(1, Ordering::AcqRel);
+        self.shared.guards.fetch_add(1, Ordering::AcqRel);
         ShutdownGuard(self.clone())
     }
 
     /// Waits until all `ShutdownGuard` guards have been dropped.
-    pub async fn released(&self) {
+    pub async fn wait_released(&self) {
         loop {
             let mut released = pin!(self.shared.released.notified());
             released.as_mut().enable();
-            if self.shared.held_up.load(Ordering::Acquire) == 0 {
+            if self.shared.guards.load(Ordering::Acquire) == 0 {
                 return;
             }
             released.await;
@@ -73,7 +73,7 @@ impl Shutdown {
     }
 
     /// Wraps `work` so that it is cancelled at shutdown.
-    pub fn ends<RT: AsyncRuntime>(
+    pub fn cancel_on_shutdown<RT: AsyncRuntime>(
         &self,
         work: impl Future<Output = ()> + Send + 'static,
     ) -> impl Future<Output = ()> + Send + 'static {

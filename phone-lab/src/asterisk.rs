@@ -53,7 +53,7 @@ const EMPTY_FILES: [&str; 9] = [
 ];
 
 /// Returns the reason why Asterisk is unavailable on this machine, if it is.
-pub(crate) fn missing() -> Option<String> {
+pub(crate) fn unavailable_reason() -> Option<String> {
     let root = root();
     (!root.exists()).then(|| format!("there is no {}: .ci/install gets it", root.display()))
 }
@@ -64,7 +64,7 @@ pub(crate) fn missing_package_reason() -> Option<String> {
 }
 
 fn root() -> PathBuf {
-    test_support::cache().join("asterisk")
+    test_support::cache_dir().join("asterisk")
 }
 
 /// Extracts the configuration documentation, without which modules do not load. Parsing the rest
@@ -79,12 +79,12 @@ fn documentation() -> io::Result<String> {
 }
 
 /// Removes old directories left behind by killed tests.
-fn remove_stale_dirs(folders: &Path) {
+fn remove_stale_dirs(dirs: &Path) {
     const STALE_DIR_AGE: Duration = Duration::from_secs(24 * 3600);
-    for folder in fs::read_dir(folders).into_iter().flatten().flatten() {
-        let changed = folder.metadata().and_then(|found| found.modified());
+    for dir in fs::read_dir(dirs).into_iter().flatten().flatten() {
+        let changed = dir.metadata().and_then(|found| found.modified());
         if changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > STALE_DIR_AGE)) {
-            let _ = fs::remove_dir_all(folder.path()); // Another test may be removing it too.
+            let _ = fs::remove_dir_all(dir.path()); // Another test may be removing it too.
         }
     }
 }
@@ -99,7 +99,7 @@ pub struct Config {
     name: String,
     network: u8,
     music: String,
-    sounds: Vec<(String, Duration)>,
+    prompts: Vec<(String, Duration)>,
     phones: Vec<String>,
     files: BTreeMap<String, String>,
 }
@@ -111,7 +111,7 @@ impl Config {
             name: name.to_owned(),
             network,
             music: "music".into(),
-            sounds: Vec::new(),
+            prompts: Vec::new(),
             phones: Vec::new(),
             files: BTreeMap::new(),
         };
@@ -199,7 +199,7 @@ impl Config {
 
     /// Adds a trunk to another site's Asterisk, whose phones are then reachable as
     /// `PJSIP/PHONE@CITY`.
-    pub fn city(self, name: &str, network: u8) -> Self {
+    pub fn trunk_to_site(self, name: &str, network: u8) -> Self {
         self.append(
             "pjsip.conf",
             &format!(
@@ -218,8 +218,8 @@ impl Config {
     }
 
     /// Adds a prompt, such as `queue-thankyou` or `digits/1`. Its name is also its voice.
-    pub fn sound(mut self, name: &str, length: Duration) -> Self {
-        self.sounds.push((name.into(), length));
+    pub fn prompt(mut self, name: &str, length: Duration) -> Self {
+        self.prompts.push((name.into(), length));
         self
     }
 
@@ -236,7 +236,7 @@ impl Config {
     /// # Panics
     ///
     /// Panics if the file does not contain `from`.
-    pub fn change(mut self, file: &str, from: &str, to: &str) -> Self {
+    pub fn substitute(mut self, file: &str, from: &str, to: &str) -> Self {
         let whole = self.files.entry(file.into()).or_default();
         assert!(whole.contains(from), "{file} has no {from}");
         *whole = whole.replace(from, to);
@@ -244,7 +244,7 @@ impl Config {
     }
 
     /// Replaces a whole configuration file.
-    pub fn replace(mut self, file: &str, text: impl Into<String>) -> Self {
+    pub fn replace_file(mut self, file: &str, text: impl Into<String>) -> Self {
         self.files.insert(file.into(), text.into());
         self
     }
@@ -253,7 +253,7 @@ impl Config {
 /// A running Asterisk, killed on drop. Its log is printed if the test fails.
 pub struct Asterisk {
     config: Config,
-    folder: TempDir,
+    dir: TempDir,
     process: Option<Child>,
     callers: AtomicU8,
 }
@@ -266,60 +266,57 @@ impl Asterisk {
     /// Panics if Asterisk fails to boot.
     pub fn start(config: Config) -> Self {
         let mut asterisk = Self::set_up(config);
-        asterisk.start_again();
+        asterisk.boot();
         asterisk
     }
 
-    /// Writes an Asterisk's files without starting it. Use [`Self::start_again`] to start it.
+    /// Writes an Asterisk's files without starting it. Use [`Self::boot`] to start it.
     ///
     /// # Panics
     ///
     /// Panics if the cache is not writable.
     pub fn set_up(config: Config) -> Self {
-        let folders = root().join("tmp");
-        remove_stale_dirs(&folders);
-        let folder = TempDir::with_prefix_in("lab-", folders).expect("the cache is writable");
+        let dirs = root().join("tmp");
+        remove_stale_dirs(&dirs);
+        let dir = TempDir::with_prefix_in("lab-", dirs).expect("the cache is writable");
         let asterisk =
-            Self { config, folder, process: None, callers: AtomicU8::new(FIRST_CALLER_HOST) };
+            Self { config, dir, process: None, callers: AtomicU8::new(FIRST_CALLER_HOST) };
         asterisk.write_files().expect("the cache is writable");
         asterisk
     }
 
     fn write_files(&self) -> io::Result<()> {
-        let folder = self.folder.path();
+        let dir = self.dir.path();
         let data = ["data/documentation", "data/sounds/en"];
         for name in ["etc", "run", "log", "spool/recording", "lib", "music"].iter().chain(&data) {
-            fs::create_dir_all(folder.join(name))?;
+            fs::create_dir_all(dir.join(name))?;
         }
         for name in ["documentation/appdocsxml.xslt", "rest-api"] {
-            symlink(Path::new("/usr/share/asterisk").join(name), folder.join("data").join(name))?;
+            symlink(Path::new("/usr/share/asterisk").join(name), dir.join("data").join(name))?;
         }
-        fs::write(folder.join("data/documentation/core-en_US.xml"), documentation()?)?;
+        fs::write(dir.join("data/documentation/core-en_US.xml"), documentation()?)?;
         for (file, text) in &self.config.files {
-            fs::write(
-                folder.join("etc").join(file),
-                text.replace("FOLDER", &self.chroot_path("")),
-            )?;
+            fs::write(dir.join("etc").join(file), text.replace("FOLDER", &self.chroot_path("")))?;
         }
         fs::write(
-            folder.join("music/music.ulaw"),
-            audio::file(&self.config.music, Duration::from_secs(10)),
+            dir.join("music/music.ulaw"),
+            audio::ulaw_file(&self.config.music, Duration::from_secs(10)),
         )?;
-        for (name, length) in &self.config.sounds {
-            let file = folder.join("data/sounds/en").join(format!("{name}.ulaw"));
-            fs::create_dir_all(file.parent().unwrap_or(folder))?;
-            fs::write(file, audio::file(name, *length))?;
+        for (name, length) in &self.config.prompts {
+            let file = dir.join("data/sounds/en").join(format!("{name}.ulaw"));
+            fs::create_dir_all(file.parent().unwrap_or(dir))?;
+            fs::write(file, audio::ulaw_file(name, *length))?;
         }
         Ok(())
     }
 
     /// Returns a path as seen inside the chroot.
     fn chroot_path(&self, path: &str) -> String {
-        let folder = self.folder.path().file_name().unwrap_or_default().to_string_lossy();
-        format!("/tmp/{folder}{path}")
+        let dir = self.dir.path().file_name().unwrap_or_default().to_string_lossy();
+        format!("/tmp/{dir}{path}")
     }
 
-    fn program(&self) -> Command {
+    fn command(&self) -> Command {
         let mut program = Command::new("chroot");
         program.arg(root()).args([
             "/usr/sbin/asterisk",
@@ -336,21 +333,21 @@ impl Asterisk {
     /// # Panics
     ///
     /// Panics if Asterisk fails to boot.
-    pub fn start_again(&mut self) {
+    pub fn boot(&mut self) {
         assert!(self.process.is_none(), "{} is already running", self.config.name);
         let console =
-            File::create(self.folder.path().join("log/console")).expect("a file for the console");
-        let socket = self.folder.path().join("run/asterisk.ctl");
+            File::create(self.dir.path().join("log/console")).expect("a file for the console");
+        let socket = self.dir.path().join("run/asterisk.ctl");
         let _ = fs::remove_file(&socket); // A killed instance leaves its socket behind.
-        let mut start = self.program();
+        let mut start = self.command();
         start.arg("-f").stdout(console.try_clone().expect("a second handle")).stderr(console);
         self.process = Some(start.spawn().expect("chroot"));
-        let began = Instant::now();
+        let started = Instant::now();
         // The first command that reaches Asterisk blocks until startup is complete.
         while !socket.exists() || !self.cli("core waitfullybooted").contains("fully booted") {
             let ended = self.process.as_mut().and_then(|process| process.try_wait().ok().flatten());
             assert!(
-                ended.is_none() && began.elapsed() < BOOT_TIMEOUT,
+                ended.is_none() && started.elapsed() < BOOT_TIMEOUT,
                 "{} failed to boot: {ended:?}",
                 self.config.name
             );
@@ -360,7 +357,7 @@ impl Asterisk {
 
     /// Runs an Asterisk CLI command, such as `core show channels`, and returns its output.
     pub fn cli(&self, command: &str) -> String {
-        let output = self.program().args(["-rx", command]).output().expect("chroot");
+        let output = self.command().args(["-rx", command]).output().expect("chroot");
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
@@ -369,19 +366,19 @@ impl Asterisk {
     /// # Panics
     ///
     /// Panics if the cache is not writable.
-    pub fn console(&self) -> PathBuf {
-        let folder = self.folder.path().join("bin");
-        fs::create_dir_all(&folder).expect("the cache is writable");
+    pub fn cli_dir(&self) -> PathBuf {
+        let dir = self.dir.path().join("bin");
+        fs::create_dir_all(&dir).expect("the cache is writable");
         let (root, config) = (root(), self.chroot_path("/etc/asterisk.conf"));
         let text = format!(
             "#!/bin/sh\nexec chroot {} /usr/sbin/asterisk -C {config} \"$@\"\n",
             root.display()
         );
-        let program = folder.join("asterisk");
+        let program = dir.join("asterisk");
         fs::write(&program, text).expect("the cache is writable");
         fs::set_permissions(&program, Permissions::from_mode(0o755))
             .expect("the test owns the resource");
-        folder
+        dir
     }
 
     /// Edits a configuration file of the running Asterisk and reloads `module`.
@@ -389,8 +386,8 @@ impl Asterisk {
     /// # Panics
     ///
     /// Panics if the file does not contain `from`.
-    pub fn change(&self, file: &str, from: &str, to: &str, module: &str) {
-        let path = self.folder.path().join("etc").join(file);
+    pub fn edit_config(&self, file: &str, from: &str, to: &str, module: &str) {
+        let path = self.dir.path().join("etc").join(file);
         let text = fs::read_to_string(&path).expect("a configuration file");
         assert!(text.contains(from), "{file} has no {from}");
         fs::write(&path, text.replace(from, to)).expect("writable");
@@ -407,7 +404,7 @@ impl Asterisk {
         /// still fail shortly afterwards.
         const SUCCESSES_MIN: usize = 10;
 
-        let began = Instant::now();
+        let started = Instant::now();
         let mut answers = 0;
         while answers < SUCCESSES_MIN {
             let contacts = self.cli("pjsip show contacts");
@@ -417,7 +414,7 @@ impl Asterisk {
             }
             answers = 0;
             assert!(
-                began.elapsed() < BOOT_TIMEOUT,
+                started.elapsed() < BOOT_TIMEOUT,
                 "{} cannot reach {name}:\n{contacts}",
                 self.config.name
             );
@@ -432,9 +429,9 @@ impl Asterisk {
     ///
     /// Panics on timeout.
     pub fn until_unreachable(&self, name: &str) {
-        let began = Instant::now();
+        let started = Instant::now();
         while !has_status(&self.cli("pjsip show contacts"), name, "Unavail") {
-            assert!(began.elapsed() < BOOT_TIMEOUT, "{} still reaches {name}", self.config.name);
+            assert!(started.elapsed() < BOOT_TIMEOUT, "{} still reaches {name}", self.config.name);
             thread::sleep(POLL_INTERVAL);
         }
     }
@@ -444,12 +441,12 @@ impl Asterisk {
     /// # Panics
     ///
     /// Panics on timeout.
-    pub fn until_logs(&self, text: &str) {
-        let began = Instant::now();
-        while !fs::read_to_string(self.folder.path().join("log/full"))
+    pub fn wait_for_log(&self, text: &str) {
+        let started = Instant::now();
+        while !fs::read_to_string(self.dir.path().join("log/full"))
             .is_ok_and(|log| log.contains(text))
         {
-            assert!(began.elapsed() < BOOT_TIMEOUT, "{} did not log {text}", self.config.name);
+            assert!(started.elapsed() < BOOT_TIMEOUT, "{} did not log {text}", self.config.name);
             thread::sleep(POLL_INTERVAL);
         }
     }
@@ -487,39 +484,43 @@ impl Asterisk {
     pub fn phone(&self, name: &str) -> Phone {
         let number = self.config.phones.iter().position(|phone| phone == name);
         let number = number.unwrap_or_else(|| panic!("{} has no phone {name}", self.config.name));
-        Phone::new(name, self.config.address(FIRST_PHONE_HOST + number as u8), self.sip())
+        Phone::new(name, self.config.address(FIRST_PHONE_HOST + number as u8), self.sip_address())
     }
 
     /// Switches on a PSTN phone. The first one also receives the calls to all external numbers.
     pub fn caller(&self, name: &str) -> Phone {
-        Phone::new(name, self.config.address(self.callers.fetch_add(1, Relaxed)), self.sip())
+        Phone::new(
+            name,
+            self.config.address(self.callers.fetch_add(1, Relaxed)),
+            self.sip_address(),
+        )
     }
 
     /// Returns the SIP address.
-    pub fn sip(&self) -> SocketAddr {
+    pub fn sip_address(&self) -> SocketAddr {
         SocketAddr::new(self.config.address(10), 5060)
     }
 
     /// Returns the ARI address. The user is `quorumcall` and the password is `lab-only`.
-    pub fn ari(&self) -> SocketAddr {
+    pub fn ari_address(&self) -> SocketAddr {
         SocketAddr::new(self.config.address(10), 8088)
     }
 
     /// Returns the configuration directory.
     pub fn config_dir(&self) -> PathBuf {
-        self.folder.path().join("etc")
+        self.dir.path().join("etc")
     }
 
     /// Returns the recordings directory.
-    pub fn recordings(&self) -> PathBuf {
-        self.folder.path().join("spool/recording")
+    pub fn recordings_dir(&self) -> PathBuf {
+        self.dir.path().join("spool/recording")
     }
 
     /// Returns the last lines of the Asterisk logs.
     pub fn log(&self) -> String {
         let mut text = String::new();
         for file in ["console", "full"] {
-            let log = fs::read(self.folder.path().join("log").join(file)).unwrap_or_default();
+            let log = fs::read(self.dir.path().join("log").join(file)).unwrap_or_default();
             let log = String::from_utf8_lossy(&log);
             // Skip warnings about the documentation that was stripped.
             let lines: Vec<_> = log.lines().filter(|line| !line.contains(" xmldoc.c: ")).collect();

@@ -14,7 +14,7 @@ use std::{fs, io};
 use tokio::sync::Notify;
 
 /// Samples per packet: 20 ms at 8 kHz.
-pub(crate) const SAMPLES: usize = 160;
+pub(crate) const SAMPLES_PER_PACKET: usize = 160;
 /// Spacing between tones: one period per packet.
 const STEP_HZ: usize = 50;
 /// Tones used by single-tone voices: 300 to 1,750 Hz.
@@ -29,7 +29,7 @@ const DETECTION_THRESHOLD: f32 = 1000.0;
 /// a transition contains parts of both sounds.
 const AGREEING_PACKETS_MIN: usize = 3;
 /// A packet of silence.
-const SILENT_PACKET: [u8; SAMPLES] = [0xff; SAMPLES];
+const SILENT_PACKET: [u8; SAMPLES_PER_PACKET] = [0xff; SAMPLES_PER_PACKET];
 /// Time without packets after which a stream counts as silent.
 const SILENCE_TIMEOUT: Duration = Duration::from_millis(300);
 
@@ -61,10 +61,10 @@ fn tones(voice: usize) -> Tones {
 }
 
 /// Returns one packet of the voice `name`.
-pub(crate) fn voice(name: &str) -> [u8; SAMPLES] {
+pub(crate) fn voice_packet(name: &str) -> [u8; SAMPLES_PER_PACKET] {
     let mut voices = VOICES.lock().unwrap_or_else(PoisonError::into_inner);
-    let known = voices.iter().find(|(known, _)| known == name).map(|(_, tones)| *tones);
-    let tones = known.unwrap_or_else(|| {
+    let candidate = voices.iter().find(|(candidate, _)| candidate == name).map(|(_, tones)| *tones);
+    let tones = candidate.unwrap_or_else(|| {
         let tones = tones(voices.len());
         voices.push((name.to_owned(), tones));
         tones
@@ -72,14 +72,16 @@ pub(crate) fn voice(name: &str) -> [u8; SAMPLES] {
     drop(voices);
     let each: Vec<_> = (0..PAIRED_TONES.end).filter(|tone| tones & (1 << tone) != 0).collect();
     std::array::from_fn(|sample| {
-        let level = |tone| (TAU * (tone * sample % SAMPLES) as f32 / SAMPLES as f32).sin();
+        let level = |tone| {
+            (TAU * (tone * sample % SAMPLES_PER_PACKET) as f32 / SAMPLES_PER_PACKET as f32).sin()
+        };
         let sum: f32 = each.iter().map(|&tone| level(tone)).sum();
         encode((sum * AMPLITUDE / each.len() as f32) as i16)
     })
 }
 
 /// Returns the audible tones in a packet.
-fn audible(samples: &[i16; SAMPLES]) -> Tones {
+fn audible_tones(samples: &[i16; SAMPLES_PER_PACKET]) -> Tones {
     let samples = samples.map(f32::from);
     let tones = (SINGLE_TONES.start..PAIRED_TONES.end)
         .filter(|&tone| tone_amplitude(&samples, tone) > DETECTION_THRESHOLD);
@@ -87,22 +89,23 @@ fn audible(samples: &[i16; SAMPLES]) -> Tones {
 }
 
 /// Returns the names of the voices contained in `audible`, in alphabetical order.
-fn names(audible: Tones) -> Vec<String> {
+fn voice_names(audible: Tones) -> Vec<String> {
     let voices = VOICES.lock().unwrap_or_else(PoisonError::into_inner);
-    let heard = voices.iter().filter(|(_, tones)| audible & tones == *tones);
-    let mut names: Vec<_> = heard.map(|(name, _)| name.clone()).collect();
+    let detected = voices.iter().filter(|(_, tones)| audible & tones == *tones);
+    let mut names: Vec<_> = detected.map(|(name, _)| name.clone()).collect();
     names.sort();
     names
 }
 
 /// Measures the amplitude of a tone with the Goertzel algorithm.
-fn tone_amplitude(samples: &[f32; SAMPLES], tone: usize) -> f32 {
-    let turn = 2.0 * (TAU * tone as f32 / SAMPLES as f32).cos();
+fn tone_amplitude(samples: &[f32; SAMPLES_PER_PACKET], tone: usize) -> f32 {
+    let turn = 2.0 * (TAU * tone as f32 / SAMPLES_PER_PACKET as f32).cos();
     let (mut last, mut before) = (0.0, 0.0);
     for sample in samples {
         (last, before) = (sample + turn * last - before, last);
     }
-    (last * last + before * before - turn * last * before).max(0.0).sqrt() * 2.0 / SAMPLES as f32
+    (last * last + before * before - turn * last * before).max(0.0).sqrt() * 2.0
+        / SAMPLES_PER_PACKET as f32
 }
 
 /// Bias added before taking the logarithm (ITU-T G.711, µ-law).
@@ -123,62 +126,68 @@ fn decode(byte: u8) -> i16 {
 }
 
 /// The bidirectional RTP stream of one call (RFC 3550), including DTMF (RFC 4733).
-pub(crate) struct Stream {
+pub(crate) struct RtpStream {
     /// The ID of the stream's call.
-    pub call: Arc<str>,
+    pub call_id: Arc<str>,
     /// Notified on every received packet.
-    pub news: Arc<Notify>,
+    pub notify: Arc<Notify>,
     /// Whether audio is sent. False while either side holds the call.
-    pub sends: bool,
+    pub is_sending: bool,
     /// Whether received audio is heard. False while this phone holds the call, although Asterisk
     /// keeps sending.
-    pub hears: bool,
+    pub is_receiving: bool,
     /// Whether the microphone is muted, so that silence is sent.
     pub mute: bool,
     /// Number of packets received.
     pub packets: u64,
     /// DTMF digits received.
-    pub keys: String,
-    voice: [u8; SAMPLES],
+    pub dtmf_digits: String,
+    voice: [u8; SAMPLES_PER_PACKET],
     /// The most recent packets, with their lazily computed tones.
-    heard: VecDeque<([u8; SAMPLES], Option<Tones>)>,
-    heard_at: Instant,
-    last_key: Option<u32>,
-    source: u32,
-    number: u16,
-    time: u32,
+    recent_packets: VecDeque<([u8; SAMPLES_PER_PACKET], Option<Tones>)>,
+    last_received_at: Instant,
+    last_dtmf_timestamp: Option<u32>,
+    ssrc: u32,
+    sequence_number: u16,
+    timestamp: u32,
     /// Pending DTMF digits, current one first, each with its duration in packets.
-    to_press: VecDeque<(u8, u16)>,
-    step: u16,
+    pending_dtmf: VecDeque<(u8, u16)>,
+    dtmf_step: u16,
 }
 
-impl Stream {
-    pub fn new(call: Arc<str>, news: Arc<Notify>, voice: [u8; SAMPLES], source: u32) -> Self {
+impl RtpStream {
+    pub fn new(
+        call_id: Arc<str>,
+        notify: Arc<Notify>,
+        voice: [u8; SAMPLES_PER_PACKET],
+        ssrc: u32,
+    ) -> Self {
         Self {
-            call,
-            news,
-            sends: true,
-            hears: true,
+            call_id,
+            notify,
+            is_sending: true,
+            is_receiving: true,
             mute: false,
             packets: 0,
-            keys: String::new(),
+            dtmf_digits: String::new(),
             voice,
-            heard: VecDeque::with_capacity(AGREEING_PACKETS_MIN),
-            heard_at: Instant::now(),
-            last_key: None,
-            source,
-            number: 0,
-            time: 0,
-            to_press: VecDeque::new(),
-            step: 0,
+            recent_packets: VecDeque::with_capacity(AGREEING_PACKETS_MIN),
+            last_received_at: Instant::now(),
+            last_dtmf_timestamp: None,
+            ssrc,
+            sequence_number: 0,
+            timestamp: 0,
+            pending_dtmf: VecDeque::new(),
+            dtmf_step: 0,
         }
     }
 
     /// Queues DTMF digits, each lasting `down` packets.
-    pub fn press(&mut self, keys: &str, down: u16) {
-        let code =
-            |key| DTMF_DIGITS.iter().position(|&known| known == key).expect("a valid DTMF digit");
-        self.to_press.extend(keys.bytes().map(|key| (code(key) as u8, down)));
+    pub fn queue_dtmf(&mut self, keys: &str, down: u16) {
+        let code = |key| {
+            DTMF_DIGITS.iter().position(|&candidate| candidate == key).expect("a valid DTMF digit")
+        };
+        self.pending_dtmf.extend(keys.bytes().map(|key| (code(key) as u8, down)));
     }
 
     /// Returns the packet to send in this 20 ms interval, if any.
@@ -188,27 +197,28 @@ impl Stream {
         /// Gap between digits, in packets.
         const DTMF_GAP_PACKETS: u16 = 4;
 
-        if let Some(&(key, down)) = self.to_press.front() {
-            let (step, all) = (self.step, down + DTMF_END_PACKETS);
-            self.step += 1;
+        if let Some(&(key, down)) = self.pending_dtmf.front() {
+            let (step, all) = (self.dtmf_step, down + DTMF_END_PACKETS);
+            self.dtmf_step += 1;
             if step < all {
                 let mut packet = self.header(TELEPHONE_EVENT | if step == 0 { 0x80 } else { 0 });
                 let released = if step < down { 0 } else { 0x80 };
-                let duration = (step + 1).min(down) * SAMPLES as u16;
+                let duration = (step + 1).min(down) * SAMPLES_PER_PACKET as u16;
                 packet.extend([key, released | 10]);
                 packet.extend(duration.to_be_bytes());
                 return Some(packet);
             }
             if step == all + DTMF_GAP_PACKETS {
-                self.to_press.pop_front();
-                self.step = 0;
+                self.pending_dtmf.pop_front();
+                self.dtmf_step = 0;
             }
-            self.time =
-                self.time.wrapping_add(SAMPLES as u32 * if step == all { all.into() } else { 1 });
+            self.timestamp = self
+                .timestamp
+                .wrapping_add(SAMPLES_PER_PACKET as u32 * if step == all { all.into() } else { 1 });
             return None;
         }
-        self.time = self.time.wrapping_add(SAMPLES as u32);
-        self.sends.then(|| {
+        self.timestamp = self.timestamp.wrapping_add(SAMPLES_PER_PACKET as u32);
+        self.is_sending.then(|| {
             let mut packet = self.header(PCMU);
             packet.extend(if self.mute { SILENT_PACKET } else { self.voice });
             packet
@@ -216,67 +226,67 @@ impl Stream {
     }
 
     fn header(&mut self, kind: u8) -> Vec<u8> {
-        self.number = self.number.wrapping_add(1);
-        let mut packet = Vec::with_capacity(12 + SAMPLES);
+        self.sequence_number = self.sequence_number.wrapping_add(1);
+        let mut packet = Vec::with_capacity(12 + SAMPLES_PER_PACKET);
         packet.extend([0x80, kind]);
-        packet.extend(self.number.to_be_bytes());
-        packet.extend(self.time.to_be_bytes());
-        packet.extend(self.source.to_be_bytes());
+        packet.extend(self.sequence_number.to_be_bytes());
+        packet.extend(self.timestamp.to_be_bytes());
+        packet.extend(self.ssrc.to_be_bytes());
         packet
     }
 
     /// Processes a received packet.
-    pub fn take(&mut self, packet: &[u8]) {
+    pub fn on_packet(&mut self, packet: &[u8]) {
         let Some((header, payload)) = packet.split_first_chunk::<12>() else { return };
         match header[1] & 0x7f {
             PCMU => {
                 let Ok(sound) = payload.try_into() else { return };
                 // A packet usually equals the previous one, so reuse its tones.
                 let tones = self
-                    .heard
+                    .recent_packets
                     .front()
                     .filter(|(last, _)| *last == sound)
                     .and_then(|(_, tones)| *tones);
-                self.heard.truncate(AGREEING_PACKETS_MIN - 1);
-                self.heard.push_front((sound, tones));
-                self.heard_at = Instant::now();
+                self.recent_packets.truncate(AGREEING_PACKETS_MIN - 1);
+                self.recent_packets.push_front((sound, tones));
+                self.last_received_at = Instant::now();
                 self.packets += 1;
             }
             TELEPHONE_EVENT if payload.len() >= 4 && payload[1] & 0x80 != 0 => {
                 // The end of a digit is sent several times, always with the digit's start
                 // timestamp.
-                let began = u32::from_be_bytes([header[4], header[5], header[6], header[7]]);
-                if self.last_key.replace(began) != Some(began) {
-                    self.keys.extend(
+                let timestamp = u32::from_be_bytes([header[4], header[5], header[6], header[7]]);
+                if self.last_dtmf_timestamp.replace(timestamp) != Some(timestamp) {
+                    self.dtmf_digits.extend(
                         DTMF_DIGITS.get(usize::from(payload[0])).map(|&key| char::from(key)),
                     );
                 }
             }
             _ => return,
         }
-        self.news.notify_waiters();
+        self.notify.notify_waiters();
     }
 
     /// Returns the voices currently heard, or `None` during a transition between sounds.
-    pub fn heard(&mut self) -> Option<Vec<String>> {
-        if !self.hears || self.heard_at.elapsed() > SILENCE_TIMEOUT {
+    pub fn audible_voices(&mut self) -> Option<Vec<String>> {
+        if !self.is_receiving || self.last_received_at.elapsed() > SILENCE_TIMEOUT {
             return Some(Vec::new());
         }
-        if self.heard.len() < AGREEING_PACKETS_MIN {
+        if self.recent_packets.len() < AGREEING_PACKETS_MIN {
             return None;
         }
         let mut each = self
-            .heard
+            .recent_packets
             .iter_mut()
-            .map(|(sound, tones)| *tones.get_or_insert_with(|| audible(&sound.map(decode))));
+            .map(|(sound, tones)| *tones.get_or_insert_with(|| audible_tones(&sound.map(decode))));
         let first = each.next()?;
-        each.all(|other| other == first).then(|| names(first))
+        each.all(|other| other == first).then(|| voice_names(first))
     }
 }
 
 /// Returns the contents of an Asterisk `.ulaw` file with the voice `name` and the given length.
-pub(crate) fn file(name: &str, length: Duration) -> Vec<u8> {
-    voice(name).repeat((length.as_millis() as usize * STEP_HZ).div_ceil(1000))
+pub(crate) fn ulaw_file(name: &str, length: Duration) -> Vec<u8> {
+    voice_packet(name).repeat((length.as_millis() as usize * STEP_HZ).div_ceil(1000))
 }
 
 /// Returns the sequence of voices in a recording (8 kHz, 16-bit `.wav`).
@@ -287,7 +297,7 @@ pub(crate) fn file(name: &str, length: Duration) -> Vec<u8> {
 /// # Errors
 ///
 /// Returns an error if the file cannot be read.
-pub fn recorded(file: &Path) -> io::Result<Vec<String>> {
+pub fn recorded_voices(file: &Path) -> io::Result<Vec<String>> {
     /// Size of the WAV header that Asterisk writes.
     const HEADER_BYTES: usize = 44;
 
@@ -295,11 +305,11 @@ pub fn recorded(file: &Path) -> io::Result<Vec<String>> {
     let (samples, _) = file.get(HEADER_BYTES..).unwrap_or_default().as_chunks::<2>();
     let samples: Vec<_> = samples.iter().copied().map(i16::from_le_bytes).collect();
     let (packets, _) = samples.as_chunks();
-    let heard: Vec<_> = packets.iter().map(audible).collect();
-    let steady = heard
+    let detected: Vec<_> = packets.iter().map(audible_tones).collect();
+    let steady = detected
         .windows(AGREEING_PACKETS_MIN)
         .filter(|some| some.iter().all(|other| *other == some[0]));
-    let mut steady: Vec<_> = steady.map(|some| names(some[0]).join("+")).collect();
+    let mut steady: Vec<_> = steady.map(|some| voice_names(some[0]).join("+")).collect();
     steady.dedup();
     Ok(steady)
 }
@@ -312,13 +322,16 @@ mod tests {
     fn voices_are_distinguishable_when_mixed() {
         let voices: Vec<_> = (0..40).map(|n| format!("v{n:02}")).collect();
         for name in &voices {
-            assert_eq!(names(audible(&voice(name).map(decode))), [name.as_str()]);
+            assert_eq!(
+                voice_names(audible_tones(&voice_packet(name).map(decode))),
+                [name.as_str()]
+            );
         }
-        let (some, other, third) = (voice("v03"), voice("v04"), voice("v39"));
+        let (some, other, third) = (voice_packet("v03"), voice_packet("v04"), voice_packet("v39"));
         let mixed = std::array::from_fn(|n| {
             decode(encode(decode(some[n]) + decode(other[n]) + decode(third[n])))
         });
-        assert_eq!(names(audible(&mixed)), ["v03", "v04", "v39"]);
-        assert_eq!(audible(&SILENT_PACKET.map(decode)), 0);
+        assert_eq!(voice_names(audible_tones(&mixed)), ["v03", "v04", "v39"]);
+        assert_eq!(audible_tones(&SILENT_PACKET.map(decode)), 0);
     }
 }

@@ -17,15 +17,15 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio::time::{interval, timeout};
 
-use crate::audio::{self, SAMPLES, Stream};
-use crate::dialog::{Line, Stage};
-use crate::phone::{AutoResponse, Ending};
+use crate::audio::{self, RtpStream, SAMPLES_PER_PACKET};
+use crate::dialog::{CallStage, Dialog};
+use crate::phone::{AutoResponse, CallEnd};
 use crate::sip::{self, Direction, Message};
 
 /// Duration of one audio packet.
-pub(crate) const PACKET: Duration = Duration::from_millis(20);
+pub(crate) const PACKET_DURATION: Duration = Duration::from_millis(20);
 /// Timeout for a test's wait, far longer than any machine needs.
-const PATIENCE: Duration = Duration::from_secs(60);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling interval for conditions that have no event, such as silence.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Initial retransmission interval (T1 in RFC 3261). It doubles each time, up to `RETRANSMIT_INTERVAL_MAX`
@@ -38,86 +38,88 @@ const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(32);
 const RECENT_MESSAGES_MAX: usize = 40;
 
 /// Returns a process-unique number for call IDs, tags and branches.
-pub(crate) fn unique() -> u32 {
+pub(crate) fn unique_id() -> u32 {
     static NEXT: AtomicU32 = AtomicU32::new(1);
     NEXT.fetch_add(1, Relaxed)
 }
 
 /// A message that is retransmitted until it is answered.
 struct Retransmission {
-    call: Arc<str>,
+    call_id: Arc<str>,
     text: String,
-    began: Instant,
-    wait: Duration,
+    started: Instant,
+    interval: Duration,
     due: Instant,
 }
 
 #[derive(Default)]
-pub(crate) struct State {
+pub(crate) struct DeviceState {
     pub off: bool,
-    pub reaction: AutoResponse,
-    pub lines: HashMap<Arc<str>, Line>,
+    pub auto_response: AutoResponse,
+    pub dialogs: HashMap<Arc<str>, Dialog>,
     /// Incoming calls that the test has not taken yet.
-    pub rings: VecDeque<Arc<str>>,
+    pub incoming_calls: VecDeque<Arc<str>>,
     /// Number of incoming calls.
-    pub came: usize,
+    pub incoming_count: usize,
     /// The most recent call, incoming or outgoing.
-    pub last: Option<Arc<str>>,
+    pub last_call: Option<Arc<str>>,
     /// Status code of the response to the last REGISTER.
-    pub registered: Option<u16>,
+    pub register_status: Option<u16>,
     /// RTP streams, by remote address.
-    pub streams: HashMap<SocketAddr, Stream>,
-    repeats: HashMap<String, Retransmission>,
+    pub streams: HashMap<SocketAddr, RtpStream>,
+    retransmissions: HashMap<String, Retransmission>,
     log: VecDeque<String>,
 }
 
-impl State {
-    pub fn line(&mut self, id: &str) -> &mut Line {
-        self.lines.get_mut(id).expect("the call is known (a restarted phone forgets earlier calls)")
+impl DeviceState {
+    pub fn line(&mut self, id: &str) -> &mut Dialog {
+        self.dialogs
+            .get_mut(id)
+            .expect("the call is known (a restarted phone forgets earlier calls)")
     }
 
     /// Returns a call's stream, if it has one.
-    pub fn stream(&mut self, id: &str) -> Option<&mut Stream> {
-        let address = self.lines.get(id)?.sound?;
-        self.streams.get_mut(&address).filter(|stream| *stream.call == *id)
+    pub fn stream(&mut self, id: &str) -> Option<&mut RtpStream> {
+        let address = self.dialogs.get(id)?.remote_rtp?;
+        self.streams.get_mut(&address).filter(|stream| *stream.call_id == *id)
     }
 
-    pub fn end(&mut self, id: &str, ending: Ending) {
-        let Some(line) = self.lines.get_mut(id) else { return };
-        if matches!(line.stage, Stage::Over(_)) {
+    pub fn end_call(&mut self, id: &str, ending: CallEnd) {
+        let Some(line) = self.dialogs.get_mut(id) else { return };
+        if matches!(line.stage, CallStage::Ended(_)) {
             return;
         }
-        let missed = line.stage != Stage::Up;
-        line.stage = Stage::Over(ending);
-        line.news.notify_waiters();
-        if let Some(address) = line.sound.take()
-            && self.streams.get(&address).is_some_and(|stream| *stream.call == *id)
+        let missed = line.stage != CallStage::Up;
+        line.stage = CallStage::Ended(ending);
+        line.notify.notify_waiters();
+        if let Some(address) = line.remote_rtp.take()
+            && self.streams.get(&address).is_some_and(|stream| *stream.call_id == *id)
         {
             self.streams.remove(&address);
         }
         if missed {
-            self.rings.retain(|ring| **ring != *id);
+            self.incoming_calls.retain(|ring| **ring != *id);
         }
     }
 
     /// Switches the phone off, ending all calls and dropping pending messages.
-    pub fn cut_off(&mut self) {
+    pub fn power_off(&mut self) {
         self.off = true;
-        self.repeats.clear();
-        let calls: Vec<_> = self.lines.keys().cloned().collect();
+        self.retransmissions.clear();
+        let calls: Vec<_> = self.dialogs.keys().cloned().collect();
         for id in calls {
-            self.end(&id, Ending { here: true, code: 0, reason: "switched off".into() });
+            self.end_call(&id, CallEnd { is_local: true, code: 0, reason: "switched off".into() });
         }
     }
 
     /// Stops retransmitting the message identified by `key`.
-    pub fn answered(&mut self, key: &str) {
-        self.repeats.remove(key);
+    pub fn stop_retransmitting(&mut self, key: &str) {
+        self.retransmissions.remove(key);
     }
 
-    fn note(&mut self, way: char, message: &str) {
+    fn log_message(&mut self, direction: char, message: &str) {
         self.log.truncate(RECENT_MESSAGES_MAX - 1);
-        self.log.push_front(format!("  {way} {message}"));
+        self.log.push_front(format!("  {direction} {message}"));
     }
 }
 
@@ -126,14 +128,14 @@ pub(crate) struct Device {
     pub address: IpAddr,
     pub pbx: SocketAddr,
     /// Notified on incoming calls and registration responses.
-    pub news: Notify,
-    sip: UdpSocket,
-    sound: UdpSocket,
-    sound_port: u16,
-    pub voice: [u8; SAMPLES],
-    state: Mutex<State>,
+    pub notify: Notify,
+    sip_socket: UdpSocket,
+    rtp_socket: UdpSocket,
+    rtp_port: u16,
+    pub voice: [u8; SAMPLES_PER_PACKET],
+    state: Mutex<DeviceState>,
     /// Notified when the sender task has work to do.
-    pub busy: Notify,
+    pub wake_sender: Notify,
 }
 
 impl Device {
@@ -149,49 +151,49 @@ impl Device {
             });
             socket.unwrap_or_else(|error| panic!("{name}'s phone at {address}: {error}"))
         };
-        let ((_, sip), (sound_port, sound)) = (bind(5060), bind(0));
+        let ((_, sip_socket), (rtp_port, rtp_socket)) = (bind(5060), bind(0));
         let device = Arc::new(Self {
             name: name.to_owned(),
             address,
             pbx,
-            news: Notify::new(),
-            sip,
-            sound,
-            sound_port,
-            voice: audio::voice(name),
+            notify: Notify::new(),
+            sip_socket,
+            rtp_socket,
+            rtp_port,
+            voice: audio::voice_packet(name),
             state: Mutex::default(),
-            busy: Notify::new(),
+            wake_sender: Notify::new(),
         });
         let tasks = [
-            tokio::spawn(device.clone().listen()),
-            tokio::spawn(device.clone().hear()),
+            tokio::spawn(device.clone().receive_sip()),
+            tokio::spawn(device.clone().receive_rtp()),
             tokio::spawn(device.clone().send_due_packets()),
         ];
         (device, tasks)
     }
 
-    pub fn state(&self) -> MutexGuard<'_, State> {
+    pub fn state(&self) -> MutexGuard<'_, DeviceState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Calls `ask` on every notification until it returns a value. Fails the test after
-    /// [`PATIENCE`].
+    /// [`WAIT_TIMEOUT`].
     pub async fn wait<T>(
         &self,
         news: &Notify,
         what: &str,
         at: &'static Location<'static>,
-        mut ask: impl FnMut(&mut State) -> Option<T>,
+        mut check: impl FnMut(&mut DeviceState) -> Option<T>,
     ) -> T {
-        let began = Instant::now();
+        let started = Instant::now();
         loop {
             let woken = news.notified(); // Register first, so that no notification is missed.
             {
                 let mut state = self.state();
-                if let Some(answer) = ask(&mut state) {
+                if let Some(answer) = check(&mut state) {
                     return answer;
                 }
-                if began.elapsed() > PATIENCE {
+                if started.elapsed() > WAIT_TIMEOUT {
                     self.fail(&mut state, what, at);
                 }
             }
@@ -200,112 +202,121 @@ impl Device {
     }
 
     /// Fails the test, printing the phone's state and recent messages.
-    pub fn fail(&self, state: &mut State, what: &str, at: &'static Location<'static>) -> ! {
-        let hears: Vec<_> = state.streams.values_mut().map(Stream::heard).collect();
+    pub fn fail(&self, state: &mut DeviceState, what: &str, at: &'static Location<'static>) -> ! {
+        let voices: Vec<_> = state.streams.values_mut().map(RtpStream::audible_voices).collect();
         let log: Vec<_> = state.log.iter().rev().cloned().collect();
         let (name, log) = (&self.name, log.join("\n"));
         panic!(
-            "{at}: timed out waiting until {name}'s phone {what}. Audio received: {hears:?}. \
+            "{at}: timed out waiting until {name}'s phone {what}. Audio received: {voices:?}. \
              Last messages:\n\
              {log}"
         );
     }
 
-    async fn listen(self: Arc<Self>) {
+    async fn receive_sip(self: Arc<Self>) {
         let mut datagram = vec![0; 65_536];
         loop {
             // An error affects only one datagram, which the peer retransmits.
-            let Ok((length, _)) = self.sip.recv_from(&mut datagram).await else { continue };
+            let Ok((length, _)) = self.sip_socket.recv_from(&mut datagram).await else { continue };
             let Some(message) = Message::parse(&datagram[..length]) else { continue };
             let mut state = self.state();
             if state.off {
                 continue;
             }
-            state.note('<', &message.summary());
+            state.log_message('<', &message.summary());
             if message.method.is_empty() {
                 self.on_response(&mut state, &message);
             } else {
-                self.take_request(&mut state, message);
+                self.on_request(&mut state, message);
             }
         }
     }
 
-    async fn hear(self: Arc<Self>) {
+    async fn receive_rtp(self: Arc<Self>) {
         let mut packet = [0; 2048];
-        while self.sound.readable().await.is_ok() {
+        while self.rtp_socket.readable().await.is_ok() {
             let mut state = self.state();
-            while let Ok((length, from)) = self.sound.try_recv_from(&mut packet) {
+            while let Ok((length, from)) = self.rtp_socket.try_recv_from(&mut packet) {
                 if let Some(stream) = state.streams.get_mut(&from) {
-                    stream.take(&packet[..length]);
+                    stream.on_packet(&packet[..length]);
                 }
             }
         }
     }
 
     async fn send_due_packets(self: Arc<Self>) {
-        let mut tick = interval(PACKET);
+        let mut tick = interval(PACKET_DURATION);
         loop {
             let idle = {
                 let state = self.state();
-                state.streams.is_empty() && state.repeats.is_empty()
+                state.streams.is_empty() && state.retransmissions.is_empty()
             };
             if idle {
-                self.busy.notified().await;
+                self.wake_sender.notified().await;
                 tick.reset();
             }
             tick.tick().await;
             let mut state = self.state();
             for (to, stream) in &mut state.streams {
                 if let Some(packet) = stream.next() {
-                    let _ = self.sound.try_send_to(&packet, *to); // Lost audio is not retransmitted.
+                    let _ = self.rtp_socket.try_send_to(&packet, *to); // Lost audio is not retransmitted.
                 }
             }
-            self.repeat(&mut state);
+            self.retransmit(&mut state);
         }
     }
 
-    fn repeat(&self, state: &mut State) {
+    fn retransmit(&self, state: &mut DeviceState) {
         let now = Instant::now();
-        let due = state.repeats.iter().filter(|(_, repeat)| repeat.due <= now);
+        let due = state.retransmissions.iter().filter(|(_, repeat)| repeat.due <= now);
         let due: Vec<_> = due.map(|(key, _)| key.clone()).collect();
         for key in due {
-            let Some(repeat) = state.repeats.get_mut(&key) else { continue };
-            if now - repeat.began < TRANSACTION_TIMEOUT {
-                repeat.wait = (repeat.wait * 2).min(RETRANSMIT_INTERVAL_MAX);
-                repeat.due = now + repeat.wait;
+            let Some(repeat) = state.retransmissions.get_mut(&key) else { continue };
+            if now - repeat.started < TRANSACTION_TIMEOUT {
+                repeat.interval = (repeat.interval * 2).min(RETRANSMIT_INTERVAL_MAX);
+                repeat.due = now + repeat.interval;
                 let text = repeat.text.clone();
                 self.send(state, &text);
                 continue;
             }
-            let Some(Retransmission { call, text, .. }) = state.repeats.remove(&key) else {
+            let Some(Retransmission { call_id, text, .. }) = state.retransmissions.remove(&key)
+            else {
                 continue;
             };
-            state.note('!', "no answer, given up");
+            state.log_message('!', "no answer, given up");
             // Treat a transaction timeout as a 408 response (RFC 3261, 8.1.3.1).
             match Message::parse(text.as_bytes()) {
                 Some(request) if !request.method.is_empty() => {
                     self.on_response(state, &request.timed_out());
                 }
-                _ => state.end(&call, Ending { here: false, code: 408, reason: String::new() }),
+                _ => state.end_call(
+                    &call_id,
+                    CallEnd { is_local: false, code: 408, reason: String::new() },
+                ),
             }
         }
     }
 
-    pub fn send(&self, state: &mut State, text: &str) {
+    pub fn send(&self, state: &mut DeviceState, text: &str) {
         if !state.off {
-            state.note('>', text.lines().next().unwrap_or_default());
-            let _ = self.sip.try_send_to(text.as_bytes(), self.pbx); // Lost messages are retransmitted.
+            state.log_message('>', text.lines().next().unwrap_or_default());
+            let _ = self.sip_socket.try_send_to(text.as_bytes(), self.pbx); // Lost messages are retransmitted.
         }
     }
 
-    pub fn send_until_answered(&self, state: &mut State, call: &str, key: String, text: String) {
+    pub fn send_reliably(&self, state: &mut DeviceState, call: &str, key: String, text: String) {
         self.send(state, &text);
-        let began = Instant::now();
-        let due = began + RETRANSMIT_INTERVAL_MIN;
-        let repeat =
-            Retransmission { call: call.into(), text, began, wait: RETRANSMIT_INTERVAL_MIN, due };
-        state.repeats.insert(key, repeat);
-        self.busy.notify_one();
+        let started = Instant::now();
+        let due = started + RETRANSMIT_INTERVAL_MIN;
+        let repeat = Retransmission {
+            call_id: call.into(),
+            text,
+            started,
+            interval: RETRANSMIT_INTERVAL_MIN,
+            due,
+        };
+        state.retransmissions.insert(key, repeat);
+        self.wake_sender.notify_one();
     }
 
     fn contact(&self) -> String {
@@ -315,7 +326,7 @@ impl Device {
     /// Sends a request.
     pub fn request(
         &self,
-        state: &mut State,
+        state: &mut DeviceState,
         call: &str,
         start: &str,
         branch: &str,
@@ -327,23 +338,23 @@ impl Device {
         let mut all = vec![("Via", via.as_str()), ("Max-Forwards", "70")];
         all.extend([("Call-ID", call), ("Contact", &contact)]);
         all.extend(headers);
-        let text = sip::write(&format!("{start} SIP/2.0"), &all, body);
+        let text = sip::serialise(&format!("{start} SIP/2.0"), &all, body);
         match start.split_once(' ') {
             Some(("ACK", _)) | None => self.send(state, &text),
             Some((method, _)) => {
-                self.send_until_answered(state, call, format!("{branch} {method}"), text);
+                self.send_reliably(state, call, format!("{branch} {method}"), text);
             }
         }
     }
 
-    pub fn describe(&self, direction: Direction) -> String {
-        sip::describe(self.address, self.sound_port, unique(), direction)
+    pub fn sdp(&self, direction: Direction) -> String {
+        sip::sdp(self.address, self.rtp_port, unique_id(), direction)
     }
 
     /// Builds a response, copying the required headers from the request.
     pub fn response(&self, request: &Message, to: &str, code: u16, body: &str) -> String {
         let contact = self.contact();
-        let mut headers: Vec<_> = request.all("Via").map(|via| ("Via", via)).collect();
+        let mut headers: Vec<_> = request.header_values("Via").map(|via| ("Via", via)).collect();
         headers.extend(["From", "Call-ID", "CSeq"].map(|name| (name, request.header(name))));
         headers.extend([("To", to), ("Contact", &contact)]);
         let meaning = match code {
@@ -358,6 +369,6 @@ impl Device {
             603 => "Decline",
             _ => "Refused",
         };
-        sip::write(&format!("SIP/2.0 {code} {meaning}"), &headers, body)
+        sip::serialise(&format!("SIP/2.0 {code} {meaning}"), &headers, body)
     }
 }

@@ -46,17 +46,17 @@ pub mod phone;
 mod sip;
 
 pub use asterisk::{Asterisk, Config};
-pub use audio::recorded;
-pub use phone::{AutoResponse, Call, Dial, Ending, Lamp, Phone};
+pub use audio::recorded_voices;
+pub use phone::{AutoResponse, BusyLamp, Call, CallEnd, Dial, Phone};
 
-/// Runs the calling test in its own network ([`network::alone`]) if Asterisk is installed.
+/// Runs the calling test in its own network ([`network::run_isolated`]) if Asterisk is installed.
 ///
 /// # Panics
 ///
 /// Panics if the test fails, or for the same reason as [`has_asterisk`].
 pub fn with_asterisk<F: AsyncFnOnce()>(test: F) {
     if has_asterisk() {
-        network::alone(test);
+        network::run_isolated(test);
     }
 }
 
@@ -66,7 +66,7 @@ pub fn with_asterisk<F: AsyncFnOnce()>(test: F) {
 ///
 /// Panics if `CI` is set and Asterisk is missing although Debian ships it.
 pub fn has_asterisk() -> bool {
-    let Some(missing) = asterisk::missing() else { return true };
+    let Some(missing) = asterisk::unavailable_reason() else { return true };
     match asterisk::missing_package_reason() {
         Some(reason) => test_support::skip_in_ci_too(reason.trim()),
         None => test_support::skip(missing),

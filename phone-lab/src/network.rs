@@ -32,9 +32,9 @@ pub fn command(program: impl AsRef<OsStr>) -> Command {
 /// # Panics
 ///
 /// Panics outside a test network, so that no other firewall is modified.
-pub fn cut(one: IpAddr, other: IpAddr) {
-    let way = |from, to| format!("ip saddr {from} ip daddr {to}");
-    drop_packets(&[way(one, other), way(other, one)]);
+pub fn cut_link(one: IpAddr, other: IpAddr) {
+    let filter = |from, to| format!("ip saddr {from} ip daddr {to}");
+    drop_packets(&[filter(one, other), filter(other, one)]);
 }
 
 /// Partitions `server`, and all clients at its IP address, from `others`. Each of those is given as
@@ -42,19 +42,19 @@ pub fn cut(one: IpAddr, other: IpAddr) {
 ///
 /// # Panics
 ///
-/// Panics under the same conditions as [`cut`].
-pub fn cut_off(server: SocketAddr, others: &[(SocketAddr, IpAddr)]) {
-    let (here, port) = (server.ip(), server.port());
-    let ways = others.iter().flat_map(|(listens, comes_from)| {
-        let there = listens.port();
+/// Panics under the same conditions as [`cut_link`].
+pub fn partition(server: SocketAddr, others: &[(SocketAddr, IpAddr)]) {
+    let (server_ip, port) = (server.ip(), server.port());
+    let filters = others.iter().flat_map(|(listens, comes_from)| {
+        let peer_port = listens.port();
         [
-            format!("ip saddr {here} tcp dport {there}"),
-            format!("ip daddr {here} tcp sport {there}"),
+            format!("ip saddr {server_ip} tcp dport {peer_port}"),
+            format!("ip daddr {server_ip} tcp sport {peer_port}"),
             format!("ip saddr {comes_from} tcp dport {port}"),
             format!("ip daddr {comes_from} tcp sport {port}"),
         ]
     });
-    drop_packets(&ways.collect::<Vec<_>>());
+    drop_packets(&filters.collect::<Vec<_>>());
 }
 
 fn drop_packets(packets: &[String]) {
@@ -67,8 +67,8 @@ fn drop_packets(packets: &[String]) {
 ///
 /// # Panics
 ///
-/// Panics under the same conditions as [`cut`], or if no link was cut.
-pub fn mend() {
+/// Panics under the same conditions as [`cut_link`], or if no link was cut.
+pub fn heal() {
     nft("delete table ip lab\n");
 }
 
@@ -82,11 +82,11 @@ fn nft(rules: &str) {
 }
 
 /// Returns the reason why this machine cannot give a test its own network, if any.
-fn obstacle() -> Option<String> {
+fn unavailable_reason() -> Option<String> {
     match command("true").output() {
-        Ok(tried) if tried.status.success() => None,
-        Ok(tried) => {
-            let why = String::from_utf8_lossy(&tried.stderr);
+        Ok(output) if output.status.success() => None,
+        Ok(output) => {
+            let why = String::from_utf8_lossy(&output.stderr);
             Some(format!("no network of its own for a test: {}", why.trim()))
         }
         Err(error) => Some(format!("no setpriv: {error}")),
@@ -98,16 +98,16 @@ fn obstacle() -> Option<String> {
 /// # Panics
 ///
 /// Panics if the test fails, or if the closure is not defined in the test function itself.
-pub fn alone<F: AsyncFnOnce()>(test: F) {
+pub fn run_isolated<F: AsyncFnOnce()>(test: F) {
     if env::var_os(IN_NAMESPACE_ENV).is_some() {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
         return runtime.expect("threads").block_on(test());
     }
-    if let Some(obstacle) = obstacle() {
+    if let Some(obstacle) = unavailable_reason() {
         return test_support::skip(obstacle);
     }
-    let _turn = test_support::Turn::quiet();
+    let _turn = test_support::ClusterPermit::quiet();
     // The type name is `program::module::name::{{closure}}`, and the test name is `module::name`.
     let closure = type_name::<F>();
     let name = closure.split_once("::").map_or(closure, |(_, name)| name);
@@ -118,10 +118,10 @@ pub fn alone<F: AsyncFnOnce()>(test: F) {
         .env(IN_NAMESPACE_ENV, "1")
         .output()
         .expect("the binary started a moment ago");
-    let (said, errors) =
+    let (stdout, errors) =
         (String::from_utf8_lossy(&run.stdout), String::from_utf8_lossy(&run.stderr));
-    print!("{said}");
+    print!("{stdout}");
     eprint!("{errors}");
     assert!(run.status.success(), "{name} failed in its network namespace: see above");
-    assert!(said.contains(" 1 passed"), "{name} is not a test in this binary");
+    assert!(stdout.contains(" 1 passed"), "{name} is not a test in this binary");
 }

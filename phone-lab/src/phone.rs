@@ -12,8 +12,8 @@ use std::time::Instant;
 use tokio::task::JoinHandle;
 
 use crate::audio;
-use crate::device::{Device, PACKET, State, unique};
-use crate::dialog::{Line, Stage};
+use crate::device::{Device, DeviceState, PACKET_DURATION, unique_id};
+use crate::dialog::{CallStage, Dialog};
 use crate::sip;
 
 /// How a phone responds automatically to an incoming call.
@@ -70,9 +70,9 @@ impl Dial {
 
 /// How a call ended.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Ending {
+pub struct CallEnd {
     /// Whether this phone ended the call.
-    pub here: bool,
+    pub is_local: bool,
     /// SIP status code of a rejected or cancelled call, or 0 for a normal hang-up.
     pub code: u16,
     /// The peer's `Reason` header, if any. For example, `Q.850;cause=26` means "answered
@@ -105,8 +105,8 @@ impl Phone {
     }
 
     /// Sets the automatic response to incoming calls.
-    pub fn react(&self, reaction: AutoResponse) {
-        self.device.state().reaction = reaction;
+    pub fn set_auto_response(&self, reaction: AutoResponse) {
+        self.device.state().auto_response = reaction;
     }
 
     /// Calls a number.
@@ -117,15 +117,16 @@ impl Phone {
     /// Places a call with the given options.
     pub fn dial(&self, dial: Dial) -> Call {
         let device = &self.device;
-        let (here, pbx) = (device.address, device.pbx);
-        let id: Arc<str> = format!("{}-{}@{here}", device.name, unique()).into();
+        let (local_ip, pbx) = (device.address, device.pbx);
+        let id: Arc<str> = format!("{}-{}@{local_ip}", device.name, unique_id()).into();
         let target = format!("sip:{}@{pbx}", dial.number);
         let from = dial.from.as_ref().unwrap_or(&device.name);
-        let mut line = Line::outgoing(format!("<sip:{from}@{here}>;tag={}", unique()), target);
-        line.voice = dial.voice.as_deref().map(audio::voice);
+        let mut line =
+            Dialog::outgoing(format!("<sip:{from}@{local_ip}>;tag={}", unique_id()), target);
+        line.voice = dial.voice.as_deref().map(audio::voice_packet);
         let mut state = device.state();
-        state.lines.insert(id.clone(), line);
-        state.last = Some(id.clone());
+        state.dialogs.insert(id.clone(), line);
+        state.last_call = Some(id.clone());
         let headers: Vec<_> = dial.headers.iter().map(|(n, v)| (n.as_str(), v.as_str())).collect();
         device.send_in_dialog(&mut state, &id, "INVITE", &headers);
         drop(state);
@@ -138,15 +139,16 @@ impl Phone {
         let device = self.device.clone();
         let at = Location::caller();
         async move {
-            let id =
-                device.wait(&device.news, "is called", at, |state| state.rings.pop_front()).await;
+            let id = device
+                .wait(&device.notify, "is called", at, |state| state.incoming_calls.pop_front())
+                .await;
             Call { id, device }
         }
     }
 
     /// Returns the number of incoming calls so far, whatever their outcome.
-    pub fn called(&self) -> usize {
-        self.device.state().came
+    pub fn incoming_count(&self) -> usize {
+        self.device.state().incoming_count
     }
 
     /// Registers with Asterisk and waits for the response.
@@ -167,56 +169,56 @@ impl Phone {
         at: &'static Location<'static>,
     ) -> impl Future<Output = ()> + use<> {
         let device = self.device.clone();
-        let (name, here, pbx) = (&device.name, device.address, device.pbx);
+        let (name, local_ip, pbx) = (&device.name, device.address, device.pbx);
         let me = format!("<sip:{name}@{pbx}>");
-        let id = format!("registration-{}@{here}", unique());
+        let id = format!("registration-{}@{local_ip}", unique_id());
         let headers = [
-            ("From", format!("{me};tag={}", unique())),
+            ("From", format!("{me};tag={}", unique_id())),
             ("To", me),
             ("CSeq", "1 REGISTER".to_owned()),
             ("Expires", seconds.to_string()),
         ];
         let headers = headers.each_ref().map(|(name, value)| (*name, value.as_str()));
         let mut state = device.state();
-        state.registered = None;
+        state.register_status = None;
         let start = format!("REGISTER sip:{pbx}");
-        device.request(&mut state, &id, &start, &format!("z9hG4bK{}", unique()), &headers, "");
+        device.request(&mut state, &id, &start, &format!("z9hG4bK{}", unique_id()), &headers, "");
         drop(state);
         async move {
-            let answer =
-                device.wait(&device.news, "is registered", at, |state| state.registered.take());
+            let answer = device
+                .wait(&device.notify, "is registered", at, |state| state.register_status.take());
             assert_eq!(answer.await, 200, "{at}: {}'s registration", device.name);
         }
     }
 
     /// Subscribes to the state of `number`, like a BLF key.
-    pub fn watch(&self, number: &str) -> Lamp {
+    pub fn subscribe(&self, number: &str) -> BusyLamp {
         let device = &self.device;
-        let (name, here) = (&device.name, device.address);
-        let id: Arc<str> = format!("{name}-{}@{here}", unique()).into();
+        let (name, local_ip) = (&device.name, device.address);
+        let id: Arc<str> = format!("{name}-{}@{local_ip}", unique_id()).into();
         let target = format!("sip:{number}@{}", device.pbx);
         let mut state = device.state();
-        let line = Line::outgoing(format!("<sip:{name}@{here}>;tag={}", unique()), target);
-        state.lines.insert(id.clone(), line);
+        let line = Dialog::outgoing(format!("<sip:{name}@{local_ip}>;tag={}", unique_id()), target);
+        state.dialogs.insert(id.clone(), line);
         let what =
             [("Event", "dialog"), ("Accept", "application/dialog-info+xml"), ("Expires", "7200")];
         device.send_in_dialog(&mut state, &id, "SUBSCRIBE", &what);
         drop(state);
-        Lamp(Call { device: device.clone(), id })
+        BusyLamp(Call { device: device.clone(), id })
     }
 
     /// Cuts the phone's power. It stops sending and responding, without even a BYE.
     pub fn switch_off(&self) {
-        self.device.state().cut_off();
+        self.device.state().power_off();
     }
 
     /// Restores the phone's power. Earlier calls are forgotten.
     pub fn switch_on(&self) {
         let mut state = self.device.state();
         state.off = false;
-        state.lines.clear();
-        state.rings.clear();
-        state.last = None;
+        state.dialogs.clear();
+        state.incoming_calls.clear();
+        state.last_call = None;
     }
 
     /// Returns the most recent call, incoming or outgoing.
@@ -224,34 +226,34 @@ impl Phone {
     /// # Panics
     ///
     /// Panics if there has been no call.
-    pub fn last(&self) -> Call {
-        let id = self.device.state().last.clone();
+    pub fn last_call(&self) -> Call {
+        let id = self.device.state().last_call.clone();
         let id = id.unwrap_or_else(|| panic!("{}'s phone had no call", self.device.name));
         Call { device: self.device.clone(), id }
     }
 
-    /// Calls [`Call::hears`] on the most recent call.
+    /// Calls [`Call::audible_voices`] on the most recent call.
     #[track_caller]
-    pub fn hears(&self) -> impl Future<Output = Vec<String>> + use<> {
-        self.last().hears()
+    pub fn audible_voices(&self) -> impl Future<Output = Vec<String>> + use<> {
+        self.last_call().audible_voices()
     }
 
     /// Calls [`Call::until_hears`] on the most recent call.
     #[track_caller]
     pub fn until_hears(&self, who: &str) -> impl Future<Output = ()> + use<> {
-        self.last().until_hears(who)
+        self.last_call().until_hears(who)
     }
 
     /// Calls [`Call::until_silent`] on the most recent call.
     #[track_caller]
     pub fn until_silent(&self) -> impl Future<Output = ()> + use<> {
-        self.last().until_silent()
+        self.last_call().until_silent()
     }
 
-    /// Calls [`Call::until_over`] on the most recent call.
+    /// Calls [`Call::until_ended`] on the most recent call.
     #[track_caller]
-    pub fn until_over(&self) -> impl Future<Output = Ending> + use<> {
-        self.last().until_over()
+    pub fn until_ended(&self) -> impl Future<Output = CallEnd> + use<> {
+        self.last_call().until_ended()
     }
 }
 
@@ -264,9 +266,9 @@ impl Drop for Phone {
 }
 
 /// A busy lamp field (BLF) that shows the state of a number.
-pub struct Lamp(Call);
+pub struct BusyLamp(Call);
 
-impl Lamp {
+impl BusyLamp {
     /// Waits until the lamp is lit, meaning that the number is in use.
     #[track_caller]
     pub fn until_lit(&self) -> impl Future<Output = ()> + use<> {
@@ -275,13 +277,13 @@ impl Lamp {
 
     /// Waits until the lamp blinks, meaning that the number is ringing.
     #[track_caller]
-    pub fn until_blinks(&self) -> impl Future<Output = ()> + use<> {
+    pub fn until_blinking(&self) -> impl Future<Output = ()> + use<> {
         self.until("early", Location::caller())
     }
 
     /// Waits until the lamp is off.
     #[track_caller]
-    pub fn until_dark(&self) -> impl Future<Output = ()> + use<> {
+    pub fn until_off(&self) -> impl Future<Output = ()> + use<> {
         self.until("terminated", Location::caller())
     }
 
@@ -291,7 +293,9 @@ impl Lamp {
         at: &'static Location<'static>,
     ) -> impl Future<Output = ()> + use<> {
         let what = format!("is told that what it watches is {wanted}");
-        self.0.until(&what, at, move |state, id| (state.line(id).watched == wanted).then_some(()))
+        self.0.until(&what, at, move |state, id| {
+            (state.line(id).watched_state == wanted).then_some(())
+        })
     }
 }
 
@@ -313,10 +317,10 @@ impl Call {
         let mut state = device.state();
         let line = state.line(&self.id);
         match line.stage {
-            Stage::Over(_) => {}
-            Stage::Up => device.send_bye(&mut state, &self.id),
+            CallStage::Ended(_) => {}
+            CallStage::Up => device.send_bye(&mut state, &self.id),
             _ if line.incoming => device.refuse(&mut state, &self.id, 603),
-            _ => device.give_up(&mut state, &self.id),
+            _ => device.cancel(&mut state, &self.id),
         }
     }
 
@@ -344,11 +348,11 @@ impl Call {
             loop {
                 let sequence = {
                     let mut state = call.device.state();
-                    state.line(&call.id).holds = holds;
+                    state.line(&call.id).on_hold = holds;
                     call.device.send_in_dialog(&mut state, &call.id, "INVITE", &[])
                 };
                 match call.response_code_for(sequence, at).await {
-                    REQUEST_PENDING => tokio::time::sleep(PACKET).await,
+                    REQUEST_PENDING => tokio::time::sleep(PACKET_DURATION).await,
                     200 => return,
                     code => {
                         let changes =
@@ -365,18 +369,28 @@ impl Call {
         sequence: String,
         at: &'static Location<'static>,
     ) -> impl Future<Output = u16> + use<> {
-        self.until("has an answer", at, move |state, id| state.line(id).answers.remove(&sequence))
+        self.until("has an answer", at, move |state, id| {
+            state.line(id).response_codes.remove(&sequence)
+        })
     }
 
     /// Sends DTMF digits (RFC 4733), each for 100 ms.
-    pub fn press(&self, keys: &str) {
-        self.device.state().stream(&self.id).expect("the call has an audio stream").press(keys, 5);
+    pub fn send_dtmf(&self, keys: &str) {
+        self.device
+            .state()
+            .stream(&self.id)
+            .expect("the call has an audio stream")
+            .queue_dtmf(keys, 5);
     }
 
     /// Sends DTMF digits for only 40 ms each. Asterisk lengthens such digits before forwarding
     /// them.
     pub fn send_short_dtmf(&self, keys: &str) {
-        self.device.state().stream(&self.id).expect("the call has an audio stream").press(keys, 2);
+        self.device
+            .state()
+            .stream(&self.id)
+            .expect("the call has an audio stream")
+            .queue_dtmf(keys, 2);
     }
 
     /// Mutes or unmutes the microphone, without signalling the peer.
@@ -410,10 +424,10 @@ impl Call {
             let tag = |header| sip::parameter(header, "tag").unwrap_or_default();
             format!(
                 "<{}?Replaces={}%3Bto-tag%3D{}%3Bfrom-tag%3D{}>",
-                sip::uri(&line.there),
+                sip::uri(&line.remote),
                 consultation.id.replace('@', "%40"),
-                tag(&line.there),
-                tag(&line.here)
+                tag(&line.remote),
+                tag(&line.local)
             )
         };
         self.refer(to, Some(consultation.id.clone()), None, Location::caller())
@@ -428,9 +442,9 @@ impl Call {
     ) -> impl Future<Output = u16> + use<> {
         let mut state = self.device.state();
         let line = state.line(&self.id);
-        line.transferred = None;
+        line.transfer_status = None;
         line.consultation = consultation;
-        let by = sip::uri(&line.here).to_owned();
+        let by = sip::uri(&line.local).to_owned();
         let mut headers = vec![("Refer-To", to.as_str()), ("Referred-By", by.as_str())];
         headers.extend(wants_news.map(|wants| ("Refer-Sub", wants)));
         let sequence = self.device.send_in_dialog(&mut state, &self.id, "REFER", &headers);
@@ -443,7 +457,7 @@ impl Call {
     #[track_caller]
     pub fn until_transferred(&self) -> impl Future<Output = u16> + use<> {
         self.until("is told of its transfer", Location::caller(), |state, id| {
-            state.line(id).transferred
+            state.line(id).transfer_status
         })
     }
 
@@ -451,7 +465,7 @@ impl Call {
     pub fn number(&self) -> String {
         let mut state = self.device.state();
         let line = state.line(&self.id);
-        sip::user(if line.incoming { &line.invite.uri } else { sip::uri(&line.there) }).to_owned()
+        sip::user(if line.incoming { &line.invite.uri } else { sip::uri(&line.remote) }).to_owned()
     }
 
     /// Returns a header of the incoming INVITE, such as `From`, or an empty string if it is absent.
@@ -461,46 +475,50 @@ impl Call {
 
     /// Returns when the call was placed or received, as measured at the phone's socket rather than
     /// when the test observes it.
-    pub fn began(&self) -> Instant {
-        self.device.state().line(&self.id).began
+    pub fn started_at(&self) -> Instant {
+        self.device.state().line(&self.id).started
     }
 
     /// Returns the DTMF digits received so far.
-    pub fn keys(&self) -> String {
-        self.device.state().stream(&self.id).map(|stream| stream.keys.clone()).unwrap_or_default()
+    pub fn dtmf_digits(&self) -> String {
+        self.device
+            .state()
+            .stream(&self.id)
+            .map(|stream| stream.dtmf_digits.clone())
+            .unwrap_or_default()
     }
 
     /// Waits until the peer is ringing.
     #[track_caller]
     pub fn until_ringing(&self) -> impl Future<Output = ()> + use<> {
         self.until_in_call("rings there", Location::caller(), |state, id| {
-            matches!(state.line(id).stage, Stage::Ringing | Stage::Up).then_some(())
+            matches!(state.line(id).stage, CallStage::Ringing | CallStage::Up).then_some(())
         })
     }
 
     /// Waits until the call ends and returns how it ended.
     #[track_caller]
-    pub fn until_over(&self) -> impl Future<Output = Ending> + use<> {
+    pub fn until_ended(&self) -> impl Future<Output = CallEnd> + use<> {
         self.until("is over", Location::caller(), |state, id| match &state.line(id).stage {
-            Stage::Over(ending) => Some(ending.clone()),
+            CallStage::Ended(ending) => Some(ending.clone()),
             _ => None,
         })
     }
 
     /// Returns whether the call has ended.
-    pub fn is_over(&self) -> bool {
-        matches!(self.device.state().line(&self.id).stage, Stage::Over(_))
+    pub fn has_ended(&self) -> bool {
+        matches!(self.device.state().line(&self.id).stage, CallStage::Ended(_))
     }
 
     /// Returns the voices in newly received audio, in alphabetical order. The list is empty after
     /// 0.3 s of silence.
     #[track_caller]
-    pub fn hears(&self) -> impl Future<Output = Vec<String>> + use<> {
+    pub fn audible_voices(&self) -> impl Future<Output = Vec<String>> + use<> {
         let packets = self.device.state().stream(&self.id).map_or(0, |stream| stream.packets);
         self.until("hears", Location::caller(), move |state, id| {
             let Some(stream) = state.stream(id) else { return Some(Vec::new()) };
-            let heard = stream.heard()?;
-            (heard.is_empty() || stream.packets >= packets + 3).then_some(heard)
+            let voices = stream.audible_voices()?;
+            (voices.is_empty() || stream.packets >= packets + 3).then_some(voices)
         })
     }
 
@@ -509,8 +527,8 @@ impl Call {
     pub fn until_hears(&self, who: &str) -> impl Future<Output = ()> + use<> {
         let wanted = who.to_owned();
         self.until_in_call(&format!("hears {who}"), Location::caller(), move |state, id| {
-            let heard = state.stream(id)?.heard()?;
-            (heard.join("+") == wanted).then_some(())
+            let voices = state.stream(id)?.audible_voices()?;
+            (voices.join("+") == wanted).then_some(())
         })
     }
 
@@ -520,7 +538,7 @@ impl Call {
         self.until("hears nobody", Location::caller(), |state, id| {
             state
                 .stream(id)
-                .is_none_or(|stream| stream.heard().is_some_and(|h| h.is_empty()))
+                .is_none_or(|stream| stream.audible_voices().is_some_and(|h| h.is_empty()))
                 .then_some(())
         })
     }
@@ -532,7 +550,7 @@ impl Call {
         self.until_in_call(
             &format!("is told the keys {keys}"),
             Location::caller(),
-            move |state, id| (state.stream(id)?.keys == keys).then_some(()),
+            move |state, id| (state.stream(id)?.dtmf_digits == keys).then_some(()),
         )
     }
 
@@ -542,15 +560,15 @@ impl Call {
         &self,
         what: &str,
         at: &'static Location<'static>,
-        mut ask: F,
+        mut check: F,
     ) -> impl Future<Output = ()> + use<F>
     where
-        F: FnMut(&mut State, &Arc<str>) -> Option<()>,
+        F: FnMut(&mut DeviceState, &Arc<str>) -> Option<()>,
     {
         let (device, wanted) = (self.device.clone(), format!("{what}, and the call is over"));
         self.until(what, at, move |state, id| {
-            let answer = ask(state, id);
-            if answer.is_none() && matches!(state.line(id).stage, Stage::Over(_)) {
+            let answer = check(state, id);
+            if answer.is_none() && matches!(state.line(id).stage, CallStage::Ended(_)) {
                 device.fail(state, &wanted, at);
             }
             answer
@@ -561,15 +579,15 @@ impl Call {
         &self,
         what: &str,
         at: &'static Location<'static>,
-        mut ask: F,
+        mut check: F,
     ) -> impl Future<Output = T> + use<T, F>
     where
-        F: FnMut(&mut State, &Arc<str>) -> Option<T>,
+        F: FnMut(&mut DeviceState, &Arc<str>) -> Option<T>,
     {
         let (device, id, what) = (self.device.clone(), self.id.clone(), what.to_owned());
         async move {
-            let news = device.state().line(&id).news.clone();
-            device.clone().wait(&news, &what, at, |state| ask(state, &id)).await
+            let news = device.state().line(&id).notify.clone();
+            device.clone().wait(&news, &what, at, |state| check(state, &id)).await
         }
     }
 }

@@ -22,9 +22,9 @@ impl Message {
         let text = String::from_utf8_lossy(datagram);
         let (head, body) = text.split_once("\r\n\r\n")?;
         let (start, headers) = head.split_once("\r\n")?;
-        let mut words = start.split(' ');
+        let mut tokens = start.split(' ');
         let mut message = Self { body: body.to_owned(), ..Self::default() };
-        match (words.next()?, words.next()?) {
+        match (tokens.next()?, tokens.next()?) {
             ("SIP/2.0", code) => message.code = code.parse().ok()?,
             (method, uri) => (message.method, message.uri) = (method.to_owned(), uri.to_owned()),
         }
@@ -42,12 +42,14 @@ impl Message {
 
     /// Returns the first header called `name`, or an empty string.
     pub fn header(&self, name: &str) -> &str {
-        self.all(name).next().unwrap_or_default()
+        self.header_values(name).next().unwrap_or_default()
     }
 
-    pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
-        let of_this_name =
-            self.headers.iter().filter(move |(known, _)| known.eq_ignore_ascii_case(name));
+    pub fn header_values(&self, name: &str) -> impl Iterator<Item = &str> {
+        let of_this_name = self
+            .headers
+            .iter()
+            .filter(move |(header_name, _)| header_name.eq_ignore_ascii_case(name));
         of_this_name.map(|(_, value)| value.as_str())
     }
 
@@ -75,12 +77,12 @@ pub(crate) fn user(uri: &str) -> &str {
 
 /// Returns a header parameter that follows the URI, such as `tag`.
 pub(crate) fn parameter<'a>(header: &'a str, name: &str) -> Option<&'a str> {
-    let behind = header.rsplit('>').next()?;
-    behind.split(';').find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
+    let parameters = header.rsplit('>').next()?;
+    parameters.split(';').find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
 }
 
 /// Serialises a message, adding `Content-Length`.
-pub(crate) fn write(start: &str, headers: &[(&str, &str)], body: &str) -> String {
+pub(crate) fn serialise(start: &str, headers: &[(&str, &str)], body: &str) -> String {
     let mut text = format!("{start}\r\n");
     let kind = ("Content-Type", "application/sdp");
     for (name, value) in headers.iter().chain((!body.is_empty()).then_some(&kind)) {
@@ -98,7 +100,7 @@ pub(crate) struct Direction {
 }
 
 /// Builds an SDP offer or answer for G.711 µ-law with DTMF events.
-pub(crate) fn describe(address: IpAddr, port: u16, version: u32, direction: Direction) -> String {
+pub(crate) fn sdp(address: IpAddr, port: u16, version: u32, direction: Direction) -> String {
     let direction = match (direction.sends, direction.receives) {
         (true, true) => "sendrecv",
         (true, false) => "sendonly",

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use phone_lab::{Asterisk, AutoResponse, Config, Dial, network, recorded, with_asterisk};
+use phone_lab::{Asterisk, AutoResponse, Config, Dial, network, recorded_voices, with_asterisk};
 
 fn kyiv() -> Config {
     Config::new("kyiv", 1).phone("anna", "101").phone("borys", "102").phone("olha", "103")
@@ -21,18 +21,18 @@ fn phones_hear_each_other_and_hold_music() {
         anna.until_hears("borys").await;
         borys.until_hears("anna").await;
 
-        call.press("12#");
-        anna.last().until_dtmf_received("12#").await;
+        call.send_dtmf("12#");
+        anna.last_call().until_dtmf_received("12#").await;
 
         call.hold().await;
         anna.until_hears("music").await;
         borys.until_silent().await;
         call.resume().await;
         anna.until_hears("borys").await;
-        assert_eq!(borys.hears().await, ["anna"]);
+        assert_eq!(borys.audible_voices().await, ["anna"]);
 
         call.hang_up();
-        assert!(!anna.until_over().await.here);
+        assert!(!anna.until_ended().await.is_local);
     });
 }
 
@@ -42,22 +42,22 @@ fn rejection_and_cancellation_reach_peer() {
         let kyiv = Asterisk::start(kyiv());
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
 
-        borys.react(AutoResponse::Reject(486));
-        assert_eq!(anna.call("102").until_over().await.code, 486);
+        borys.set_auto_response(AutoResponse::Reject(486));
+        assert_eq!(anna.call("102").until_ended().await.code, 486);
 
-        borys.react(AutoResponse::Ring);
+        borys.set_auto_response(AutoResponse::Ring);
         let call = anna.call("102");
         let ring = borys.next_incoming_call().await;
         call.until_ringing().await;
         ring.refuse(480);
-        assert_eq!(call.until_over().await.code, 480);
+        assert_eq!(call.until_ended().await.code, 480);
 
         let call = anna.call("102");
         let ring = borys.next_incoming_call().await;
         call.hang_up();
-        assert_eq!(ring.until_over().await.code, 487);
-        assert!(call.until_over().await.here);
-        assert_eq!(borys.called(), 3);
+        assert_eq!(ring.until_ended().await.code, 487);
+        assert!(call.until_ended().await.is_local);
+        assert_eq!(borys.incoming_count(), 3);
     });
 }
 
@@ -70,20 +70,20 @@ fn registered_phone_is_reachable_and_honours_auto_answer() {
         let kyiv = Asterisk::start(config);
         let (anna, free) = (kyiv.phone("anna"), kyiv.phone("free"));
 
-        assert!(anna.call("104").until_over().await.code >= 400);
+        assert!(anna.call("104").until_ended().await.code >= 400);
         free.register().await;
         let call = anna.call("104");
         free.next_incoming_call().await.refuse(486);
-        assert_eq!(call.until_over().await.code, 486);
+        assert_eq!(call.until_ended().await.code, 486);
 
         let call = anna.call("204");
         call.until_hears("free").await;
         call.hang_up();
-        free.until_over().await;
+        free.until_ended().await;
 
         free.unregister().await;
-        assert!(anna.call("104").until_over().await.code >= 400);
-        assert_eq!(free.called(), 2);
+        assert!(anna.call("104").until_ended().await.code >= 400);
+        assert_eq!(free.incoming_count(), 2);
     });
 }
 
@@ -102,18 +102,18 @@ fn phone_makes_blind_and_attended_transfers() {
         olha.next_incoming_call().await.answer();
         call.until_hears("olha").await;
         assert_eq!(first.until_transferred().await, 200);
-        first.until_over().await;
+        first.until_ended().await;
 
         // An attended transfer, after consulting the colleague.
-        let back = olha.last();
+        let back = olha.last_call();
         back.hold().await;
-        let question = olha.call("102");
+        let consultation = olha.call("102");
         borys.next_incoming_call().await.answer();
-        question.until_hears("borys").await;
-        assert_eq!(back.transfer_to(&question).await, 202);
+        consultation.until_hears("borys").await;
+        assert_eq!(back.transfer_to(&consultation).await, 202);
         call.until_hears("borys").await;
         borys.until_hears("anna").await;
-        question.until_over().await;
+        consultation.until_ended().await;
     });
 }
 
@@ -139,17 +139,17 @@ fn killed_asterisk_leaves_silence_and_restarts() {
     with_asterisk(async || {
         let mut kyiv = Asterisk::start(kyiv());
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
-        borys.react(AutoResponse::Answer);
+        borys.set_auto_response(AutoResponse::Answer);
 
         let lost = anna.call("102");
         lost.until_hears("borys").await;
         kyiv.kill();
         lost.until_silent().await;
-        assert!(!lost.is_over());
+        assert!(!lost.has_ended());
 
         // The first INVITE is lost and retransmitted.
         let call = anna.call("102");
-        kyiv.start_again();
+        kyiv.boot();
         call.until_hears("borys").await;
     });
 }
@@ -160,7 +160,7 @@ fn caller_hears_music_without_connector_until_switched_off() {
         let announced =
             "[from-trunk]\nexten => 700,1,Playback(queue-thankyou)\n same => n,MusicOnHold()\n";
         let config = kyiv().queue("600", "support").append("extensions.conf", announced);
-        let kyiv = Asterisk::start(config.sound("queue-thankyou", Duration::from_secs(1)));
+        let kyiv = Asterisk::start(config.prompt("queue-thankyou", Duration::from_secs(1)));
         let caller = kyiv.caller("maria");
         let call = caller.dial(Dial::to("600").from("+380441234567").header("X-Customer", "17"));
         call.until_hears("music").await;
@@ -172,7 +172,7 @@ fn caller_hears_music_without_connector_until_switched_off() {
         call.until_hears("queue-thankyou").await;
         call.until_hears("music").await;
         caller.switch_off();
-        call.until_over().await;
+        call.until_ended().await;
         caller.switch_on();
         caller.call("600").until_hears("music").await;
     });
@@ -187,12 +187,12 @@ fn recording_identifies_voices_and_lamp_tracks_phone() {
         let config = kyiv().append("modules.conf", "load = app_mixmonitor.so\n");
         let kyiv = Asterisk::start(config.append("extensions.conf", record));
         let [anna, borys, olha] = ["anna", "borys", "olha"].map(|name| kyiv.phone(name));
-        let lamp = olha.watch("102");
-        lamp.until_dark().await;
+        let lamp = olha.subscribe("102");
+        lamp.until_off().await;
 
         let call = anna.call("202");
         let ring = borys.next_incoming_call().await;
-        lamp.until_blinks().await;
+        lamp.until_blinking().await;
         ring.answer();
         call.until_hears("borys").await;
         ring.until_hears("anna").await;
@@ -202,10 +202,11 @@ fn recording_identifies_voices_and_lamp_tracks_phone() {
         ring.until_silent().await;
         tokio::time::sleep(recorded_for).await;
         call.hang_up();
-        lamp.until_dark().await;
+        lamp.until_off().await;
 
-        kyiv.until_logs("End MixMonitor Recording");
-        let mut voices = recorded(&kyiv.recordings().join("call.wav")).expect("a recording");
+        kyiv.wait_for_log("End MixMonitor Recording");
+        let mut voices =
+            recorded_voices(&kyiv.recordings_dir().join("call.wav")).expect("a recording");
         // On a busy machine audio may be late, which is recorded as silence.
         voices.retain(|voice| !voice.is_empty());
         voices.dedup();
@@ -221,10 +222,12 @@ fn phones_at_two_sites_hear_each_other() {
                     exten => 202,1,Dial(PJSIP/anna@kyiv,60,b(for-contact^s^1))\n\
                     [for-contact]\nexten => s,1,Set(PJSIP_HEADER(add,X-QC-Contact)=pbx2-1.0)\n\
                     \x20same => n,Return()\n";
-        let lviv =
-            Config::new("lviv", 2).phone("lena", "111").city("kyiv", 1).music("music of Lviv");
+        let lviv = Config::new("lviv", 2)
+            .phone("lena", "111")
+            .trunk_to_site("kyiv", 1)
+            .music("music of Lviv");
         let lviv = Asterisk::start(lviv.append("extensions.conf", dial));
-        let kyiv = Asterisk::start(kyiv().city("lviv", 2));
+        let kyiv = Asterisk::start(kyiv().trunk_to_site("lviv", 2));
         lviv.until_reachable("kyiv");
         let (lena, anna) = (lviv.phone("lena"), kyiv.phone("anna"));
 
@@ -238,12 +241,12 @@ fn phones_at_two_sites_hear_each_other() {
         ring.resume().await;
         call.until_hears("anna").await;
 
-        network::cut(lviv.sip().ip(), kyiv.sip().ip());
+        network::cut_link(lviv.sip_address().ip(), kyiv.sip_address().ip());
         call.until_silent().await;
-        network::mend();
+        network::heal();
         call.until_hears("anna").await;
         call.hang_up();
-        ring.until_over().await;
+        ring.until_ended().await;
 
         // When the agent hangs up, the call ends without waiting for the absent connector.
         lviv.until_reachable("kyiv");
@@ -252,7 +255,7 @@ fn phones_at_two_sites_hear_each_other() {
         ring.answer();
         call.until_hears("anna").await;
         ring.hang_up();
-        call.until_over().await;
+        call.until_ended().await;
     });
 }
 
@@ -262,7 +265,7 @@ fn phone_handles_many_concurrent_calls() {
         let direct = "[from-trunk]\nexten => 102,1,Dial(PJSIP/borys)\n";
         let kyiv = Asterisk::start(kyiv().append("extensions.conf", direct));
         let (caller, borys) = (kyiv.caller("maria"), kyiv.phone("borys"));
-        borys.react(AutoResponse::Answer);
+        borys.set_auto_response(AutoResponse::Answer);
         let mut calls = Vec::new();
         for _ in 0..25 {
             calls.push(caller.call("102"));
@@ -275,6 +278,6 @@ fn phone_handles_many_concurrent_calls() {
         for call in &calls {
             call.hang_up();
         }
-        assert_eq!(borys.called(), calls.len());
+        assert_eq!(borys.incoming_count(), calls.len());
     });
 }

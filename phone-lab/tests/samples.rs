@@ -9,7 +9,7 @@ use phone_lab::{Asterisk, Config, with_asterisk};
 fn caller_gets_music_then_fallback_without_connector() {
     with_asterisk(async || {
         // Play 5 s of music instead of 30.
-        let config = Config::new("kyiv", 1).change("extensions.conf", "> 30]", "> 5]");
+        let config = Config::new("kyiv", 1).substitute("extensions.conf", "> 30]", "> 5]");
         // This trunk does not pass the called number.
         let unnamed = "exten => s,1,Gosub(quorumcall-queue,${EXTEN},1(support))";
         let unnamed = format!("[from-trunk]\nexten => 700,1,Goto(s,1)\n{unnamed}\n");
@@ -18,7 +18,7 @@ fn caller_gets_music_then_fallback_without_connector() {
         let slip = "[from-trunk]\nexten => 701,1,Set(QC_TRANSFER=299)\n\
                     same => n,Set(QC_QUEUE=support)\nsame => n,Goto(quorumcall-outcome,transfer,1)\n";
         let config = config.append("extensions.conf", slip);
-        let kyiv = Asterisk::start(config.sound("vm-nobodyavail", Duration::from_secs(5)));
+        let kyiv = Asterisk::start(config.prompt("vm-nobodyavail", Duration::from_secs(5)));
         let users = kyiv.cli("ari show users");
         assert!(users.contains("quorumcall"), "{users}");
 
@@ -27,13 +27,13 @@ fn caller_gets_music_then_fallback_without_connector() {
         ann.until_hears("music").await;
         ann.until_hears("vm-nobodyavail").await;
         call.hang_up();
-        call.until_over().await;
+        call.until_ended().await;
 
         for number in ["700", "701"] {
             let call = ann.call(number);
             ann.until_hears("music").await;
             call.hang_up();
-            call.until_over().await;
+            call.until_ended().await;
         }
     });
 }

@@ -197,11 +197,11 @@ impl Reader {
         let item = BackupItem::decode(message).ok().and_then(|item| item.item);
         let item = item.ok_or_else(|| self.damaged("an item is not known"))?;
         let taken = FRAME_HEADER_BYTES + length;
-        self.take(&item, &rest[..taken])?;
+        self.check_item(&item, &rest[..taken])?;
         Ok(Some((Some(item), taken)))
     }
 
-    fn take(&mut self, item: &Item, framed: &[u8]) -> Result<(), BadBackup> {
+    fn check_item(&mut self, item: &Item, framed: &[u8]) -> Result<(), BadBackup> {
         let position = position(item);
         let before = self.position;
         let follows = match position {
@@ -244,7 +244,7 @@ const HEAD: u8 = 1;
 const STATE: u8 = 2;
 const SEGMENT: u8 = 3;
 const RECORDS: u8 = 4;
-const AUTHORITY: u8 = 5;
+const CA: u8 = 5;
 const END: u8 = 6;
 
 fn position(item: &Item) -> u8 {
@@ -253,7 +253,7 @@ fn position(item: &Item) -> u8 {
         Item::State(_) => STATE,
         Item::Segment(_) => SEGMENT,
         Item::Records(_) => RECORDS,
-        Item::Authority(_) => AUTHORITY,
+        Item::Authority(_) => CA,
         Item::End(_) => END,
     }
 }

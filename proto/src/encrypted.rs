@@ -64,7 +64,8 @@ impl Encrypter {
     pub fn begin(passphrase: &[u8]) -> io::Result<(Self, Vec<u8>)> {
         let mut salt = [0; SALT_BYTES];
         let drawn = SystemRandom::new().fill(&mut salt).ok();
-        let key = drawn.and_then(|()| key(passphrase, ITERATIONS, &salt)).ok_or_else(impossible)?;
+        let key =
+            drawn.and_then(|()| key(passphrase, ITERATIONS, &salt)).ok_or_else(encryption_error)?;
         let head = [&MAGIC[..], &ITERATIONS.to_be_bytes(), &salt].concat();
         Ok((Self { key, part: Vec::new(), number: 0 }, head))
     }
@@ -98,18 +99,19 @@ impl Encrypter {
     fn encrypt(&mut self, mut part: Vec<u8>, is_last: bool) -> io::Result<Vec<u8>> {
         let nonce = nonce(self.number, is_last);
         let encrypted = self.key.seal_in_place_append_tag(nonce, Aad::empty(), &mut part);
-        encrypted.map_err(|_| impossible())?;
+        encrypted.map_err(|_| encryption_error())?;
         self.number += 1;
         Ok(part)
     }
 }
 
-fn impossible() -> io::Error {
+fn encryption_error() -> io::Error {
     io::Error::other("nothing can be encrypted on this machine")
 }
 
 /// An error from opening a possibly encrypted file.
 #[derive(Debug)]
+#[doc(alias = "DecryptError")]
 pub enum Unreadable {
     /// An I/O error.
     Io(io::Error),
@@ -178,11 +180,11 @@ pub fn open_with_any(
         return Err(Unreadable::NoPassphrase);
     }
     let (iterations, salt) = rest.split_first_chunk().ok_or(Unreadable::WrongPassphrase)?;
-    let mut ahead = Vec::new();
-    let first = (&mut file).take(ENCRYPTED_BYTES as u64 + 1).read_to_end(&mut ahead);
+    let mut read_ahead = Vec::new();
+    let first = (&mut file).take(ENCRYPTED_BYTES as u64 + 1).read_to_end(&mut read_ahead);
     let is_last = first.map_err(Unreadable::Io)? <= ENCRYPTED_BYTES;
     let opens_first_part = |key: &LessSafeKey| {
-        let mut part = ahead[..ahead.len().min(ENCRYPTED_BYTES)].to_vec();
+        let mut part = read_ahead[..read_ahead.len().min(ENCRYPTED_BYTES)].to_vec();
         key.open_in_place(nonce(0, is_last), Aad::empty(), &mut part).is_ok()
     };
     let key = passphrases
@@ -190,31 +192,38 @@ pub fn open_with_any(
         .filter_map(|passphrase| key(passphrase.as_ref(), u32::from_be_bytes(*iterations), salt))
         .find(opens_first_part)
         .ok_or(Unreadable::WrongPassphrase)?;
-    Ok(Box::new(Decrypter { file, key, ahead, part: Cursor::default(), number: 0, is_over: false }))
+    Ok(Box::new(Decrypter {
+        file,
+        key,
+        read_ahead,
+        part: Cursor::default(),
+        number: 0,
+        is_finished: false,
+    }))
 }
 
 struct Decrypter<R> {
     file: R,
     key: LessSafeKey,
     /// Read-ahead beyond the current part, used to detect the last part.
-    ahead: Vec<u8>,
+    read_ahead: Vec<u8>,
     part: Cursor<Vec<u8>>,
     number: u64,
-    is_over: bool,
+    is_finished: bool,
 }
 
 impl<R: Read> Decrypter<R> {
     fn read_part(&mut self) -> io::Result<()> {
-        let wanted = ENCRYPTED_BYTES + 1 - self.ahead.len();
-        (&mut self.file).take(wanted as u64).read_to_end(&mut self.ahead)?;
-        let is_last = self.ahead.len() <= ENCRYPTED_BYTES;
-        let rest = self.ahead.split_off(self.ahead.len().min(ENCRYPTED_BYTES));
-        let mut part = mem::replace(&mut self.ahead, rest);
+        let wanted = ENCRYPTED_BYTES + 1 - self.read_ahead.len();
+        (&mut self.file).take(wanted as u64).read_to_end(&mut self.read_ahead)?;
+        let is_last = self.read_ahead.len() <= ENCRYPTED_BYTES;
+        let rest = self.read_ahead.split_off(self.read_ahead.len().min(ENCRYPTED_BYTES));
+        let mut part = mem::replace(&mut self.read_ahead, rest);
         let nonce = nonce(self.number, is_last);
         let decrypted = self.key.open_in_place(nonce, Aad::empty(), &mut part);
         let length = decrypted.map_err(|_| damaged())?.len();
         part.truncate(length);
-        (self.part, self.is_over) = (Cursor::new(part), is_last);
+        (self.part, self.is_finished) = (Cursor::new(part), is_last);
         self.number += 1;
         Ok(())
     }
@@ -228,7 +237,7 @@ impl<R: Read> Read for Decrypter<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         loop {
             let read = self.part.read(buffer)?;
-            if read > 0 || buffer.is_empty() || self.is_over {
+            if read > 0 || buffer.is_empty() || self.is_finished {
                 return Ok(read);
             }
             self.read_part()?;

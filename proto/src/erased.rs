@@ -22,7 +22,7 @@ use std::path::PathBuf;
 use std::str::FromStr;
 
 /// The comment at the top of the file.
-const HEAD: &str = "\
+const HEADER_COMMENT: &str = "\
 # Customers of whom Quorumcall forgets what it recorded, by keyed hashes, and the names of their recordings.
 # `quorumcall node restore --erased` reads this.
 # Whoever has it can try out whether a number is in it: keep it as you keep backups, but not among them.
@@ -49,6 +49,7 @@ pub fn hashed(key: u128, customer: &str) -> u128 {
 
 /// Converts an operator's answer during a restore to the path of the list. `none` selects an empty
 /// list. Returns `None` for a blank answer.
+#[doc(alias = "parse_path")]
 pub fn named(answer: &str) -> Option<PathBuf> {
     match answer.trim() {
         "" => None,
@@ -59,7 +60,7 @@ pub fn named(answer: &str) -> Option<PathBuf> {
 
 impl fmt::Display for ErasedList {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(HEAD)?;
+        f.write_str(HEADER_COMMENT)?;
         if let Some(key) = self.key {
             writeln!(f, "key {key:032x}")?;
         }
@@ -89,18 +90,18 @@ impl FromStr for ErasedList {
                 continue;
             }
             let line = line.split('#').next().unwrap_or_default().trim();
-            let wrong = |what: &str| format!("line {}: {what}", at + 1);
+            let line_error = |what: &str| format!("line {}: {what}", at + 1);
             let number = |text: &str| {
                 let is_hash = text.len() == 32 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
                 let number = u128::from_str_radix(text, 16).ok().filter(|_| is_hash);
-                number.ok_or_else(|| wrong("a key or hash has 32 digits, 0-9 and a-f"))
+                number.ok_or_else(|| line_error("a key or hash has 32 digits, 0-9 and a-f"))
             };
-            let unknown = || wrong("it is neither `key` nor `customer` with a number");
+            let unknown = || line_error("it is neither `key` nor `customer` with a number");
             let plain = |text: &str| text.parse::<u64>().map_err(|_| unknown());
             match line.split_whitespace().collect::<Vec<_>>()[..] {
                 [] => {}
                 ["key", key] if list.key.is_none() => list.key = Some(number(key)?),
-                ["key", _] => return Err(wrong("there is a second key")),
+                ["key", _] => return Err(line_error("there is a second key")),
                 ["epoch", epoch] => list.epoch = Some(plain(epoch)?),
                 ["customer", customer] => {
                     list.customers.insert(number(customer)?, None);

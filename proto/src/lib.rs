@@ -5,6 +5,7 @@ pub mod codec;
 pub mod encrypted;
 pub mod erased;
 pub mod files;
+#[doc(alias = "compat")]
 pub mod older;
 pub mod passphrase;
 mod secrets;
@@ -63,6 +64,7 @@ pub mod grpc {
 }
 
 /// Status metadata key: the node did not start executing the call.
+#[doc(alias = "NOT_EXECUTED")]
 pub const NOT_DONE: &str = "not-done";
 
 /// Status or response metadata key: the number of seconds to wait before retrying.
@@ -70,6 +72,7 @@ pub const RETRY_AFTER: &str = "retry-after";
 
 /// Response metadata key, set when a contact that has ended is enqueued again: the milliseconds
 /// since it was first enqueued.
+#[doc(alias = "CONTACT_ENDED")]
 pub const CONTACT_OVER: &str = "quorumcall-contact-over";
 
 /// Request metadata key on a delayed `Work` call from a gateway: the milliseconds since the
@@ -82,27 +85,29 @@ pub const EXPORT: &str = "quorumcall-export";
 
 /// Request metadata key on a call that a gateway makes for an integration: the integration's source
 /// address.
+#[doc(alias = "INTEGRATION_ADDRESS")]
 pub const PROGRAM_ADDRESS: &str = "quorumcall-program-address";
 
 /// The ALPN protocol with which an SSH login connects to a remote node.
 ///
 /// The client has no certificate and sends the line `session SECRET` instead. gRPC follows the
 /// reply `ok`.
+#[doc(alias = "SSH_LOGIN_ALPN")]
 pub const VISIT_PROTOCOL: &[u8] = b"quorumcall-visit";
 
 /// The suffix of the HTTP/2 authority of calls to an island.
-const ISLANDS: &str = ".quorumcall.internal";
+const ISLAND_SUFFIX: &str = ".quorumcall.internal";
 
 /// Returns the HTTP/2 authority that addresses the island with `epoch`. Its node handles all other
 /// calls as a cluster member.
 pub fn island_authority(epoch: u64) -> String {
-    format!("island-{epoch:016x}{ISLANDS}")
+    format!("island-{epoch:016x}{ISLAND_SUFFIX}")
 }
 
 /// Returns the epoch of the island that an HTTP/2 authority addresses, or `None` for a call to the
 /// node itself.
 pub fn island_of(authority: &str) -> Option<u64> {
-    let epoch = authority.strip_prefix("island-")?.strip_suffix(ISLANDS)?;
+    let epoch = authority.strip_prefix("island-")?.strip_suffix(ISLAND_SUFFIX)?;
     u64::from_str_radix(epoch, 16).ok()
 }
 

@@ -12,6 +12,7 @@ use prost::encoding::{
 
 /// Fields added to log messages: each field's path of field numbers from a submission, and the
 /// feature level that introduced it.
+#[doc(alias = "ADDED_FIELDS")]
 pub const LATER: &[(&[u32], u32)] = &[
     (&[4, 14], 4),  // ClusterCommand.isolated
     (&[4, 15], 4),  // ClusterCommand.end_island
@@ -38,8 +39,9 @@ pub const LATER: &[(&[u32], u32)] = &[
 /// # Errors
 ///
 /// Fails if `submission` is not a valid protobuf message.
-pub fn without_later(submission: &[u8], rules: u32) -> Result<Vec<u8>, DecodeError> {
-    let later = LATER.iter().filter(|(_, since)| *since > rules);
+#[doc(alias = "strip_newer_fields")]
+pub fn without_later(submission: &[u8], level: u32) -> Result<Vec<u8>, DecodeError> {
+    let later = LATER.iter().filter(|(_, since)| *since > level);
     let later: Vec<&[u32]> = later.map(|(field, _)| *field).collect();
     strip_fields(submission, &later)
 }
@@ -53,9 +55,9 @@ fn strip_fields(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, Decode
         skip_field(wire, number, &mut message, DecodeContext::default())?;
         let field = &field[..field.len() - message.len()];
         value = &value[..value.len() - message.len()];
-        let here = fields.iter().filter_map(|way| way.strip_prefix(&[number]));
-        let here: Vec<&[u32]> = here.collect();
-        match here.first() {
+        let nested = fields.iter().filter_map(|path| path.strip_prefix(&[number]));
+        let nested: Vec<&[u32]> = nested.collect();
+        match nested.first() {
             Some([]) => {
                 encode_key(MAX_TAG, wire, &mut read);
                 if wire == WireType::StartGroup {
@@ -67,7 +69,7 @@ fn strip_fields(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, Decode
             }
             Some(_) if wire == WireType::LengthDelimited => {
                 decode_varint(&mut value)?;
-                let value = strip_fields(value, &here)?;
+                let value = strip_fields(value, &nested)?;
                 encode_key(number, wire, &mut read);
                 encode_varint(value.len() as u64, &mut read);
                 read.extend_from_slice(&value);

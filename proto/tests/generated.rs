@@ -16,7 +16,7 @@ use std::{env, fs};
 use prost::Message;
 use prost_types::FileDescriptorSet;
 
-const FOLDERS: [&str; 5] = [
+const DIRS: [&str; 5] = [
     "grpc/health/v1",
     "grpc/reflection/v1",
     "quorumcall/api/v1",
@@ -27,8 +27,8 @@ const FOLDERS: [&str; 5] = [
 /// Generates the Rust code and the descriptors for gRPC reflection.
 fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     let mut files = Vec::new();
-    for folder in FOLDERS {
-        for entry in fs::read_dir(folder)? {
+    for dir in DIRS {
+        for entry in fs::read_dir(dir)? {
             files.push(entry?.path());
         }
     }
@@ -77,21 +77,22 @@ fn methods(files: &FileDescriptorSet) -> String {
 
 #[test]
 fn generated_code_matches_proto_files() {
-    let kept = PathBuf::from("src/generated");
+    let checked_in = PathBuf::from("src/generated");
     if env::var_os("UPDATE_PROTO").is_some() {
-        return generate(&kept).expect("valid .proto files");
+        return generate(&checked_in).expect("valid .proto files");
     }
     let fresh = tempfile::tempdir().expect("a folder");
     generate(fresh.path()).expect("valid .proto files");
-    let names = |folder: &Path| {
-        let entries = fs::read_dir(folder).expect("a folder");
+    let names = |dir: &Path| {
+        let entries = fs::read_dir(dir).expect("a folder");
         let mut names: Vec<_> = entries.map(|entry| entry.expect("a file").file_name()).collect();
         names.sort();
         names
     };
-    assert_eq!(names(&kept), names(fresh.path()));
-    for name in names(&kept) {
-        let is_same = fs::read(kept.join(&name)).ok() == fs::read(fresh.path().join(&name)).ok();
+    assert_eq!(names(&checked_in), names(fresh.path()));
+    for name in names(&checked_in) {
+        let is_same =
+            fs::read(checked_in.join(&name)).ok() == fs::read(fresh.path().join(&name)).ok();
         assert!(is_same, "{name:?}: run UPDATE_PROTO=1 cargo test -p quorumcall-proto");
     }
 }

@@ -7,10 +7,10 @@ use std::process::ExitCode;
 use admin_tui::cli::Cli;
 use admin_tui::console::{self, ConsoleArgs};
 use admin_tui::import::ImportVerb;
-use admin_tui::{Answer, ErrorCode, Failure, Options, Output};
+use admin_tui::{CommandOutput, ErrorCode, Failure, Options, Output};
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use client::ssh_login::Visit;
+use client::ssh_login::SshSession;
 use lab::bench::BenchArgs;
 use lab::demo::DemoArgs;
 use lab::replay::ReplayArgs;
@@ -25,7 +25,7 @@ use crate::ssh::{self, SshVerb};
 /// Quorumcall, a highly available multi-site contact centre.
 #[derive(Debug, Parser)]
 #[command(name = "quorumcall", version = node::program::version(), arg_required_else_help = true)]
-pub struct Program {
+pub struct CommandLine {
     /// Connection and output options.
     #[command(flatten)]
     options: Options,
@@ -86,9 +86,9 @@ impl Command {
     }
 
     /// Returns whether the command puts load on an existing cluster.
-    fn loads_a_running_cluster(&self) -> bool {
+    fn loads_existing_cluster(&self) -> bool {
         match self {
-            Self::Replay(args) => args.loads_a_running_cluster(),
+            Self::Replay(args) => args.targets_existing_cluster(),
             Self::Bench(args) => args.testbed.identity.is_some(),
             _ => false,
         }
@@ -99,7 +99,7 @@ impl Command {
 /// `quorumcall node` has both the operator's and the daemon's subcommands.
 pub fn whole() -> clap::Command {
     let daemon = node::program::Arguments::command();
-    Program::command().mut_subcommand("node", |node| {
+    CommandLine::command().mut_subcommand("node", |node| {
         // List the daemon's subcommands after the operator's instead of interleaving them.
         let verbs = daemon.get_subcommands().map(|verb| verb.clone().display_order(None));
         node.about("Manage cluster nodes; and run the node daemon").subcommands(verbs)
@@ -130,7 +130,7 @@ pub fn run_daemon(arguments: Vec<OsString>) -> ExitCode {
 }
 
 /// Parses the command line, defaulting to the console if no command is given.
-fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
+fn parse(mut arguments: Vec<OsString>) -> Result<CommandLine, clap::Error> {
     use ErrorKind::{DisplayHelpOnMissingArgumentOrSubcommand, MissingSubcommand};
     let parsed = |arguments: &[OsString]| {
         let matches = whole().try_get_matches_from(arguments)?;
@@ -138,10 +138,10 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
             && let Some(verb) = node.subcommand_name().filter(|verb| is_daemon_verb(verb))
         {
             // A daemon subcommand gets here only if options precede it.
-            let words = tr!("node-daemon-options-misplaced", verb);
-            return Err(admin_tui::usage_error(whole(), ErrorKind::ArgumentConflict, &words));
+            let message = tr!("node-daemon-options-misplaced", verb);
+            return Err(admin_tui::usage_error(whole(), ErrorKind::ArgumentConflict, &message));
         }
-        Program::from_arg_matches(&matches)
+        CommandLine::from_arg_matches(&matches)
     };
     parsed(&arguments).or_else(|error| {
         if !matches!(error.kind(), DisplayHelpOnMissingArgumentOrSubcommand | MissingSubcommand) {
@@ -155,7 +155,7 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
 
 /// Runs the program, writing output to `out` and errors to `err`.
 pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    console::register_explainer(explain::told);
+    console::register_explainer(explain::explanation);
     admin_tui::codes::register_codes(explain::codes);
     language::set_language_from_args(&arguments);
     let program = match parse(arguments) {
@@ -164,26 +164,26 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
     };
     program.options.choose_language();
     let Command::Ssh(SshVerb::Enter { ticket, socket }) = &program.command else {
-        return carry_out(program, out, err);
+        return dispatch(program, out, err);
     };
-    let (visit, asked) = match ssh::enter(ticket, socket) {
+    let (session, requested_args) = match ssh::log_in(ticket, socket) {
         Ok(entered) => entered,
         Err(failure) => return admin_tui::finish(Err(failure), out, err),
     };
-    let code = run_for_ssh_user(visit.clone(), asked, out, err);
-    visit.leave();
+    let code = run_for_ssh_user(session.clone(), requested_args, out, err);
+    session.leave();
     code
 }
 
 /// Runs a command for a user logged in over SSH.
 fn run_for_ssh_user(
-    visit: Visit,
-    asked: Vec<OsString>,
+    session: SshSession,
+    requested_args: Vec<OsString>,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> ExitCode {
-    language::set_language_from_args(&asked);
-    let mut program = match parse(asked) {
+    language::set_language_from_args(&requested_args);
+    let mut program = match parse(requested_args) {
         Ok(program) => program,
         Err(error) => return admin_tui::print_usage(&error, out, err),
     };
@@ -197,12 +197,12 @@ fn run_for_ssh_user(
         );
         return admin_tui::finish(Err(failure), out, err);
     }
-    program.options.visit = Some(visit);
-    carry_out(program, out, err)
+    program.options.visit = Some(session);
+    dispatch(program, out, err)
 }
 
-fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    let Program { options, command } = program;
+fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
+    let CommandLine { options, command } = program;
     options.choose_time_zone();
     if let Command::Ask(command) = command {
         admin_tui::set_machine_readable(!io::stdout().is_terminal());
@@ -217,11 +217,11 @@ fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> Ex
         );
     }
     if options.watch.is_some() {
-        let words = match command.loads_a_running_cluster() {
+        let message = match command.loads_existing_cluster() {
             true => admin_tui::watch_mutation_message(),
             false => admin_tui::watch_offline_message(),
         };
-        return admin_tui::report_usage_error(ErrorKind::ArgumentConflict, words, out, err);
+        return admin_tui::report_usage_error(ErrorKind::ArgumentConflict, message, out, err);
     }
     let done = match command {
         // The demo streams its output and chooses its own exit code.
@@ -240,14 +240,14 @@ fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> Ex
         Command::Ssh(verb) => Ok(verb.answer()),
         Command::Replay(args) => lab::replay::run(&args, err),
         Command::Bench(args) => lab::bench::run(&args, err),
-        Command::Import(verb) => verb.run(options.output).map(Answer::from),
+        Command::Import(verb) => verb.run(options.output).map(CommandOutput::from),
         Command::Explain(args) => Ok(args.answer(options.output)),
         Command::Completions(args) => Ok(args.script().into()),
         Command::Man(args) => args.write(),
         Command::Console(args) => {
             // Keep the sender alive, since dropping it would close the console.
             let (_end, notes) = tokio::sync::mpsc::unbounded_channel();
-            console::run(&options, &args, notes).map(|()| Answer::from(String::new()))
+            console::run(&options, &args, notes).map(|()| CommandOutput::from(String::new()))
         }
         Command::Ask(_) => unreachable!("handled above"),
     };

@@ -2,7 +2,7 @@
 
 use clap::{Args, CommandFactory};
 use clap_complete::Shell;
-use node::program::{ALONE, Arguments};
+use node::program::{Arguments, STANDALONE_NAME};
 
 use crate::command::whole;
 
@@ -13,7 +13,7 @@ pub struct CompletionsArgs {
     #[arg(value_name = "SHELL", value_enum)]
     pub shell: Shell,
     /// Binary to generate completions for.
-    #[arg(long, value_name = "NAME", value_parser = ["quorumcall", ALONE], default_value = "quorumcall")]
+    #[arg(long, value_name = "NAME", value_parser = ["quorumcall", STANDALONE_NAME], default_value = "quorumcall")]
     pub program: String,
 }
 
@@ -21,7 +21,8 @@ impl CompletionsArgs {
     /// Returns the completion script.
     pub fn script(&self) -> String {
         let mut script = Vec::new();
-        let mut command = if self.program == ALONE { Arguments::command() } else { whole() };
+        let mut command =
+            if self.program == STANDALONE_NAME { Arguments::command() } else { whole() };
         clap_complete::generate(self.shell, &mut command, self.program.as_str(), &mut script);
         // The script is built from our own strings, so it is valid UTF-8.
         String::from_utf8_lossy(&script).into_owned()
@@ -36,7 +37,8 @@ mod tests {
 
     #[test]
     fn every_shell_completes_every_noun() {
-        for (program, command) in [("quorumcall", whole()), (ALONE, Arguments::command())] {
+        for (program, command) in [("quorumcall", whole()), (STANDALONE_NAME, Arguments::command())]
+        {
             for shell in Shell::value_variants() {
                 let script = CompletionsArgs { shell: *shell, program: program.into() }.script();
                 for noun in command.get_subcommands().map(clap::Command::get_name) {

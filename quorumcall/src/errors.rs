@@ -1,6 +1,6 @@
 //! The catalogue of error codes, with meanings and remedies.
 //!
-//! Each code's text is a file in `docs/errors/`. `quorumcall explain` prints them, and [`page`]
+//! Each code's text is a file in `docs/errors/`. `quorumcall explain` prints them, and [`reference_page`]
 //! generates `docs/errors.md`. Translations are in `language/texts/`, one file per language.
 
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use node::program::exit_code;
 
 /// An error code and its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Entry {
+pub struct ErrorEntry {
     /// The code, such as `E-DISK` or `stale-revision`.
     pub code: &'static str,
     /// The process exit code for this error. `None` if the code appears only in responses, logs or
@@ -21,7 +21,7 @@ pub struct Entry {
     pub text: &'static str,
 }
 
-impl Entry {
+impl ErrorEntry {
     /// Returns a rejection's message template as a Markdown quotation. Empty for other codes and in
     /// languages other than English.
     pub fn message(&self) -> String {
@@ -31,7 +31,7 @@ impl Entry {
     }
 
     /// Returns the text in the current language.
-    pub fn told(&self) -> &'static str {
+    pub fn localised_text(&self) -> &'static str {
         translated(self.code).unwrap_or(self.text)
     }
 }
@@ -65,8 +65,12 @@ struct Section {
 }
 
 impl Section {
-    fn entries(&self) -> impl Iterator<Item = Entry> {
-        self.entries.iter().map(|&(code, text)| Entry { code, exit_code: exit_code(code), text })
+    fn entries(&self) -> impl Iterator<Item = ErrorEntry> {
+        self.entries.iter().map(|&(code, text)| ErrorEntry {
+            code,
+            exit_code: exit_code(code),
+            text,
+        })
     }
 }
 
@@ -245,8 +249,8 @@ fn exit_codes() -> [(u8, &'static str); 6] {
 }
 
 /// Returns the CLI's error codes.
-fn cli_entries() -> impl Iterator<Item = Entry> {
-    ErrorCode::ALL.iter().map(|code| Entry {
+fn cli_entries() -> impl Iterator<Item = ErrorEntry> {
+    ErrorCode::ALL.iter().map(|code| ErrorEntry {
         code: code.as_str(),
         exit_code: Some(code.exit_code()),
         text: code.text(),
@@ -254,17 +258,17 @@ fn cli_entries() -> impl Iterator<Item = Entry> {
 }
 
 /// Returns all codes in reference order.
-pub fn all() -> impl Iterator<Item = Entry> {
+pub fn all_entries() -> impl Iterator<Item = ErrorEntry> {
     cli_entries().chain(SECTIONS.iter().flat_map(Section::entries))
 }
 
 /// Returns a code's text as Markdown, or `None` if the code is unknown.
 pub fn text(code: &str) -> Option<&'static str> {
-    all().find(|entry| entry.code == code).map(|entry| entry.text)
+    all_entries().find(|entry| entry.code == code).map(|entry| entry.text)
 }
 
 /// Returns the error reference as Markdown.
-pub fn page() -> String {
+pub fn reference_page() -> String {
     let (title, introduction) =
         section_heading("Errors", include_str!("../../docs/errors/sections/introduction.md"));
     let mut page =
@@ -292,7 +296,7 @@ pub fn page() -> String {
 /// Returns a table of the codes grouped by exit code.
 fn index() -> String {
     let mut by_exit_code: BTreeMap<u8, Vec<String>> = BTreeMap::new();
-    for Entry { code, exit_code, .. } in all() {
+    for ErrorEntry { code, exit_code, .. } in all_entries() {
         if let Some(exit_code) = exit_code {
             let link = format!("[{code}](#{})", code.to_lowercase());
             by_exit_code.entry(exit_code).or_default().push(link);
@@ -308,16 +312,16 @@ fn index() -> String {
     table
 }
 
-fn format_as_section(entry: &Entry) -> String {
-    let Entry { code, exit_code, .. } = entry;
+fn format_as_section(entry: &ErrorEntry) -> String {
+    let ErrorEntry { code, exit_code, .. } = entry;
     let heading = if code.starts_with("E-") { (*code).to_owned() } else { format!("`{code}`") };
     let exit_code =
         exit_code.map(|code| tr!("errors-exit-code-sentence", code) + " ").unwrap_or_default();
-    format!("\n### {heading}\n{}{exit_code}{}", entry.message(), entry.told())
+    format!("\n### {heading}\n{}{exit_code}{}", entry.message(), entry.localised_text())
 }
 
-fn format_as_item(entry: &Entry) -> String {
-    format!("- `{}`: {}\n", entry.code, entry.told().trim_end().replace('\n', "\n  "))
+fn format_as_item(entry: &ErrorEntry) -> String {
+    format!("- `{}`: {}\n", entry.code, entry.localised_text().trim_end().replace('\n', "\n  "))
 }
 
 #[cfg(test)]
@@ -329,11 +333,11 @@ mod tests {
     use super::*;
 
     /// Collects the words, including hyphenated ones, in all source files under `folder`.
-    fn words(folder: &Path, found: &mut BTreeSet<String>) {
-        for entry in fs::read_dir(folder).expect("a folder") {
+    fn collect_words(dir: &Path, found: &mut BTreeSet<String>) {
+        for entry in fs::read_dir(dir).expect("a folder") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
-                words(&path, found);
+                collect_words(&path, found);
             } else if !path.ends_with("program/exit_codes.rs") {
                 // This file is not `exit_codes.rs`, which lists error codes without producing any.
                 let source = fs::read_to_string(path).expect("a source");
@@ -346,8 +350,8 @@ mod tests {
     #[test]
     fn codes_and_texts_correspond_one_to_one() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let codes: BTreeSet<String> = all().map(|entry| entry.code.to_owned()).collect();
-        assert_eq!(codes.len(), all().count(), "each code has one row");
+        let codes: BTreeSet<String> = all_entries().map(|entry| entry.code.to_owned()).collect();
+        assert_eq!(codes.len(), all_entries().count(), "each code has one row");
         let files = fs::read_dir(root.join("docs/errors")).expect("a folder");
         let texts: BTreeSet<String> = files
             .filter_map(|file| {
@@ -356,10 +360,9 @@ mod tests {
             .collect();
         assert_eq!(texts, codes);
         let mut used = BTreeSet::new();
-        for folder in
-            ["acd/src", "admin-tui/src", "client/src", "gateway/src", "lab/src", "node/src"]
+        for dir in ["acd/src", "admin-tui/src", "client/src", "gateway/src", "lab/src", "node/src"]
         {
-            words(&root.join(folder), &mut used);
+            collect_words(&root.join(dir), &mut used);
         }
         let unused: Vec<_> = codes.difference(&used).collect();
         assert!(unused.is_empty(), "no program has these codes: {unused:?}");
@@ -374,7 +377,7 @@ mod tests {
     }
 
     /// Returns a text's code spans and link targets, which must be the same in every language.
-    fn quoted(text: &str) -> BTreeSet<String> {
+    fn verbatim_spans(text: &str) -> BTreeSet<String> {
         let quotes = text.split('`').skip(1).step_by(2);
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         let in_a_line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -386,16 +389,25 @@ mod tests {
         for language in [Language::Ukrainian, Language::Russian] {
             let all_texts = language::errors(language).expect("a translation");
             language.within(|| {
-                for entry in all() {
-                    let told = translated(entry.code).unwrap_or_else(|| panic!("{entry:?}"));
-                    assert_eq!(quoted(told), quoted(entry.text), "{}", entry.code);
+                for entry in all_entries() {
+                    let translation = translated(entry.code).unwrap_or_else(|| panic!("{entry:?}"));
+                    assert_eq!(
+                        verbatim_spans(translation),
+                        verbatim_spans(entry.text),
+                        "{}",
+                        entry.code
+                    );
                 }
                 for title in SECTIONS.iter().map(|section| section.title).chain(["Errors"]) {
                     assert!(translated(title).is_some(), "{title}");
                 }
             });
             let headings = all_texts.split("\n# ").skip(1).count();
-            assert_eq!(headings, all().count() + SECTIONS.len() + 1, "none is left of an old text");
+            assert_eq!(
+                headings,
+                all_entries().count() + SECTIONS.len() + 1,
+                "none is left of an old text"
+            );
         }
     }
 
@@ -409,8 +421,8 @@ mod tests {
 
     #[test]
     fn every_exit_code_is_documented() {
-        for entry in all() {
-            let is_known = |code| exit_codes().iter().any(|(known, _)| *known == code);
+        for entry in all_entries() {
+            let is_known = |code| exit_codes().iter().any(|(listed, _)| *listed == code);
             assert!(entry.exit_code.is_none_or(is_known), "{entry:?}");
         }
     }

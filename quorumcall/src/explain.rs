@@ -1,11 +1,11 @@
 //! `quorumcall explain`: describes an error code or alarm offline.
 
-use admin_tui::{Answer, Output};
+use admin_tui::{CommandOutput, Output};
 use clap::Args;
 use language::{Advice, tr};
 use serde_json::json;
 
-use crate::errors::{self, Entry};
+use crate::errors::{self, ErrorEntry};
 
 /// Minimum similarity for a suggestion, where 1 means identical.
 const SIMILARITY_MIN: f64 = 0.75;
@@ -25,14 +25,14 @@ pub struct ExplainArgs {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Topic {
     /// An error code.
-    Code(Entry),
+    Code(ErrorEntry),
     /// An alarm or alarm kind.
     Alarm(String, Advice),
 }
 
 impl ExplainArgs {
     /// Returns the explanation of the given code, or of all codes.
-    pub fn answer(&self, output: Output) -> Answer {
+    pub fn answer(&self, output: Output) -> CommandOutput {
         let text = match (&self.code, output) {
             (Some(Topic::Code(entry)), Output::Json) => format!("{:#}\n", entry_json(entry)),
             (Some(Topic::Alarm(alarm, advice)), Output::Json) => {
@@ -40,43 +40,43 @@ impl ExplainArgs {
                 format!("{:#}\n", json!({ "alarm": alarm, "text": text.trim_end() }))
             }
             (None, Output::Json) => {
-                let codes: Vec<_> = errors::all().map(|entry| entry_json(&entry)).collect();
+                let codes: Vec<_> = errors::all_entries().map(|entry| entry_json(&entry)).collect();
                 format!("{:#}\n", json!({ "codes": codes }))
             }
-            (Some(topic), _) => topic.for_people(),
-            (None, _) => errors::page(),
+            (Some(topic), _) => topic.render_text(),
+            (None, _) => errors::reference_page(),
         };
         text.into()
     }
 }
 
 impl Topic {
-    fn for_people(&self) -> String {
+    fn render_text(&self) -> String {
         match self {
-            Self::Code(entry) => for_people(entry),
+            Self::Code(entry) => render_entry(entry),
             Self::Alarm(alarm, advice) => format!("{alarm}\n\n{}", advice.text()),
         }
     }
 }
 
 /// Returns the explanation of a code or alarm, or a message that it is unknown.
-pub fn told(code: &str) -> String {
-    parse_topic(code).map_or_else(|why| why, |topic| topic.for_people())
+pub fn explanation(code: &str) -> String {
+    parse_topic(code).map_or_else(|why| why, |topic| topic.render_text())
 }
 
 /// Returns all codes.
 pub fn codes() -> Vec<&'static str> {
-    errors::all().map(|entry| entry.code).collect()
+    errors::all_entries().map(|entry| entry.code).collect()
 }
 
-fn entry_json(Entry { code, exit_code, text }: &Entry) -> serde_json::Value {
+fn entry_json(ErrorEntry { code, exit_code, text }: &ErrorEntry) -> serde_json::Value {
     json!({ "code": code, "exit_code": exit_code, "text": text.trim_end() })
 }
 
-fn for_people(entry: &Entry) -> String {
-    let Entry { code, exit_code, .. } = entry;
+fn render_entry(entry: &ErrorEntry) -> String {
+    let ErrorEntry { code, exit_code, .. } = entry;
     let exit_code = exit_code.map(|code| format!(" ({})", tr!("explain-exit-code", code)));
-    let text = entry.message() + &without_links(entry.told());
+    let text = entry.message() + &without_links(entry.localised_text());
     format!("{code}{}\n\n{text}", exit_code.unwrap_or_default())
 }
 
@@ -84,14 +84,14 @@ fn for_people(entry: &Entry) -> String {
 fn without_links(text: &str) -> String {
     let mut plain = String::new();
     let mut rest = text;
-    while let Some((before, words, target, after)) = next_link(rest) {
+    while let Some((before, link_text, target, after)) = next_link(rest) {
         plain += before;
         // Targets are relative to `docs/`; those starting with `#` refer to codes on the same page.
         match target.strip_prefix("../") {
-            _ if target.starts_with('#') => plain += words,
-            Some(path) => plain += &format!("{words} ({path})"),
-            None if target == words => plain += &format!("docs/{target}"),
-            None => plain += &format!("{words} (docs/{target})"),
+            _ if target.starts_with('#') => plain += link_text,
+            Some(path) => plain += &format!("{link_text} ({path})"),
+            None if target == link_text => plain += &format!("docs/{target}"),
+            None => plain += &format!("{link_text} (docs/{target})"),
         }
         rest = after;
     }
@@ -101,9 +101,9 @@ fn without_links(text: &str) -> String {
 /// Splits at the first link into the preceding text, link text, target and remainder.
 fn next_link(text: &str) -> Option<(&str, &str, &str, &str)> {
     let (head, tail) = text.split_once("](")?;
-    let (before, words) = head.rsplit_once('[')?;
+    let (before, link_text) = head.rsplit_once('[')?;
     let (target, after) = tail.split_once(')')?;
-    Some((before, words, target, after))
+    Some((before, link_text, target, after))
 }
 
 fn parse_topic(text: &str) -> Result<Topic, String> {
@@ -113,13 +113,13 @@ fn parse_topic(text: &str) -> Result<Topic, String> {
     }
 }
 
-fn parse_code(text: &str) -> Result<Entry, String> {
-    if let Some(entry) = errors::all().find(|entry| entry.code.eq_ignore_ascii_case(text)) {
+fn parse_code(text: &str) -> Result<ErrorEntry, String> {
+    if let Some(entry) = errors::all_entries().find(|entry| entry.code.eq_ignore_ascii_case(text)) {
         return Ok(entry);
     }
     let bare = |code: &str| code.to_lowercase().trim_start_matches("e-").to_owned();
     let wanted = bare(text);
-    let mut near: Vec<_> = errors::all()
+    let mut near: Vec<_> = errors::all_entries()
         .map(|entry| (strsim::jaro_winkler(&wanted, &bare(entry.code)), entry.code))
         .filter(|(similarity, _)| *similarity >= SIMILARITY_MIN)
         .collect();
@@ -145,27 +145,27 @@ mod tests {
 
     #[test]
     fn alarm_explanation_includes_remedy() {
-        let told = told("site-returning-by-hand:lviv");
+        let text = explanation("site-returning-by-hand:lviv");
         assert!(
-            told.starts_with("site-returning-by-hand:lviv\n\nThe site's nodes are back"),
-            "{told}"
+            text.starts_with("site-returning-by-hand:lviv\n\nThe site's nodes are back"),
+            "{text}"
         );
-        assert!(told.ends_with("  quorumcall site return lviv\n"), "{told}");
+        assert!(text.ends_with("  quorumcall site return lviv\n"), "{text}");
         // An alarm kind without an object, as accepted by `:explain`.
-        assert!(super::told("site-lost").contains("quorumcall site show SITE"));
+        assert!(super::explanation("site-lost").contains("quorumcall site show SITE"));
         assert!(
-            errors::all().all(|entry| Advice::on(entry.code).is_none()),
+            errors::all_entries().all(|entry| Advice::on(entry.code).is_none()),
             "no error code is mistaken for an alarm"
         );
     }
 
     #[test]
     fn unknown_code_suggests_similar_ones() {
-        for (wrong, near) in
+        for (misspelt, near) in
             [("E-DSK", "E-DISK"), ("disk", "E-DISK"), ("stale-revison", "stale-revision")]
         {
-            let error = parse_code(wrong).expect_err("unknown");
-            assert!(error.contains(near), "{wrong}: {error}");
+            let error = parse_code(misspelt).expect_err("unknown");
+            assert!(error.contains(near), "{misspelt}: {error}");
         }
         assert!(parse_code("zzz").expect_err("unknown").contains("to list all codes"));
     }
@@ -173,9 +173,9 @@ mod tests {
     #[test]
     fn explanation_is_localised() {
         let entry = parse_code("E-NOT-FOUND").expect("a code");
-        let told = |language: Language| language.within(|| for_people(&entry));
-        assert!(told(Language::English).starts_with("E-NOT-FOUND (exit code 1)\n\nWhat you asked"));
-        let ukrainian = told(Language::Ukrainian);
+        let text = |language: Language| language.within(|| render_entry(&entry));
+        assert!(text(Language::English).starts_with("E-NOT-FOUND (exit code 1)\n\nWhat you asked"));
+        let ukrainian = text(Language::Ukrainian);
         assert!(ukrainian.starts_with("E-NOT-FOUND (код виходу 1)\n\nТого, про що"), "{ukrainian}");
     }
 

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use admin_tui::{Answer, ErrorCode, Failure, expired_identity, no_identity};
+use admin_tui::{CommandOutput, ErrorCode, Failure, expired_identity, no_identity};
 use clap::Subcommand;
-use gateway::{ConfigError, GatewayError, Served, serve};
+use gateway::{ConfigError, GatewayError, ServicesConfig, serve};
 use language::{quoted, received, tr};
 use node::program::{RunOptions, end_foreground, run_in_foreground};
 
@@ -42,7 +42,7 @@ impl GatewayVerb {
 
     /// Runs the gateway. After a failure, the process exits even if its error output is not being
     /// read.
-    pub fn run(&self) -> Result<Answer, Failure> {
+    pub fn run(&self) -> Result<CommandOutput, Failure> {
         let ended = self.try_run();
         end_foreground(ended.as_ref().err().map(|failure| failure.code.exit_code()));
         ended.map(|()| String::new().into())
@@ -50,7 +50,7 @@ impl GatewayVerb {
 
     fn try_run(&self) -> Result<(), Failure> {
         let Self::Run { config: path, run } = self;
-        let served = Served::load(path).map_err(|error| {
+        let served = ServicesConfig::load(path).map_err(|error| {
             Failure::new(
                 ErrorCode::GatewayConfig,
                 tr!("gateway-start-failed"),
@@ -64,7 +64,7 @@ impl GatewayVerb {
         let ended = ended.map_err(|failure| {
             Failure::new(
                 ErrorCode::System,
-                received(&failure.explanation.what).into_owned(),
+                received(&failure.explanation.problem).into_owned(),
                 received(&failure.explanation.why).into_owned(),
                 received(&failure.explanation.remedy).into_owned(),
             )
@@ -77,7 +77,7 @@ impl GatewayVerb {
 fn describe_config_error(error: &ConfigError) -> String {
     match error {
         ConfigError::File { .. } => received(&error.to_string()).into_owned(),
-        ConfigError::Content { path, what } => format!("{}: {}", path.display(), quoted(what)),
+        ConfigError::Invalid { path, what } => format!("{}: {}", path.display(), quoted(what)),
     }
 }
 
@@ -85,14 +85,14 @@ fn gateway_failure(error: GatewayError, identity: &Path, asterisk: &str) -> Fail
     let why = received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
         GatewayError::Identity { error } => return no_identity(identity, &error),
-        GatewayError::Expired { error } => return expired_identity(identity, &error),
+        GatewayError::CertificateExpired { error } => return expired_identity(identity, &error),
         GatewayError::Signal { .. } => (
             ErrorCode::System,
             tr!("gateway-start-failed").to_owned(),
             tr!("gateway-system-error-remedy"),
         ),
         GatewayError::Cluster { error } => return error.into(),
-        GatewayError::Refused { .. } => (
+        GatewayError::LoginRejected { .. } => (
             ErrorCode::AsteriskRefused,
             tr!("gateway-asterisk-rejected", asterisk),
             tr!("gateway-asterisk-rejected-remedy"),
@@ -128,13 +128,13 @@ mod tests {
 
     #[test]
     fn config_error_includes_line_and_parser_message() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("gateway.toml");
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("gateway.toml");
         let text = "identity = \"me\"\nsite = \"lviv\"\nphone = \"201\"\n";
         std::fs::write(&path, text).expect("writable");
-        let error = Served::load(&path).err().expect("an unknown key");
+        let error = ServicesConfig::load(&path).err().expect("an unknown key");
         assert_eq!(Language::English.within(|| describe_config_error(&error)), error.to_string());
-        let told = Language::Ukrainian.within(|| describe_config_error(&error));
-        assert!(told.contains(": рядок 3: «unknown field `phone`"), "{told}");
+        let message = Language::Ukrainian.within(|| describe_config_error(&error));
+        assert!(message.contains(": рядок 3: «unknown field `phone`"), "{message}");
     }
 }

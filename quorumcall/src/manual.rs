@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use admin_tui::{Answer, ErrorCode, Failure};
+use admin_tui::{CommandOutput, ErrorCode, Failure};
 use clap::Args;
 use clap_mangen::Man;
 use language::tr;
@@ -24,12 +24,12 @@ impl ManArgs {
     /// # Errors
     ///
     /// Fails if the directory is missing or not writable.
-    pub fn write(&self) -> Result<Answer, Failure> {
+    pub fn write(&self) -> Result<CommandOutput, Failure> {
         let written = match &self.folder {
-            Some(folder) => {
-                clap_mangen::generate_to(whole(), folder).map(|()| Answer::from(String::new()))
+            Some(dir) => {
+                clap_mangen::generate_to(whole(), dir).map(|()| CommandOutput::from(String::new()))
             }
-            None => page().map(Answer::from),
+            None => page().map(CommandOutput::from),
         };
         written.map_err(|error| {
             Failure::new(

@@ -15,9 +15,9 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use acd::ids::PrincipalId;
-use admin_tui::{Answer, ErrorCode, Failure};
+use admin_tui::{CommandOutput, ErrorCode, Failure};
 use clap::Subcommand;
-use client::ssh_login::{Visit, ticket_for_certificate, ticket_for_key};
+use client::ssh_login::{SshSession, ticket_for_certificate, ticket_for_key};
 use language::{received, tr};
 
 use crate::ssh_certificate::Certificate;
@@ -58,11 +58,11 @@ pub enum SshVerb {
 impl SshVerb {
     /// Returns the `authorized_keys` line for `sshd`. Rejections go to standard error, which `sshd`
     /// logs.
-    pub fn answer(&self) -> Answer {
+    pub fn answer(&self) -> CommandOutput {
         let Self::Keys { uid, kind, key, socket, authorities } = self else {
             return String::new().into();
         };
-        let line = match Certificate::is_kind(kind) {
+        let line = match Certificate::is_certificate_type(kind) {
             true => line_for_certificate(*uid, (kind, key), socket, authorities),
             false => line_for_key(*uid, &format!("{kind} {key}"), socket),
         };
@@ -89,20 +89,20 @@ fn line_for_certificate(
     socket: &Path,
     authorities: &Path,
 ) -> Result<String, String> {
-    let Certificate { name, authority, from, until } = Certificate::read(kind, key)
+    let Certificate { name, ca_key, valid_from, valid_until } = Certificate::read(kind, key)
         .ok_or("the certificate is malformed or is a host certificate")?;
-    let known = fs::read_to_string(authorities).map_err(|error| error.to_string())?;
-    let is_it = |line: &str| line.split_whitespace().take(2).eq(authority.split(' '));
-    if !known.lines().any(is_it) {
+    let trusted_cas = fs::read_to_string(authorities).map_err(|error| error.to_string())?;
+    let is_match = |line: &str| line.split_whitespace().take(2).eq(ca_key.split(' '));
+    if !trusted_cas.lines().any(is_match) {
         return Err(format!("the certificate's CA is not listed in {}", authorities.display()));
     }
     // Validate the name, because it is placed inside quotes.
     let name = PrincipalId::new(&name).map_err(|why| why.to_string())?;
-    let ticket = ticket_for_certificate(socket, uid, name.as_str(), from, until)?;
+    let ticket = ticket_for_certificate(socket, uid, name.as_str(), valid_from, valid_until)?;
     let command = forced_command(&ticket, socket)?;
     let options =
         format!("cert-authority,principals=\"{name}\",command=\"{command}\",restrict,pty");
-    Ok(format!("{options} {authority}\n"))
+    Ok(format!("{options} {ca_key}\n"))
 }
 
 /// Returns the forced command, which runs regardless of what the client requests.
@@ -125,9 +125,9 @@ fn forced_command(ticket: &str, socket: &Path) -> Result<String, String> {
 /// # Errors
 ///
 /// Fails if the ticket is invalid or the command line cannot be parsed.
-pub fn enter(ticket: &str, socket: &Path) -> Result<(Visit, Vec<OsString>), Failure> {
-    let asked = env::var("SSH_ORIGINAL_COMMAND").unwrap_or_default();
-    let words = shlex::split(&asked).ok_or_else(|| {
+pub fn log_in(ticket: &str, socket: &Path) -> Result<(SshSession, Vec<OsString>), Failure> {
+    let original_command = env::var("SSH_ORIGINAL_COMMAND").unwrap_or_default();
+    let words = shlex::split(&original_command).ok_or_else(|| {
         Failure::new(
             ErrorCode::NotByVisitors,
             tr!("error-nothing-done"),
@@ -141,16 +141,17 @@ pub fn enter(ticket: &str, socket: &Path) -> Result<(Visit, Vec<OsString>), Fail
         [first, ..] if first == "quorumcall" => words[1..].to_vec(),
         _ => words,
     };
-    let visit = Visit::begin(socket, ticket, &connection(), &from()).map_err(|why| {
-        Failure::new(
-            ErrorCode::Ssh,
-            tr!("ssh-login-denied"),
-            received(&why).into_owned(),
-            tr!("ssh-login-denied-remedy"),
-        )
-    })?;
+    let session =
+        SshSession::begin(socket, ticket, &connection(), &login_origin()).map_err(|why| {
+            Failure::new(
+                ErrorCode::Ssh,
+                tr!("ssh-login-denied"),
+                received(&why).into_owned(),
+                tr!("ssh-login-denied-remedy"),
+            )
+        })?;
     let program = std::iter::once(OsString::from("quorumcall"));
-    Ok((visit, program.chain(words.into_iter().map(OsString::from)).collect()))
+    Ok((session, program.chain(words.into_iter().map(OsString::from)).collect()))
 }
 
 /// Returns both ends' addresses and ports from `SSH_CONNECTION` as a single word.
@@ -160,7 +161,7 @@ fn connection() -> String {
 }
 
 /// Returns the login's origin for the audit log.
-fn from() -> String {
+fn login_origin() -> String {
     let connection = env::var("SSH_CONNECTION").unwrap_or_default();
     let address = connection.split(' ').next().and_then(|text| text.parse::<IpAddr>().ok());
     address.map_or_else(|| "ssh".to_owned(), |address| format!("ssh from {address}"))

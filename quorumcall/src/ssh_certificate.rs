@@ -19,11 +19,11 @@ pub struct Certificate {
     /// The key id, which is the user's name.
     pub name: String,
     /// The CA's key type and key, as in a `.pub` file.
-    pub authority: String,
+    pub ca_key: String,
     /// Start of validity, in seconds since the Unix epoch.
-    pub from: u64,
+    pub valid_from: u64,
     /// End of validity, in seconds since the Unix epoch.
-    pub until: u64,
+    pub valid_until: u64,
 }
 
 /// The unparsed remainder of a message.
@@ -56,7 +56,7 @@ impl<'a> WireReader<'a> {
 
 impl Certificate {
     /// Returns whether `kind` is a certificate key type.
-    pub fn is_kind(kind: &str) -> bool {
+    pub fn is_certificate_type(kind: &str) -> bool {
         kind.ends_with(CERT_TYPE_SUFFIX)
     }
 
@@ -84,14 +84,14 @@ impl Certificate {
         }
         let name = rest.text()?.to_owned();
         rest.bytes()?;
-        let (from, until) = (rest.read_u64()?, rest.read_u64()?);
+        let (valid_from, valid_until) = (rest.read_u64()?, rest.read_u64()?);
         for _ in 0..3 {
             rest.bytes()?;
         }
-        let authority = rest.bytes()?;
-        let kind = WireReader(authority).text()?;
-        let authority = format!("{kind} {}", BASE64.encode(authority));
-        Some(Self { name, authority, from, until })
+        let ca_key = rest.bytes()?;
+        let kind = WireReader(ca_key).text()?;
+        let ca_key = format!("{kind} {}", BASE64.encode(ca_key));
+        Some(Self { name, ca_key, valid_from, valid_until })
     }
 }
 
@@ -104,7 +104,7 @@ mod tests {
     }
 
     fn certificate(used_for: u32) -> Vec<u8> {
-        let authority = [field(b"ssh-ed25519"), field(&[9; 32])].concat();
+        let ca_key = [field(b"ssh-ed25519"), field(&[9; 32])].concat();
         [
             field(b"ssh-ed25519-cert-v01@openssh.com"),
             field(&[7; 32]),
@@ -117,7 +117,7 @@ mod tests {
             field(b""),
             field(b""),
             field(b""),
-            field(&authority),
+            field(&ca_key),
             field(&[1; 83]),
         ]
         .concat()
@@ -131,25 +131,25 @@ mod tests {
     fn certificate_yields_subject_and_ca() {
         let found = read(&certificate(USER_CERT_TYPE)).expect("a certificate");
         assert_eq!(found.name, "olena");
-        assert!(found.authority.starts_with("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI"));
+        assert!(found.ca_key.starts_with("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI"));
         assert_eq!(read(&certificate(2)), None, "a host certificate is rejected");
     }
 
     /// A certificate for a hardware key, generated with
     /// `ssh-keygen -s authority -I olena -n olena -V 20260101000000Z:20270101000000Z`.
-    const IN_HARDWARE: (&str, &str) = (
+    const HARDWARE_CERTIFICATE: (&str, &str) = (
         "sk-ssh-ed25519-cert-v01@openssh.com",
         "AAAAI3NrLXNzaC1lZDI1NTE5LWNlcnQtdjAxQG9wZW5zc2guY29tAAAAIEQ/7o4opznU5fagnO9Xz8cfm2/DSYlmuc7PNOGA95tHAAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5AAAABHNzaDoAAAAAAAAAAAAAAAEAAAAFb2xlbmEAAAAJAAAABW9sZW5hAAAAAGlVuQAAAAAAazbsgAAAAAAAAACCAAAAFXBlcm1pdC1YMTEtZm9yd2FyZGluZwAAAAAAAAAXcGVybWl0LWFnZW50LWZvcndhcmRpbmcAAAAAAAAAFnBlcm1pdC1wb3J0LWZvcndhcmRpbmcAAAAAAAAACnBlcm1pdC1wdHkAAAAAAAAADnBlcm1pdC11c2VyLXJjAAAAAAAAAAAAAAAzAAAAC3NzaC1lZDI1NTE5AAAAILdiWSm28WvHkCmVoUF985cAatwz/AKky7I+89clEQzfAAAAUwAAAAtzc2gtZWQyNTUxOQAAAEB0/ji74PmJytUSjNvO29/SIP8/gIm8/w1h3Bl5UILpvKVKmSHHAfONZrax45YXgm8uJJfQF9Lz2UsZfvni+woI",
     );
 
     #[test]
     fn hardware_key_certificate_yields_validity_period() {
-        let (kind, key) = IN_HARDWARE;
+        let (kind, key) = HARDWARE_CERTIFICATE;
         let found = Certificate::read(kind, key).expect("a certificate");
-        let valid = (found.from, found.until);
+        let valid = (found.valid_from, found.valid_until);
         assert_eq!((found.name.as_str(), valid), ("olena", (1_767_225_600, 1_798_761_600)));
         assert_eq!(
-            found.authority,
+            found.ca_key,
             "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAILdiWSm28WvHkCmVoUF985cAatwz/AKky7I+89clEQzf"
         );
     }
@@ -157,8 +157,8 @@ mod tests {
     #[test]
     fn truncated_or_corrupted_certificate_does_not_panic() {
         let whole = certificate(USER_CERT_TYPE);
-        let authority = whole.len() - 87;
-        for end in 0..authority {
+        let ca_key = whole.len() - 87;
+        for end in 0..ca_key {
             assert_eq!(read(&whole[..end]), None, "{end}");
         }
         for at in 0..whole.len() {

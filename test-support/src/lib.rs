@@ -1,11 +1,11 @@
 //! Test utilities shared by several crates.
 
+mod output_watch;
+mod permit;
 mod ports;
 mod runs;
+mod stalled_output;
 mod texts;
-mod turn;
-mod unread;
-mod watched;
 
 use std::env;
 use std::fmt::Display;
@@ -17,12 +17,12 @@ use std::time::{Duration, Instant};
 
 use acd::ids::PrincipalId;
 use acd::text::Label;
+pub use output_watch::watch_output;
+pub use permit::ClusterPermit;
 pub use ports::address;
-pub use runs::{claim, file, folder};
+pub use runs::{file, folder, lock_resource};
+pub use stalled_output::stalled_socket_pair;
 pub use texts::texts;
-pub use turn::Turn;
-pub use unread::unread;
-pub use watched::watch;
 
 /// 2026-11-23 at 08:00 UTC, in milliseconds since 1970.
 pub const MORNING: u64 = 1_795_420_800_000;
@@ -47,8 +47,8 @@ pub fn label(text: &str) -> Label {
 
 /// Sleeps with exponential backoff, for tests that start a process on each poll. The delay is a
 /// quarter of the time since `begun`, clamped to 0.1–1 s.
-pub fn back_off(begun: Instant) {
-    let pause = begun.elapsed() / 4;
+pub fn back_off(started: Instant) {
+    let pause = started.elapsed() / 4;
     thread::sleep(pause.clamp(Duration::from_millis(100), Duration::from_secs(1)));
 }
 
@@ -57,7 +57,7 @@ pub fn back_off(begun: Instant) {
 /// # Panics
 ///
 /// Panics if there is no home directory.
-pub fn cache() -> PathBuf {
+pub fn cache_dir() -> PathBuf {
     let cache = env::var_os("XDG_CACHE_HOME").map(PathBuf::from).unwrap_or_else(|| {
         Path::new(&env::var_os("HOME").expect("a home directory")).join(".cache")
     });
@@ -126,9 +126,9 @@ mod tests {
     #[test]
     fn skipped_test_prints_notice_and_fails_in_ci() {
         let skipped = run(None);
-        let said = String::from_utf8_lossy(&skipped.stderr);
+        let stderr = String::from_utf8_lossy(&skipped.stderr);
         let line = "skipped: tests::what_needs_a_program: there is no such program\n";
-        assert!(skipped.status.success() && said.contains(line), "{skipped:?}");
+        assert!(skipped.status.success() && stderr.contains(line), "{skipped:?}");
         let in_ci = run(Some("true"));
         assert!(!in_ci.status.success(), "{in_ci:?}");
     }

@@ -16,7 +16,7 @@ static DIR_LOCKS: Mutex<Vec<File>> = Mutex::new(Vec::new());
 ///
 /// Panics if the lock file cannot be created in the temporary directory.
 #[must_use]
-pub fn claim(what: &str) -> File {
+pub fn lock_resource(what: &str) -> File {
     let path = env::temp_dir().join(format!("quorumcall-tests-{what}.lock"));
     // Linux forbids opening another user's file with `O_CREAT` in a world-writable directory.
     let file = File::open(&path).or_else(|_| File::create(&path)).expect("the lock file opens");
@@ -46,11 +46,11 @@ pub fn folder(within: &str, name: &str) -> PathBuf {
         match lock.try_lock() {
             Ok(()) => {
                 DIR_LOCKS.lock().unwrap_or_else(PoisonError::into_inner).push(lock);
-                let folder = within.join(name);
+                let dir = within.join(name);
                 // Remove leftovers from an earlier run.
-                let _ = fs::remove_dir_all(&folder);
-                fs::create_dir_all(&folder).expect("the directory is writable");
-                return folder;
+                let _ = fs::remove_dir_all(&dir);
+                fs::create_dir_all(&dir).expect("the directory is writable");
+                return dir;
             }
             Err(TryLockError::WouldBlock) => runs += 1,
             Err(TryLockError::Error(error)) => panic!("locking failed: {error}"),
@@ -84,7 +84,7 @@ mod tests {
         assert!(!other.starts_with(&one) && one.join("mine").exists());
 
         let what = format!("test-{}", std::process::id());
-        let claimed = claim(&what);
+        let claimed = lock_resource(&what);
         let path = env::temp_dir().join(format!("quorumcall-tests-{what}.lock"));
         let again = File::open(&path).expect("the lock file opens");
         assert!(matches!(again.try_lock(), Err(TryLockError::WouldBlock)));

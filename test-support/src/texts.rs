@@ -4,7 +4,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-const ODD: [&str; 20] = [
+const EDGE_CASES: [&str; 20] = [
     "O’Brien",
     "Łęcka-Müller",
     "<b>",
@@ -30,6 +30,6 @@ const ODD: [&str; 20] = [
 /// Generates a mix of names, markup, quotes, control characters, formulas and arbitrary characters.
 pub fn texts() -> impl Strategy<Value = String> {
     let any = vec(any::<char>(), 0..8).prop_map(|all| all.into_iter().collect::<String>());
-    let part = prop_oneof![select(ODD.to_vec()).prop_map(str::to_owned), any];
+    let part = prop_oneof![select(EDGE_CASES.to_vec()).prop_map(str::to_owned), any];
     vec(part, 0..6).prop_map(|parts| parts.concat())
 }

@@ -55,7 +55,7 @@ pub const DESIGN: Size = Size { agents: 10_000, classes: 500, waiting: 100_000 }
 /// Ten times the agents.
 pub const TENFOLD: Size = Size { agents: 100_000, ..DESIGN };
 /// Every agent unique.
-pub const UNIQUE: Size = Size { classes: 10_000, ..DESIGN };
+pub const UNIQUE_AGENTS: Size = Size { classes: 10_000, ..DESIGN };
 
 pub struct Load {
     pub centre: Centre,
@@ -64,14 +64,14 @@ pub struct Load {
     now: u64,
     calls: u64,
     ingress: PrincipalId,
-    desk: PrincipalId,
+    desktop: PrincipalId,
     attributes: Attributes,
     /// Connected contacts in the busy half, to be completed in order.
     busy: Vec<(ContactId, OfferToken)>,
     /// Commands per log entry.
-    pub entry: usize,
+    pub commands_per_entry: usize,
     /// Time to decode and apply each entry since this list was last cleared.
-    pub times: Vec<std::time::Duration>,
+    pub entry_times: Vec<std::time::Duration>,
 }
 
 /// One half of the centre.
@@ -102,22 +102,22 @@ impl Load {
             now: 1_795_420_800_000,
             calls: 0,
             ingress: PrincipalId::new("edge").unwrap(),
-            desk: PrincipalId::new("desk").unwrap(),
+            desktop: PrincipalId::new("desk").unwrap(),
             attributes: Attributes::new(&attributes).unwrap(),
             busy: Vec::new(),
-            entry: ENTRY,
-            times: Vec::new(),
+            commands_per_entry: ENTRY,
+            entry_times: Vec::new(),
         };
         load.centre.reserve(size.waiting * 2 + size.agents, size.agents);
         load.configure();
-        load.staff(size);
+        load.add_agents(size);
         if size.waiting > 0 {
-            load.occupy(size); // Without contacts, only the agents are measured.
+            load.occupy_agents(size); // Without contacts, only the agents are measured.
         }
         load
     }
 
-    fn must(&mut self, who: &str, command: impl Into<Command>) -> Reply {
+    fn apply_ok(&mut self, who: &str, command: impl Into<Command>) -> Reply {
         self.index += 1;
         let submission = Submission::new(PrincipalId::new(who).unwrap(), command.into());
         let stamp = LogTime(self.now);
@@ -127,7 +127,7 @@ impl Load {
 
     fn configure(&mut self) {
         let site = |name: &str| SiteId::new(name).unwrap();
-        self.must(
+        self.apply_ok(
             "root",
             ClusterCommand::Init {
                 rules: Some(acd::limits::CLUSTER_VERSION_MAX),
@@ -139,8 +139,8 @@ impl Load {
         );
         for name in &SITES[1..] {
             let config = SiteConfig::new(site(name), label(name));
-            self.must("root", SiteCommand::Put { config, expected: None });
-            self.must("root", SiteCommand::AddNode { site: site(name) });
+            self.apply_ok("root", SiteCommand::Put { config, expected: None });
+            self.apply_ok("root", SiteCommand::AddNode { site: site(name) });
         }
         for (who, role) in [("edge", Role::Ingress), ("desk", Role::Gateway)] {
             let command = ConfigCommand::PutPrincipal {
@@ -149,13 +149,13 @@ impl Load {
                 site: Some(site(SITES[0])),
                 expected: None,
             };
-            self.must("root", command);
+            self.apply_ok("root", command);
         }
         for (kind, count) in [("language", LANGUAGES), ("p", 100), ("r", 100)] {
             for number in 0..count {
                 let skill = skill(kind, number);
                 let name = label(skill.as_str());
-                self.must("root", ConfigCommand::PutSkill { skill, name, expected: None });
+                self.apply_ok("root", ConfigCommand::PutSkill { skill, name, expected: None });
             }
         }
         for half in [Half::Busy, Half::Idle] {
@@ -168,13 +168,13 @@ impl Load {
                     offer_timeout: Millis::hours(24),
                     ..QueueConfig::new(id, name)
                 };
-                self.must("root", ConfigCommand::PutQueue { config, expected: None });
+                self.apply_ok("root", ConfigCommand::PutQueue { config, expected: None });
             }
         }
     }
 
     /// Adds agents to the roster, logs them in and sets them ready.
-    fn staff(&mut self, size: Size) {
+    fn add_agents(&mut self, size: Size) {
         for number in 0..size.agents {
             let half = if number % 2 == 0 { Half::Busy } else { Half::Idle };
             let class = number / 2 % (size.classes / 2);
@@ -197,16 +197,16 @@ impl Load {
                 capacity: Capacity { max: [0, 0, 0, 1], ..Capacity::default() },
                 id: id.clone(),
             };
-            self.must("root", ConfigCommand::PutAgent { config, expected: None });
+            self.apply_ok("root", ConfigCommand::PutAgent { config, expected: None });
             let node = NodeId(1 + (class % SITES.len()) as u64);
-            let reply = self.must("desk", AgentCommand::LogIn { agent: id.clone(), node });
+            let reply = self.apply_ok("desk", AgentCommand::LogIn { agent: id.clone(), node });
             let Reply::LoggedIn { epoch, .. } = reply else { unreachable!() };
-            self.must("desk", AgentCommand::Ready { agent: id, epoch });
+            self.apply_ok("desk", AgentCommand::Ready { agent: id, epoch });
         }
     }
 
     /// Connects a contact to each agent in the busy half, then enqueues the waiting contacts.
-    fn occupy(&mut self, size: Size) {
+    fn occupy_agents(&mut self, size: Size) {
         for _ in 0..size.agents.div_ceil(2) {
             let enqueue = self.enqueue(Half::Busy, false);
             self.run(vec![enqueue]);
@@ -241,7 +241,7 @@ impl Load {
     }
 
     fn encode(&self, by_ingress: bool, command: impl Into<Command>) -> Vec<u8> {
-        let who = if by_ingress { &self.ingress } else { &self.desk };
+        let who = if by_ingress { &self.ingress } else { &self.desktop };
         encode_submission(&Submission::new(who.clone(), command.into()))
     }
 
@@ -280,7 +280,7 @@ impl Load {
     /// Decodes and applies encoded commands, in entries one millisecond apart.
     fn run(&mut self, commands: Vec<Vec<u8>>) {
         self.events.clear();
-        for entry in commands.chunks(self.entry) {
+        for entry in commands.chunks(self.commands_per_entry) {
             let start = std::time::Instant::now();
             self.index += 1;
             self.now += 1;
@@ -289,12 +289,12 @@ impl Load {
                 self.centre.execute_encoded(bytes, &mut self.events).unwrap();
             }
             self.centre.end(&mut self.events);
-            self.times.push(start.elapsed());
+            self.entry_times.push(start.elapsed());
         }
     }
 
     /// Submits `requests` configuration changes, each with its own request id.
-    pub fn ask(&mut self, requests: usize) {
+    pub fn submit_requests(&mut self, requests: usize) {
         for n in 0..requests {
             self.index += 1;
             let command = ConfigCommand::PutSkill {
@@ -312,7 +312,7 @@ impl Load {
     }
 
     /// Runs commands and returns the elapsed time.
-    fn timed(&mut self, commands: Vec<Vec<u8>>) -> std::time::Duration {
+    fn apply_timed(&mut self, commands: Vec<Vec<u8>>) -> std::time::Duration {
         let start = std::time::Instant::now();
         self.run(commands);
         start.elapsed()
@@ -320,27 +320,27 @@ impl Load {
 
     /// Enqueues, accepts and completes `n` contacts in each half, for 6 × `n` commands. Returns the
     /// time spent decoding and applying them, excluding their construction.
-    pub fn round(&mut self, n: usize) -> std::time::Duration {
+    pub fn run_round(&mut self, n: usize) -> std::time::Duration {
         let mut time = std::time::Duration::ZERO;
         // Idle half: each arrival is matched immediately.
         let arrivals = (0..n).map(|_| self.enqueue(Half::Idle, true)).collect();
-        time += self.timed(arrivals);
+        time += self.apply_timed(arrivals);
         let offers = self.offers();
         assert_eq!(offers.len(), n, "every contact is offered to an idle agent");
         let accepts = offers.iter().map(|o| self.accept(o)).collect();
-        time += self.timed(accepts);
+        time += self.apply_timed(accepts);
         let completes = offers.iter().map(|o| self.complete(o)).collect();
-        time += self.timed(completes);
+        time += self.apply_timed(completes);
         // Busy half: a new contact arrives, and each freed agent takes the longest-waiting contact.
         let arrivals = (0..n).map(|_| self.enqueue(Half::Busy, true)).collect();
-        time += self.timed(arrivals);
+        time += self.apply_timed(arrivals);
         let done: Vec<_> = self.busy.drain(..n).collect();
         let completes = done.iter().map(|o| self.complete(o)).collect();
-        time += self.timed(completes);
+        time += self.apply_timed(completes);
         let offers = self.offers();
         assert_eq!(offers.len(), n, "every freed agent is offered a waiting contact");
         let accepts = offers.iter().map(|o| self.accept(o)).collect();
-        time += self.timed(accepts);
+        time += self.apply_timed(accepts);
         self.busy.extend(offers);
         time
     }

@@ -10,7 +10,7 @@ use crate::contact::{Contact, Stage};
 use crate::event::{OfferEnd, OverflowCause};
 use crate::limits;
 use crate::queue::Queue;
-use crate::record::TurnedAway;
+use crate::record::RejectReason;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::time::Millis;
@@ -19,9 +19,9 @@ use crate::time::Millis;
 #[derive(Clone, Copy)]
 pub(crate) enum Admission {
     Admitted,
-    Elsewhere(Slot<Queue>, OverflowCause),
+    Overflow(Slot<Queue>, OverflowCause),
     AsCallback(OverflowCause),
-    NotAdmitted(TurnedAway),
+    NotAdmitted(RejectReason),
 }
 
 impl Centre {
@@ -32,13 +32,13 @@ impl Centre {
             return Admission::Admitted;
         };
         // Callbacks wait until the queue opens.
-        if self.supports_level(3) && why == TurnedAway::Closed && channel == Channel::Callback {
+        if self.supports_level(3) && why == RejectReason::Closed && channel == Channel::Callback {
             return Admission::Admitted;
         }
         let config = &self.queues.get(queue).config;
         let (overflow, cause) = match why {
-            TurnedAway::Closed => (&config.closed, OverflowCause::Closed),
-            TurnedAway::Full => (&config.overflow, OverflowCause::Full),
+            RejectReason::Closed => (&config.closed, OverflowCause::Closed),
+            RejectReason::Full => (&config.overflow, OverflowCause::Full),
         };
         match overflow {
             // Callbacks are the overflow target, so only the hard limit applies to them.
@@ -49,10 +49,10 @@ impl Centre {
             }
             Overflow::Queue(other) => {
                 let other = self.queues.find(other.as_str()).filter(|other| {
-                    let takes = self.queues.get(*other).config.channels.contains(channel);
-                    takes && self.rejection_cause(*other).is_none()
+                    let accepts_channel = self.queues.get(*other).config.channels.contains(channel);
+                    accepts_channel && self.rejection_cause(*other).is_none()
                 });
-                other.map_or(Admission::NotAdmitted(why), |o| Admission::Elsewhere(o, cause))
+                other.map_or(Admission::NotAdmitted(why), |o| Admission::Overflow(o, cause))
             }
             Overflow::Callback | Overflow::Reject => Admission::NotAdmitted(why),
         }
@@ -65,14 +65,14 @@ impl Centre {
         to: Slot<Queue>,
         channel: Channel,
     ) -> Admission {
-        let is_closed = self.rejection_cause(to) == Some(TurnedAway::Closed);
+        let is_closed = self.rejection_cause(to) == Some(RejectReason::Closed);
         if !self.supports_level(3) || !is_closed {
             return Admission::Admitted;
         }
         match self.admit(to, channel) {
             // Returning to the queue in which the contact timed out would loop forever.
-            Admission::Elsewhere(other, _) if other == from => {
-                Admission::NotAdmitted(TurnedAway::Closed)
+            Admission::Overflow(other, _) if other == from => {
+                Admission::NotAdmitted(RejectReason::Closed)
             }
             admission => admission,
         }
@@ -88,10 +88,10 @@ impl Centre {
     ) {
         match admission {
             Admission::Admitted | Admission::NotAdmitted(_) => self.enter_queue(slot, to, cause),
-            Admission::Elsewhere(other, why) => self.enter_queue(slot, other, why),
+            Admission::Overflow(other, why) => self.enter_queue(slot, other, why),
             Admission::AsCallback(why) => {
                 self.enter_queue(slot, to, cause);
-                self.become_callback(slot, Some(why));
+                self.turn_into_callback(slot, Some(why));
             }
         }
     }
@@ -130,7 +130,7 @@ impl Centre {
         let queue = contact.queue;
         if !self.supports_level(3)
             || !contact.channel.needs_ingress()
-            || self.rejection_cause(queue) != Some(TurnedAway::Closed)
+            || self.rejection_cause(queue) != Some(RejectReason::Closed)
         {
             return;
         }
@@ -152,14 +152,14 @@ impl Centre {
         self.queues.get(queue).length >= limits::QUEUE_LENGTH_MAX
     }
 
-    pub(crate) fn rejection_cause(&self, queue: Slot<Queue>) -> Option<TurnedAway> {
+    pub(crate) fn rejection_cause(&self, queue: Slot<Queue>) -> Option<RejectReason> {
         let queue = self.queues.get(queue);
         let closed =
             self.queue_calendar(queue).is_some_and(|hours| !hours.is_open(self.clocks.now));
         if closed || queue.closure.is_some() {
-            Some(TurnedAway::Closed)
+            Some(RejectReason::Closed)
         } else if queue.length >= queue.config.length_max {
-            Some(TurnedAway::Full)
+            Some(RejectReason::Full)
         } else {
             None
         }

@@ -3,7 +3,7 @@
 use alloc::boxed::Box;
 use alloc::sync::Arc;
 
-use crate::agent::{Agent, Presence, Stretch};
+use crate::agent::{Agent, Presence, StatePeriod};
 use crate::centre::Centre;
 use crate::event::{AgentEvent, Event, NotReadyReason};
 use crate::record::{AgentRecord, AgentState};
@@ -24,12 +24,12 @@ impl AgentState {
 
 impl Centre {
     /// Ends the current state period if the agent's state or site changed with the event `told`.
-    pub(crate) fn record_agent_state(&mut self, slot: Slot<Agent>, told: &AgentEvent) {
+    pub(crate) fn record_agent_state(&mut self, slot: Slot<Agent>, event: &AgentEvent) {
         if !self.supports_level(3) {
             return;
         }
         let agent = self.agents.get(slot);
-        let setter = self.entry.setter.as_ref().filter(|(subject, _)| subject == agent.id());
+        let setter = self.entry.state_setter.as_ref().filter(|(subject, _)| subject == agent.id());
         let setter = setter.map(|(_, setter)| setter.clone());
         let state = AgentState::of(&agent.presence);
         let site = agent.session.map(|session| self.sites.get(session.site).id());
@@ -38,15 +38,15 @@ impl Centre {
             && Some(&now.site) == site
         {
             // The period continues, but the pending request may have changed.
-            let asked_by = match told {
+            let asked_by = match event {
                 AgentEvent::NotReadyWhenFree { .. } => setter,
                 AgentEvent::Ready => None,
                 _ => return,
             };
             if now.asked_by != asked_by
-                && let Some(stretch) = &mut self.agents.get_mut(slot).stretch
+                && let Some(period) = &mut self.agents.get_mut(slot).stretch
             {
-                stretch.asked_by = asked_by;
+                period.asked_by = asked_by;
             }
             return;
         }
@@ -64,7 +64,7 @@ impl Centre {
                 (None, now.asked_by.clone().or_else(|| now.set_by.clone()))
             }
             (Some(now), Some((state, _)))
-                if now.state == AgentState::Unreachable || is_asked(state) =>
+                if now.state == AgentState::Unreachable || is_requested_state(state) =>
             {
                 (now.asked_by.clone(), None)
             }
@@ -72,23 +72,23 @@ impl Centre {
         };
         let set_by = setter.or(set_by);
         agent.stretch = next.map(|(state, site)| {
-            let goes_on = before.as_deref().and_then(|before| goes_on(before, &state));
-            let (since, interrupted) = goes_on.unwrap_or((began, None));
-            Box::new(Stretch { state, site, began, since, interrupted, set_by, asked_by })
+            let carried_over = before.as_deref().and_then(|before| carry_over(before, &state));
+            let (since, interrupted) = carried_over.unwrap_or((began, None));
+            Box::new(StatePeriod { state, site, began, since, interrupted, set_by, asked_by })
         });
         let Some(before) = before else { return };
         let agent = agent.id().clone();
-        let Stretch { state, site, began, set_by, .. } = *before;
+        let StatePeriod { state, site, began, set_by, .. } = *before;
         let ended = self.clocks.now;
         let record = AgentRecord { agent: agent.clone(), site, state, began, ended, set_by };
-        Arc::make_mut(&mut self.tally).add_state(&record);
+        Arc::make_mut(&mut self.stats).add_state(&record);
         self.events.push(Event::Agent { agent, what: AgentEvent::StateEnded(Box::new(record)) });
     }
 }
 
 /// Returns the start time and interrupted state to carry over from `before` into `state`, or `None`
 /// if the previous state has ended.
-fn goes_on(before: &Stretch, state: &AgentState) -> Option<(LogTime, Option<AgentState>)> {
+fn carry_over(before: &StatePeriod, state: &AgentState) -> Option<(LogTime, Option<AgentState>)> {
     let interrupted = match state {
         _ if before.state == *state => before.interrupted.clone(),
         AgentState::Unreachable => Some(before.state.clone()),
@@ -99,6 +99,6 @@ fn goes_on(before: &Stretch, state: &AgentState) -> Option<(LogTime, Option<Agen
 }
 
 /// Returns whether `state` is one that supervisors request.
-fn is_asked(state: &AgentState) -> bool {
+fn is_requested_state(state: &AgentState) -> bool {
     matches!(state, AgentState::NotReady(NotReadyReason::Supervisor(_)))
 }

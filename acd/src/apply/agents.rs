@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::Outcome;
-use super::outgoing::OutboundCallRequest;
+use super::outbound::OutboundCallRequest;
 use crate::agent::{Agent, Presence, Session};
 use crate::centre::Centre;
 use crate::channel::{Media, Medium};
@@ -49,12 +49,12 @@ impl Centre {
                 Ok(Reply::Done)
             }
             AgentCommand::SetReady { agent } => {
-                let slot = self.logged_in(&agent)?;
+                let slot = self.find_logged_in(&agent)?;
                 self.set_ready(slot);
                 Ok(Reply::Done)
             }
             AgentCommand::SetNotReady { agent, reason } => {
-                let slot = self.logged_in(&agent)?;
+                let slot = self.find_logged_in(&agent)?;
                 self.request_not_ready(slot, NotReadyReason::Supervisor(reason));
                 Ok(Reply::Done)
             }
@@ -80,9 +80,9 @@ impl Centre {
                 Ok(Reply::Done)
             }
             AgentCommand::Call { agent, epoch, contact, queue, number, attributes } => {
-                let asked =
+                let requested =
                     OutboundCallRequest { agent, epoch, contact, queue, number, attributes };
-                self.call_customer(principal, asked)
+                self.place_outbound_call(principal, requested)
             }
         }
     }
@@ -110,7 +110,7 @@ impl Centre {
         self.live_session_of(agent, epoch)
     }
 
-    pub(crate) fn logged_in(&self, agent: &AgentId) -> Result<Slot<Agent>, Rejection> {
+    pub(crate) fn find_logged_in(&self, agent: &AgentId) -> Result<Slot<Agent>, Rejection> {
         let slot = self.find_agent(agent)?;
         match self.agents.get(slot).live_session() {
             Some(_) => Ok(slot),
@@ -126,7 +126,7 @@ impl Centre {
             None => self.find_host(node)?,
         };
         let epoch = SessionEpoch(self.next_seq().0);
-        self.account(slot);
+        self.account_time(slot);
         let site_id = self.sites.get(site).id().clone();
         let instead_of = self.agents.get(slot).session.map(|s| s.epoch);
         self.change_phone(slot, |agent| agent.session = Some(Session { epoch, node, site }));
@@ -153,13 +153,13 @@ impl Centre {
             };
             self.emit_agent_event(slot, presence);
         }
-        let stretch = self.agents.get(slot).stretch.as_deref();
-        let goes_on = stretch.is_some_and(|stretch| stretch.since < stretch.began);
-        if becomes_ready && !goes_on {
+        let period = self.agents.get(slot).stretch.as_deref();
+        let is_continued = period.is_some_and(|period| period.since < period.began);
+        if becomes_ready && !is_continued {
             self.become_idle(slot);
         }
         for contact in self.agents.get(slot).work.clone() {
-            self.adopt(contact);
+            self.restore_orphan(contact);
         }
         self.reclassify(slot);
         Ok(Reply::LoggedIn { epoch, work: self.work_of(slot) })
@@ -168,9 +168,9 @@ impl Centre {
     /// Returns an agent's offers and contacts in arrival order.
     pub(crate) fn work_of(&self, slot: Slot<Agent>) -> Vec<WorkItem> {
         let agent = self.agents.get(slot);
-        let passed_on = agent.passed_on.iter().map(|passed_on| WorkItem {
-            contact: passed_on.contact.clone(),
-            token: passed_on.token,
+        let transferred = agent.passed_on.iter().map(|transferred| WorkItem {
+            contact: transferred.contact.clone(),
+            token: transferred.token,
             state: WorkState::WrapUp,
         });
         let work = agent.work.iter().filter_map(|contact| {
@@ -186,7 +186,7 @@ impl Centre {
             let token = contact.stage.engagement()?.token;
             Some(WorkItem { contact: contact.id.clone(), token, state })
         });
-        let mut work: Vec<WorkItem> = work.chain(passed_on).collect();
+        let mut work: Vec<WorkItem> = work.chain(transferred).collect();
         // Tokens increase monotonically.
         work.sort_by_key(|item| item.token);
         work
@@ -205,7 +205,7 @@ impl Centre {
 
     /// Ends the session permanently.
     pub(crate) fn go_offline(&mut self, slot: Slot<Agent>, event: AgentEvent) {
-        self.account(slot);
+        self.account_time(slot);
         let agent = self.agents.get_mut(slot);
         agent.presence = Presence::Offline;
         agent.pending = None;
@@ -227,7 +227,7 @@ impl Centre {
         if ready && agent.pending == other_call {
             return;
         }
-        self.account(slot);
+        self.account_time(slot);
         let agent = self.agents.get_mut(slot);
         agent.pending = None;
         agent.presence = Presence::Ready;
@@ -251,7 +251,7 @@ impl Centre {
     }
 
     pub(crate) fn set_not_ready(&mut self, slot: Slot<Agent>, reason: NotReadyReason) {
-        self.account(slot);
+        self.account_time(slot);
         let agent = self.agents.get_mut(slot);
         agent.pending = None;
         match &mut agent.presence {
@@ -281,7 +281,7 @@ impl Centre {
     /// Handles the loss of a session's connection, node or site. Offers are requeued immediately;
     /// conversations continue because the talk path may still be up.
     pub(crate) fn on_session_lost(&mut self, slot: Slot<Agent>) {
-        self.account(slot);
+        self.account_time(slot);
         let deadline = self.attended_time_after(self.settings.unreachable_for);
         let agent = self.agents.get_mut(slot);
         let before = match &agent.presence {
@@ -339,9 +339,9 @@ impl Centre {
     /// for accepted calls.
     fn has_surviving_phone(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
-        let is_city_lost = agent
+        let is_site_lost = agent
             .session
             .is_some_and(|session| self.sites.get(session.site).state == SiteState::Lost);
-        self.supports_level(3) && agent.rings().is_some() && !is_city_lost
+        self.supports_level(3) && agent.effective_phone().is_some() && !is_site_lost
     }
 }

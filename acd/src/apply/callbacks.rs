@@ -4,7 +4,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::agent::Agent;
 use crate::centre::Centre;
 use crate::channel::Channel;
@@ -31,7 +31,7 @@ impl Centre {
     }
 
     /// Returns the earliest known time at or after `from` at which `queue` is open.
-    pub(super) fn opens(&self, queue: Slot<Queue>, from: LogTime) -> LogTime {
+    pub(super) fn next_opening(&self, queue: Slot<Queue>, from: LogTime) -> LogTime {
         let queue = self.queues.get(queue);
         let from = queue.closure.map_or(from, |closure| closure.until.max(from));
         self.queue_calendar(queue).map_or(from, |hours| hours.opens(from))
@@ -47,14 +47,14 @@ impl Centre {
 
     /// Schedules a callback for when its closed queue opens, keeping its queue position, and
     /// returns whether it did so. An island always defers callbacks to the cluster.
-    pub(crate) fn is_held(&mut self, slot: Slot<Contact>) -> bool {
+    pub(crate) fn hold_if_closed(&mut self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         if !self.supports_level(3) || contact.waits_as() != Channel::Callback {
             return false;
         }
         let opens = match self.island {
             Some(_) => self.clocks.now.plus(limits::ISLAND_FOR),
-            None => self.opens(contact.queue, self.clocks.now),
+            None => self.next_opening(contact.queue, self.clocks.now),
         };
         if opens <= self.clocks.now {
             return false;
@@ -119,7 +119,7 @@ impl Centre {
         }
         // A timer set here must not be due in the current entry.
         let now = self.clocks.now;
-        let until = self.opens(contact.queue, now).max(now.plus(Millis(1)));
+        let until = self.next_opening(contact.queue, now).max(now.plus(Millis(1)));
         if until != before {
             self.reschedule(slot, until);
         }
@@ -143,7 +143,11 @@ impl Centre {
     pub(crate) fn withdraw_callback(&mut self, principal: &PrincipalId, id: &ContactId) -> Outcome {
         let Some(slot) = self.find_own_contact(principal, id)? else {
             let closed = self.closed.find(id).is_some();
-            return if closed { Ok(Reply::Done) } else { Err(unknown("contact", id.as_str())) };
+            return if closed {
+                Ok(Reply::Done)
+            } else {
+                Err(unknown_object("contact", id.as_str()))
+            };
         };
         let contact = self.contacts.get(slot);
         if contact.waits_as() != Channel::Callback || contact.stage.is_live() {
@@ -165,10 +169,10 @@ impl Centre {
         if site.is_some() {
             self.expedite_retries(ingress);
         }
-        let takes = |contact: &Contact| {
+        let can_resume = |contact: &Contact| {
             contact.ingress == *ingress || site.is_some() && self.is_callback_released(contact)
         };
-        for slot in self.stranded_callbacks(takes) {
+        for slot in self.stranded_callbacks(can_resume) {
             // A callback that expired may have closed its consultations too.
             let Some(contact) = self.contacts.try_get(slot) else { continue };
             if contact.ingress != *ingress
@@ -463,7 +467,7 @@ impl Centre {
         // A hang-up has already been counted.
         let is_called = contact.waits_as() == Channel::Callback && !contact.callback().hung_up;
         let again = unreported_retry_time(contact).filter(|_| is_latest);
-        let unanswered = self.unanswered(slot);
+        let unanswered = self.missed_offer(slot);
         if is_latest {
             self.clear_callback_reservation(slot);
         }
@@ -473,7 +477,7 @@ impl Centre {
                 .map_or(why, |session| self.classify_phone_failure(agent, session.site, why));
             self.suspend_agent_offers(agent, unanswered, why);
             if let (Some(BridgeFailure::AgentSiteUnreachable), Some(session)) = (why, session) {
-                self.cut_off(site, session.site);
+                self.mark_link_down(site, session.site);
             }
         }
         if !is_called {

@@ -4,11 +4,11 @@ use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::transfers::noted;
-use super::unknown;
-use super::ways::target_of;
+use super::contact_history::target_of;
+use super::transfers::disposition_event;
+use super::unknown_object;
 use crate::centre::Centre;
-use crate::contact::{Contact, Details, Earlier, Engagement, Stage};
+use crate::contact::{Contact, ContactSegment, Details, Engagement, Stage};
 use crate::dedup::ClosedContact;
 use crate::event::{ContactEvent, Event, OfferEnd, OverflowCause};
 use crate::ids::{ContactId, PrincipalId, QueueId};
@@ -49,7 +49,7 @@ impl Centre {
         };
         let queue = self.queues.get_mut(contact.queue);
         queue.contacts -= 1;
-        queue.length -= u32::from(contact.is_in_line(self.version));
+        queue.length -= u32::from(contact.is_queued(self.feature_level));
         let (agent, agent_site, token) = match stage.engagement() {
             Some(with) => (
                 Some(self.agents.get(with.agent).id().clone()),
@@ -70,13 +70,13 @@ impl Centre {
             token,
             agent: agent.clone(),
         };
-        self.closed.remember(remembered, &mut self.digest);
+        self.closed.insert(remembered, &mut self.digest);
         if let Some(own) = &mut self.island
             && own.island.has(contact.ingress.as_str())
         {
             own.closed = own.closed.saturating_add(1);
         }
-        let (passages, way) = contact.way.into_parts();
+        let (chunks, history) = contact.way.into_parts();
         let mut record = Box::new(ContactRecord {
             contact: contact.id.clone(),
             seq: contact.seq,
@@ -103,14 +103,14 @@ impl Centre {
             recording: None,
             consult_of: None,
             attributes: contact.attributes,
-            passages,
-            way,
+            passages: chunks,
+            way: history,
             notes: None,
             origin: None,
             targets: Vec::new(),
             about: Attributes::default(),
         });
-        let said = contact.details.map(|details| self.add_details(&mut record, *details));
+        let input = contact.details.map(|details| self.add_details(&mut record, *details));
         if self.supports_level(3) {
             let target = |queue: &QueueId| target_of(&self.queues, queue);
             record.targets = if record.was_in_one_queue() {
@@ -119,17 +119,17 @@ impl Centre {
                 record.queues().into_iter().map(target).collect()
             };
             let knows_closed = self.supports_level(4);
-            let tally = Arc::make_mut(&mut self.tally);
+            let stats = Arc::make_mut(&mut self.stats);
             match ended < now {
                 // The current statistics interval may have begun after the backdated end.
-                true => tally.add_earlier_contact(&record),
-                false => tally.add_contact_with(&record, target, knows_closed),
+                true => stats.add_earlier_contact(&record),
+                false => stats.add_contact_with(&record, target, knows_closed),
             }
         }
         let id = contact.id;
         let what = ContactEvent::Closed(record);
         self.events.push(Event::Contact { contact: id.clone(), what });
-        for what in said.unwrap_or_default() {
+        for what in input.unwrap_or_default() {
             self.events.push(Event::Contact { contact: id.clone(), what });
         }
         self.review_held_callbacks(others);
@@ -157,10 +157,10 @@ impl Centre {
         } = details;
         record.wrap_up.0 = record.wrap_up.0.saturating_add(self.total_wrap_up(&earlier).0);
         // The last agent's disposition wins.
-        let mut said = earlier.iter().rev();
-        record.disposition = disposition.or_else(|| said.find_map(|e| e.disposition.clone()));
-        let mut said = earlier.iter().rev();
-        record.resolved = resolved.or_else(|| said.find_map(|e| e.resolved));
+        let mut input = earlier.iter().rev();
+        record.disposition = disposition.or_else(|| input.find_map(|e| e.disposition.clone()));
+        let mut input = earlier.iter().rev();
+        record.resolved = resolved.or_else(|| input.find_map(|e| e.resolved));
         (record.recording, record.consult_of) = (recording, consult_of);
         (record.origin, record.about) = (origin, about);
         let others = disposition_amendments(earlier, record.disposition.as_ref(), record.resolved);
@@ -214,21 +214,25 @@ impl Centre {
         let contact = self.contacts.get(slot);
         let (talk, hold, queue) = (contact.talk_here, contact.hold_here, contact.queue);
         if contact.is_outbound_to_customer() {
-            return self.count_outgoing(queue, with.agent, |c| c.handle(talk, hold, wrap_up));
+            return self
+                .count_outbound(queue, with.agent, |c| c.count_handled(talk, hold, wrap_up));
         }
         if !self.is_customer(slot) {
             return;
         }
         let (now, settings) = (self.clocks.now, &self.settings);
-        self.queues.get_mut(queue).metrics.count(now, settings, |c| c.handle(talk, hold, wrap_up));
+        self.queues
+            .get_mut(queue)
+            .metrics
+            .count(now, settings, |c| c.count_handled(talk, hold, wrap_up));
         self.sites
             .get_mut(with.site)
             .metrics
-            .count(now, settings, |c| c.handle(talk, hold, wrap_up));
+            .count(now, settings, |c| c.count_handled(talk, hold, wrap_up));
         self.agents
             .get_mut(with.agent)
             .metrics
-            .count(now, settings, |c| c.handle(talk, hold, wrap_up));
+            .count(now, settings, |c| c.count_handled(talk, hold, wrap_up));
     }
 
     /// Counts a contact that overflows to another queue.
@@ -240,7 +244,7 @@ impl Centre {
     ) {
         let was_closed = cause == OverflowCause::Closed && self.supports_level(4);
         let (now, settings) = (self.clocks.now, &self.settings);
-        let count = |c: &mut QueueCounters| c.overflow(waited, was_closed);
+        let count = |c: &mut QueueCounters| c.count_overflowed(waited, was_closed);
         self.queues.get_mut(queue).metrics.count(now, settings, count);
         self.count_in_drill(count);
     }
@@ -296,7 +300,7 @@ impl Centre {
     pub(crate) fn closed_or_unknown(&self, id: &ContactId) -> Rejection {
         match self.closed.find(id) {
             Some(_) => Rejection::StaleToken { contact: id.clone(), now: ContactNow::Closed },
-            None => unknown("contact", id.as_str()),
+            None => unknown_object("contact", id.as_str()),
         }
     }
 }
@@ -304,14 +308,14 @@ impl Centre {
 /// Returns earlier agents' dispositions that differ from the record's, as amendments to emit after
 /// the record.
 fn disposition_amendments(
-    earlier: Vec<Earlier>,
+    earlier: Vec<ContactSegment>,
     disposition: Option<&Label>,
     resolved: Option<bool>,
 ) -> Vec<ContactEvent> {
-    let is_other = |said: &Earlier| {
-        said.disposition.is_some() && said.disposition.as_ref() != disposition
-            || said.resolved.is_some() && said.resolved != resolved
+    let is_other = |input: &ContactSegment| {
+        input.disposition.is_some() && input.disposition.as_ref() != disposition
+            || input.resolved.is_some() && input.resolved != resolved
     };
     let others = earlier.into_iter().filter(is_other);
-    others.filter_map(|said| noted(said.disposition, said.resolved)).collect()
+    others.filter_map(|input| disposition_event(input.disposition, input.resolved)).collect()
 }

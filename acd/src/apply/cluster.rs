@@ -14,7 +14,7 @@ use crate::ids::{PrincipalId, Revision, SiteId};
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::roles::{Principal, Role, Roles};
 use crate::site::{NodeHome, NodeRole, Site};
 use crate::text::Label;
@@ -27,10 +27,10 @@ impl Centre {
         command: ClusterCommand,
     ) -> Outcome {
         match command {
-            ClusterCommand::Init { cluster, site, admin, replay, rules } => {
-                self.init(cluster, site, admin, replay, rules.unwrap_or(1))
+            ClusterCommand::Init { cluster, site, admin, replay, rules: level } => {
+                self.init(cluster, site, admin, replay, level.unwrap_or(1))
             }
-            ClusterCommand::Tick => Ok(self.time()),
+            ClusterCommand::Tick => Ok(self.time_reply()),
             ClusterCommand::TermStarted { leader, gap } => {
                 self.require_first_in_entry()?;
                 self.find_node(leader)?;
@@ -40,7 +40,7 @@ impl Centre {
                 self.exclude_island_gap(gap);
                 self.fire_due();
                 self.events.push(Event::TermStarted { leader, gap });
-                Ok(self.time())
+                Ok(self.time_reply())
             }
             ClusterCommand::SetTime { to } => {
                 self.require_first_in_entry()?;
@@ -49,7 +49,7 @@ impl Centre {
                 self.add_gap(to.since(from));
                 self.fire_due();
                 self.events.push(Event::TimeSet { from, to });
-                Ok(self.time())
+                Ok(self.time_reply())
             }
             ClusterCommand::AdvanceTo { to } => {
                 self.require_first_in_entry()?;
@@ -58,11 +58,13 @@ impl Centre {
                 }
                 self.advance_log_time(to)?;
                 self.fire_due();
-                Ok(self.time())
+                Ok(self.time_reply())
             }
             ClusterCommand::Checkpoint { about, votes } => self.take_checkpoint(about, &votes),
             ClusterCommand::RaiseVersion { to } => self.raise_feature_level(to),
-            ClusterCommand::TransferLeader { to, stays } => self.transfer_leader(&to, stays),
+            ClusterCommand::TransferLeader { to, stays: rejection_reason } => {
+                self.transfer_leader(&to, rejection_reason)
+            }
             ClusterCommand::Recovered {
                 epoch,
                 node,
@@ -101,7 +103,7 @@ impl Centre {
     /// The outcome must be the same on all replicas, so it does not depend on whether this binary
     /// supports the level. A replica that cannot continue reports that instead.
     fn raise_feature_level(&mut self, to: u32) -> Outcome {
-        let now = self.version;
+        let now = self.feature_level;
         let next = now.saturating_add(1);
         if to != next {
             return Err(Rejection::WrongVersion { now, next, to });
@@ -117,7 +119,7 @@ impl Centre {
     }
 
     fn activate_feature_level(&mut self, to: u32) {
-        self.version = to;
+        self.feature_level = to;
         self.start_interval_stats();
         if to == 3 {
             self.exclude_queued_consultations();
@@ -137,8 +139,8 @@ impl Centre {
 
     /// Starts collecting interval statistics. Contacts closed at exactly this instant are excluded.
     fn start_interval_stats(&mut self) {
-        if self.supports_level(3) && self.tally.since == LogTime(0) {
-            self.tally = Arc::new(Tally::since(self.clocks.now.plus(Millis(1))));
+        if self.supports_level(3) && self.stats.since == LogTime(0) {
+            self.stats = Arc::new(IntervalStats::since(self.clocks.now.plus(Millis(1))));
         }
     }
 
@@ -152,7 +154,7 @@ impl Centre {
     }
 
     /// Validates a leadership transfer so that the audit log records the action and its outcome.
-    fn transfer_leader(&self, to: &LeaderChoice, stays: Option<Label>) -> Outcome {
+    fn transfer_leader(&self, to: &LeaderChoice, rejection_reason: Option<Label>) -> Outcome {
         match to {
             LeaderChoice::Node(node) | LeaderChoice::NotNode(node) => {
                 self.find_node(*node)?;
@@ -161,7 +163,7 @@ impl Centre {
                 self.find_site(site)?;
             }
         }
-        match stays {
+        match rejection_reason {
             None => Ok(Reply::Done),
             Some(why) => Err(Rejection::LeaderStays { why: why.as_str().into() }),
         }
@@ -173,22 +175,22 @@ impl Centre {
         site: SiteId,
         admin: PrincipalId,
         replay: bool,
-        rules: u32,
+        level: u32,
     ) -> Outcome {
         if admin.as_str().starts_with("node-") {
             return Err(Rejection::ReservedName { name: admin.as_str().into() });
         }
-        if rules == 0 {
+        if level == 0 {
             let (what, max) = ("the version of the rules", u64::from(u32::MAX));
             return Err(Rejection::OutOfRange { what, value: 0, min: 1, max });
         }
         self.cluster = Some(cluster);
-        self.activate_feature_level(rules);
+        self.activate_feature_level(level);
         self.replay = replay;
         if replay {
             // The replayed log may predate this entry's timestamp.
             self.clocks = Clocks::default();
-            self.tally = Arc::default();
+            self.stats = Arc::default();
             self.start_interval_stats();
         }
         let name = Label::new(site.as_str())?;
@@ -207,7 +209,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    pub(super) fn time(&self) -> Reply {
+    pub(super) fn time_reply(&self) -> Reply {
         Reply::Time { now: self.clocks.now, next_deadline: self.next_deadline() }
     }
 

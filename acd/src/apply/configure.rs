@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
 use crate::command::ConfigCommand;
@@ -110,10 +110,10 @@ impl Centre {
                 self.amend_queue(&queue, expected, |queue| queue.callbacks = rules)
             }
             ConfigCommand::PutChoice { config, expected } => {
-                self.put_choice(0, config.into(), expected)
+                self.put_code(0, config.into(), expected)
             }
             ConfigCommand::DeleteChoice { list, choice, expected } => {
-                self.delete_choice(list, choice, expected)
+                self.delete_code(list, choice, expected)
             }
             ConfigCommand::PutTimetable { of, rules } => self.put_timetable(of, rules),
             ConfigCommand::PutRetention { keep, expected } => {
@@ -168,16 +168,21 @@ impl Centre {
     }
 
     /// Emits an object's new revision and returns it as the reply.
-    pub(crate) fn revised(&mut self, kind: ObjectKind, id: &str, revision: Revision) -> Outcome {
+    pub(crate) fn emit_revised(
+        &mut self,
+        kind: ObjectKind,
+        id: &str,
+        revision: Revision,
+    ) -> Outcome {
         self.emit_revision(kind, id, revision);
         Ok(Reply::Revised { revision })
     }
 
     /// Emits the deletion of a configured object.
-    pub(crate) fn deleted(&mut self, kind: ObjectKind, id: &str) -> Outcome {
+    pub(crate) fn emit_deleted(&mut self, kind: ObjectKind, id: &str) -> Outcome {
         self.events.push(Event::Config { kind, id: id.into(), revision: None });
         // Matching classes may refer to the freed slot, which will be reused.
-        self.forget_classes = true;
+        self.prune_classes = true;
         Ok(Reply::Done)
     }
 
@@ -212,7 +217,7 @@ impl Centre {
         let site = self.sites.get_mut(slot);
         site.options = options.with_newer_fields(take(&mut site.options), rules);
         let revision = site.revision;
-        self.revised(ObjectKind::Site, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Site, id.as_str(), revision)
     }
 
     pub(crate) fn delete_site(&mut self, id: &SiteId, expected: Option<Revision>) -> Outcome {
@@ -245,7 +250,7 @@ impl Centre {
         let users = nodes.chain(agents).chain(principals).chain(queues).chain(contacts);
         check_unused(id.as_str(), users)?;
         self.sites.remove(slot);
-        self.deleted(ObjectKind::Site, id.as_str())
+        self.emit_deleted(ObjectKind::Site, id.as_str())
     }
 
     // -- Skills -------------------------------------------------------------------------------------
@@ -275,12 +280,12 @@ impl Centre {
         let skill = self.skills.get_mut(slot);
         skill.options = options.with_newer_fields(take(&mut skill.options), rules);
         let revision = skill.revision;
-        self.revised(ObjectKind::Skill, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Skill, id.as_str(), revision)
     }
 
     fn delete_skill(&mut self, id: &SkillId, expected: Option<Revision>) -> Outcome {
         let Some(slot) = self.skills.find(id.as_str()) else {
-            return Err(unknown("skill", id.as_str()));
+            return Err(unknown_object("skill", id.as_str()));
         };
         check_revision(id.as_str(), expected, Some(self.skills.get(slot).revision))?;
         let needs = |list: &[Requirement]| list.iter().any(|r| r.skill == *id);
@@ -293,7 +298,7 @@ impl Centre {
         let users = agents.chain(queues).chain(contacts).chain(self.describe_island_calls());
         check_unused(id.as_str(), users)?;
         self.skills.remove(slot);
-        self.deleted(ObjectKind::Skill, id.as_str())
+        self.emit_deleted(ObjectKind::Skill, id.as_str())
     }
 
     // -- Calendars ----------------------------------------------------------------------------------
@@ -302,7 +307,7 @@ impl Centre {
         let id = config.id.clone();
         let slot = self.configure_calendar(config, expected)?;
         let revision = self.calendars.get(slot).revision;
-        self.revised(ObjectKind::Calendar, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Calendar, id.as_str(), revision)
     }
 
     /// Creates or updates a calendar without emitting its revision.
@@ -359,14 +364,14 @@ impl Centre {
 
     fn delete_calendar(&mut self, id: &CalendarId, expected: Option<Revision>) -> Outcome {
         let Some(slot) = self.calendars.find(id.as_str()) else {
-            return Err(unknown("calendar", id.as_str()));
+            return Err(unknown_object("calendar", id.as_str()));
         };
         check_revision(id.as_str(), expected, Some(self.calendars.get(slot).revision))?;
         let queues = self.queues.iter().filter(|q| q.config.calendar.as_ref() == Some(id));
         check_unused(id.as_str(), queues.map(|q| alloc::format!("queue {}", q.id())))?;
         self.calendars.remove(slot);
         self.timetables.remove(&Some(id.clone()));
-        self.deleted(ObjectKind::Calendar, id.as_str())
+        self.emit_deleted(ObjectKind::Calendar, id.as_str())
     }
 
     // -- Principals -----------------------------------------------------------------------------------
@@ -380,7 +385,7 @@ impl Centre {
     ) -> Outcome {
         let slot = self.configure_principal(&id, roles, site, expected)?;
         let revision = self.principals.get(slot).revision;
-        self.revised(ObjectKind::Principal, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
     /// Sets a principal's roles without emitting its revision.
@@ -424,16 +429,16 @@ impl Centre {
 
     fn put_scope(&mut self, id: &PrincipalId, scope: Scope, expected: Option<Revision>) -> Outcome {
         let Some(slot) = self.principals.find(id.as_str()) else {
-            return Err(unknown("principal", id.as_str()));
+            return Err(unknown_object("principal", id.as_str()));
         };
-        let known = self.principals.get(slot);
-        check_revision(id.as_str(), expected, Some(known.revision))?;
-        let scope = self.checked_scope(known.roles, scope)?;
+        let existing = self.principals.get(slot);
+        check_revision(id.as_str(), expected, Some(existing.revision))?;
+        let scope = self.checked_scope(existing.roles, scope)?;
         let principal = self.principals.get_mut(slot);
         principal.scope = scope;
         principal.revision.0 += 1;
         let revision = principal.revision;
-        self.revised(ObjectKind::Principal, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
     /// Validates and normalises the scope of a principal with `roles`. Returns `None` if it is
@@ -465,7 +470,7 @@ impl Centre {
 
     fn delete_principal(&mut self, id: &PrincipalId, expected: Option<Revision>) -> Outcome {
         let Some(slot) = self.principals.find(id.as_str()) else {
-            return Err(unknown("principal", id.as_str()));
+            return Err(unknown_object("principal", id.as_str()));
         };
         check_revision(id.as_str(), expected, Some(self.principals.get(slot).revision))?;
         self.check_admin_remains(id, Roles::NONE)?;
@@ -477,13 +482,13 @@ impl Centre {
             self.ingresses.remove(id);
         }
         self.invalidate_if_roleless(id);
-        self.deleted(ObjectKind::Principal, id.as_str())
+        self.emit_deleted(ObjectKind::Principal, id.as_str())
     }
 
     /// Rejects a change that would leave no admin to grant roles.
-    fn check_admin_remains(&self, but: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
+    fn check_admin_remains(&self, except: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
         let admin = Roles::of(&[Role::Admin]);
-        if self.has_another_admin(but) || roles.any_of(admin) {
+        if self.has_another_admin(except) || roles.any_of(admin) {
             return Ok(());
         }
         Err(Rejection::InvalidConfig { what: "the last admin stays admin" })
@@ -500,7 +505,7 @@ impl Centre {
         check_revision("settings", expected, Some(self.settings_revision))?;
         change(self)?;
         self.settings_revision.0 += 1;
-        self.revised(ObjectKind::Settings, "settings", self.settings_revision)
+        self.emit_revised(ObjectKind::Settings, "settings", self.settings_revision)
     }
 
     /// Validates an OpenID provider, including the scopes of its groups. Users signed in through

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::admission::Admission;
 use super::configure::{check_revision, check_table_capacity, check_unused};
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::config::{Assignment, Overflow, QueueConfig, SitePolicy};
 use crate::contact::{Contact, Stage};
@@ -25,7 +25,7 @@ impl Centre {
         let id = config.id.clone();
         let slot = self.configure_queue(config, expected)?;
         let revision = self.queues.get(slot).revision;
-        self.revised(ObjectKind::Queue, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
     /// Creates or updates a queue without emitting its revision.
@@ -71,14 +71,14 @@ impl Centre {
         change(queue);
         queue.revision.0 += 1;
         let revision = queue.revision;
-        self.revised(ObjectKind::Queue, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
     fn check_queue_references(&self, config: &QueueConfig) -> Result<(), Rejection> {
         for step in &config.steps {
             for requirement in step.skills.iter() {
                 if self.skills.find(requirement.skill.as_str()).is_none() {
-                    return Err(unknown("skill", requirement.skill.as_str()));
+                    return Err(unknown_object("skill", requirement.skill.as_str()));
                 }
             }
             for site in &step.sites {
@@ -103,7 +103,7 @@ impl Centre {
         }
         match &config.calendar {
             Some(id) if self.calendars.find(id.as_str()).is_none() => {
-                Err(unknown("calendar", id.as_str()))
+                Err(unknown_object("calendar", id.as_str()))
             }
             _ => Ok(()),
         }
@@ -155,7 +155,7 @@ impl Centre {
         self.queues.get_mut(slot).set_config(config);
         self.matcher.drop_empty_classes();
         for contact in waiting {
-            self.wait(contact);
+            self.start_waiting(contact);
         }
         for contact in contacts {
             self.review_held_callback(contact);
@@ -176,7 +176,7 @@ impl Centre {
             Some(successor) => self.redirect_to_successor(slot, id, successor)?,
         }
         self.queues.remove(slot);
-        self.deleted(ObjectKind::Queue, id.as_str())
+        self.emit_deleted(ObjectKind::Queue, id.as_str())
     }
 
     fn check_queue_unused(&self, slot: Slot<Queue>, id: &QueueId) -> Result<(), Rejection> {
@@ -188,7 +188,7 @@ impl Centre {
         let queues = queues.map(|q| alloc::format!("queue {}", q.id()));
         let contacts = self.queues.get(slot).contacts;
         let contacts = (contacts > 0).then(|| alloc::format!("{contacts} contacts"));
-        let choices = self.choices.values().filter(|entry| entry.config.queues.contains(id));
+        let choices = self.codes.values().filter(|entry| entry.config.queues.contains(id));
         let choices =
             choices.map(|entry| alloc::format!("{} {}", entry.config.list.word(), entry.config.id));
         check_unused(id.as_str(), agents.chain(queues).chain(contacts).chain(choices))
@@ -257,7 +257,7 @@ impl Centre {
             self.replace_queue_config(queue, config);
             let (id, revision) =
                 (self.queues.get(queue).id().clone(), self.queues.get(queue).revision);
-            self.revised(ObjectKind::Queue, id.as_str(), revision)?;
+            self.emit_revised(ObjectKind::Queue, id.as_str(), revision)?;
         }
         self.reassign_dispositions(successor, id);
         Ok(())

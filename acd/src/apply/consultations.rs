@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use super::enqueue::{NewContact, consult_fingerprint};
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::command::TransferTarget;
 use crate::config::Requirements;
@@ -15,7 +15,7 @@ use crate::event::ContactEvent;
 use crate::ids::{AgentId, ContactId};
 use crate::limits;
 use crate::queue::Queue;
-use crate::record::{Outcome as Ending, TurnedAway};
+use crate::record::{Outcome as Ending, RejectReason};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::table::Slot;
@@ -24,7 +24,7 @@ use crate::text::Attributes;
 impl Centre {
     /// Resolves the target of a transfer or consultation to a queue and an optional preferred
     /// agent.
-    pub(crate) fn target(
+    pub(crate) fn resolve_target(
         &self,
         contact: Slot<Contact>,
         to: TransferTarget,
@@ -36,7 +36,9 @@ impl Centre {
                 self.find_agent(&agent)?;
                 (contact.queue, Some(agent))
             }
-            TransferTarget::Number(number) => return Err(unknown("colleague", number.as_str())),
+            TransferTarget::Number(number) => {
+                return Err(unknown_object("colleague", number.as_str()));
+            }
         };
         let config = &self.queues.get(queue).config;
         if !contact.matches_channels(config.channels) {
@@ -52,8 +54,8 @@ impl Centre {
         consult: ContactId,
         to: TransferTarget,
     ) -> Outcome {
-        let asked = consult_fingerprint(&self.contacts.get(slot).id, &to);
-        if let Some(repeat) = self.enqueue_retry_reply(&consult, asked)? {
+        let fingerprint = consult_fingerprint(&self.contacts.get(slot).id, &to);
+        if let Some(repeat) = self.enqueue_retry_reply(&consult, fingerprint)? {
             return Ok(repeat);
         }
         let contact = self.contacts.get(slot);
@@ -66,12 +68,12 @@ impl Centre {
             return Err(Rejection::LimitReached { what: "consultations of a contact", max });
         }
         if let TransferTarget::Number(number) = &to {
-            return self.consult_external(slot, with, consult, number, asked);
+            return self.consult_external(slot, with, consult, number, fingerprint);
         }
-        let (queue, agent) = self.target(slot, to)?;
+        let (queue, agent) = self.resolve_target(slot, to)?;
         if self.supports_level(3)
             && agent.is_none()
-            && self.rejection_cause(queue) == Some(TurnedAway::Closed)
+            && self.rejection_cause(queue) == Some(RejectReason::Closed)
         {
             return Err(self.is_closed(queue));
         }
@@ -90,8 +92,8 @@ impl Centre {
             ingress: contact.ingress.clone(),
             requirements: Requirements::default(),
             attributes: Attributes::default(),
-            fingerprint: asked,
-            effective: contact.effective,
+            fingerprint,
+            effective_arrival: contact.effective,
             consult_of: Some(parent),
         };
         debug_assert_eq!(Some(with), contact.stage.engagement());
@@ -114,7 +116,7 @@ impl Centre {
             let is_over = self.closed.find(consult).is_some();
             return match is_over {
                 true => Ok(Reply::Done),
-                false => Err(unknown("consultation", consult.as_str())),
+                false => Err(unknown_object("consultation", consult.as_str())),
             };
         };
         if self.contacts.get(second).stage.is_live() {
@@ -135,7 +137,7 @@ impl Centre {
         let second = self.contacts.find(consult.as_str());
         let is_asked = contact.consults().contains(&consult);
         let Some(second) = second.filter(|_| is_asked) else {
-            return Err(unknown("consultation", consult.as_str()));
+            return Err(unknown_object("consultation", consult.as_str()));
         };
         if !is_talking(self.contacts.get(second)) {
             return Err(self.wrong_state(second));
@@ -150,7 +152,10 @@ impl Centre {
     }
 
     /// Returns the consultations that are in conference with the customer, oldest first.
-    pub(crate) fn in_conference(&self, slot: Slot<Contact>) -> impl Iterator<Item = Slot<Contact>> {
+    pub(crate) fn conference_legs(
+        &self,
+        slot: Slot<Contact>,
+    ) -> impl Iterator<Item = Slot<Contact>> {
         let consults = self.contacts.get(slot).consults().iter();
         let live = consults.filter_map(move |consult| self.contacts.find(consult.as_str()));
         live.filter(move |second| self.contacts.get(*second).is_in_conference())
@@ -159,7 +164,7 @@ impl Centre {
     /// Returns the consultation whose colleague takes over the customer when the agent leaves the
     /// conference.
     pub(crate) fn takeover_consultation(&self, slot: Slot<Contact>) -> Option<Slot<Contact>> {
-        self.in_conference(slot).find(|second| {
+        self.conference_legs(slot).find(|second| {
             let second = self.contacts.get(*second);
             let with = second.stage.engagement().filter(|_| !second.asks_outside());
             with.is_some_and(|with| self.agents.get(with.agent).live_session().is_some())
@@ -168,9 +173,9 @@ impl Centre {
 
     /// Splits a conference. For the customer's contact, the colleagues continue with the agent
     /// alone; for a consultation, only that colleague leaves.
-    pub(crate) fn part(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn split_conference(&mut self, slot: Slot<Contact>) {
         let own = Some(slot).filter(|slot| self.contacts.get(*slot).is_in_conference());
-        let apart: Vec<_> = self.in_conference(slot).chain(own).collect();
+        let apart: Vec<_> = self.conference_legs(slot).chain(own).collect();
         for second in apart {
             self.contacts.get_mut(second).details_mut().in_conference = false;
         }
@@ -178,7 +183,7 @@ impl Centre {
 
     /// Ends the conference legs after the customer has left.
     pub(crate) fn end_conference(&mut self, slot: Slot<Contact>) {
-        let others: Vec<_> = self.in_conference(slot).collect();
+        let others: Vec<_> = self.conference_legs(slot).collect();
         for second in others {
             self.finish_talk(second);
             self.close(second, Ending::Handled);

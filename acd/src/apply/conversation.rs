@@ -3,14 +3,15 @@
 
 use super::enqueue::consult_fingerprint;
 use super::offers::MissedOffer;
-use super::promises::callback_fingerprint;
-use super::{Outcome, unknown};
+use super::scheduled_callbacks::callback_fingerprint;
+use super::{Outcome, unknown_object};
 use crate::agent::Agent;
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::command::{BridgeFailure, TransferTarget, WorkCommand};
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{ContactEvent, NotReadyReason, OfferEnd};
+use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::{ContactId, OfferToken, PrincipalId, SessionEpoch};
 use crate::limits;
 use crate::metrics::{OutgoingCounters, QueueCounters};
@@ -21,7 +22,6 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{AttendedTime, Millis};
-use crate::way::{Happened, Plain};
 
 impl Centre {
     pub(crate) fn work_command(
@@ -116,7 +116,7 @@ impl Centre {
             }
             WorkCommand::CallBackAt { callback, at, number, .. } => {
                 self.require_live(slot)?;
-                self.call_back_at(slot, with, callback, at, number)
+                self.schedule_agent_callback(slot, with, callback, at, number)
             }
             WorkCommand::EndConsult { consult, .. } => self.end_consult(slot, &consult),
         }
@@ -154,7 +154,7 @@ impl Centre {
     ) -> Outcome {
         let (contact, token) = command.subject();
         let Some(closed) = self.closed.find(contact) else {
-            return Err(unknown("contact", contact.as_str()));
+            return Err(unknown_object("contact", contact.as_str()));
         };
         let stale = Rejection::StaleToken { contact: contact.clone(), now: ContactNow::Closed };
         let Some(agent) = closed.agent.as_ref().filter(|_| closed.token == Some(token)) else {
@@ -194,8 +194,8 @@ impl Centre {
                 self.enqueue_retry_reply(consult, consult_fingerprint(contact, to))
             }
             WorkCommand::CallBackAt { callback, at, number, .. } => {
-                let asked = callback_fingerprint(contact, *at, number.as_ref());
-                self.enqueue_retry_reply(callback, asked)
+                let fingerprint = callback_fingerprint(contact, *at, number.as_ref());
+                self.enqueue_retry_reply(callback, fingerprint)
             }
             _ => Ok(None),
         }
@@ -240,11 +240,11 @@ impl Centre {
                 }
             }
         }
-        Err(self.stale(slot))
+        Err(self.stale_token(slot))
     }
 
     /// Returns the rejection for a stale token, with the contact's current state.
-    pub(crate) fn stale(&self, slot: Slot<Contact>) -> Rejection {
+    pub(crate) fn stale_token(&self, slot: Slot<Contact>) -> Rejection {
         let contact = self.contacts.get(slot);
         let now = match contact.stage.engagement() {
             None => ContactNow::Waiting,
@@ -328,22 +328,22 @@ impl Centre {
         contact.preferred = None;
         if self.is_customer(slot) {
             let settings = &self.settings;
-            let answer = |c: &mut QueueCounters| c.answer(waited, target);
+            let answer = |c: &mut QueueCounters| c.count_answered(waited, target);
             let queue = self.queues.get_mut(queue);
             queue.length -= 1;
             queue.metrics.count(now, settings, answer);
             self.sites.get_mut(with.site).metrics.count(now, settings, answer);
-            self.agents.get_mut(with.agent).metrics.count(now, settings, |c| c.answer());
+            self.agents.get_mut(with.agent).metrics.count(now, settings, |c| c.count_answered());
             self.count_in_drill(answer);
         } else if self.contacts.get(slot).is_outbound_to_customer() {
-            self.count_outgoing(queue, with.agent, OutgoingCounters::reach);
+            self.count_outbound(queue, with.agent, OutgoingCounters::count_reached);
         }
         let agent = self.agents.get(with.agent).id().clone();
         self.emit_contact_event(slot, ContactEvent::Connected { token: with.token, agent, waited });
     }
 
     /// Handles the ingress's report that customer and agent are bridged.
-    pub(crate) fn bridged(
+    pub(crate) fn on_bridged(
         &mut self,
         principal: &PrincipalId,
         contact: &ContactId,
@@ -362,13 +362,13 @@ impl Centre {
             Stage::Offered { with, .. } if with.token == token => {
                 return Err(self.wrong_state(slot));
             }
-            _ => return Err(self.stale(slot)),
+            _ => return Err(self.stale_token(slot)),
         }
         Ok(Reply::Done)
     }
 
     /// Handles the ingress's report that bridging failed, with the cause if known.
-    pub(crate) fn bridge_failed(
+    pub(crate) fn on_bridge_failed(
         &mut self,
         principal: &PrincipalId,
         contact: &ContactId,
@@ -417,7 +417,7 @@ impl Centre {
         {
             Ok(Reply::Done)
         } else {
-            Err(self.stale(slot))
+            Err(self.stale_token(slot))
         }
     }
 
@@ -453,14 +453,14 @@ impl Centre {
         end: OfferEnd,
         why: Option<BridgeFailure>,
     ) {
-        let (unanswered, site) = (self.unanswered(slot), self.contacts.get(slot).site);
+        let (unanswered, site) = (self.missed_offer(slot), self.contacts.get(slot).site);
         let why = self.classify_phone_failure(with.agent, with.site, why);
         self.end_offer(slot, with, end);
         self.suspend_agent_offers(with.agent, unanswered, why);
         self.return_to_queue(slot);
         if why == Some(BridgeFailure::AgentSiteUnreachable) {
             // Re-evaluates all waiting contacts, including this one.
-            self.cut_off(site, with.site);
+            self.mark_link_down(site, with.site);
         }
     }
 
@@ -474,7 +474,7 @@ impl Centre {
     ) -> Option<BridgeFailure> {
         let works_at = self.sites.get(works_at).id();
         let is_elsewhere =
-            self.agents.get(agent).rings().is_some_and(|phone| phone.site != *works_at);
+            self.agents.get(agent).effective_phone().is_some_and(|phone| phone.site != *works_at);
         match why {
             Some(BridgeFailure::AgentSiteUnreachable) if is_elsewhere => {
                 Some(BridgeFailure::AgentPhoneOff)
@@ -505,7 +505,7 @@ impl Centre {
         match self.contacts.get(slot).stage {
             Stage::Connected { with, deadline } => {
                 self.mute(slot, false)?;
-                self.part(slot);
+                self.split_conference(slot);
                 let since = self.event_time(slot);
                 self.contacts.get_mut(slot).stage = Stage::Held { with, since, deadline };
                 self.emit_contact_event(slot, ContactEvent::Held);
@@ -597,7 +597,7 @@ impl Centre {
     /// Records that the agent ended the conversation, if one is in progress.
     fn record_ended_by_agent(&mut self, slot: Slot<Contact>) {
         if let Stage::Connected { .. } | Stage::Held { .. } = self.contacts.get(slot).stage {
-            self.append_history(slot, None, Happened::Plain(Plain::Ended));
+            self.append_history(slot, None, HistoryEvent::Plain(SimpleEvent::Ended));
             self.delay_customer_callbacks(slot, limits::SURVEY_FOR);
         }
     }

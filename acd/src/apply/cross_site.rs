@@ -9,7 +9,7 @@
 
 use crate::centre::Centre;
 use crate::command::WorkCommand;
-use crate::contact::{Contact, Earlier, Engagement, Stage};
+use crate::contact::{Contact, ContactSegment, Engagement, Stage};
 use crate::event::OfferEnd;
 use crate::ids::OfferToken;
 use crate::rules;
@@ -50,8 +50,8 @@ impl Centre {
         token: OfferToken,
     ) -> bool {
         let contact = self.contacts.get(slot);
-        let talks = matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. });
-        match self.remote_engagement(contact).filter(|with| talks && with.token == token) {
+        let is_connected = matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. });
+        match self.remote_engagement(contact).filter(|with| is_connected && with.token == token) {
             Some(with) => self.split_cross_site_call(slot, with),
             None => return false,
         }
@@ -79,12 +79,12 @@ impl Centre {
     // -- The merge ----------------------------------------------------------------------------------
 
     /// Returns the disposition and notes that a remote agent entered for a conversation that is still open in the cluster.
-    pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<Earlier> {
+    pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<ContactSegment> {
         let with = copy.stage.engagement().filter(|_| self.supports_level(rules::LEVEL_5))?;
         // An agent without a session worked on the island, which has the newer data.
         self.agents.get(with.agent).live_session()?;
         let details = copy.details.as_deref()?;
-        Some(Earlier {
+        Some(ContactSegment {
             token: with.token,
             disposition: details.disposition.clone(),
             resolved: details.resolved,
@@ -107,8 +107,8 @@ impl Centre {
 }
 
 /// Adds a remote agent's input to the island's version of the contact.
-pub(super) fn add_remote_input(contact: &mut Contact, input: Earlier) {
-    let Earlier { token, disposition, resolved, notes, .. } = input;
+pub(super) fn add_remote_input(contact: &mut Contact, input: ContactSegment) {
+    let ContactSegment { token, disposition, resolved, notes, .. } = input;
     if contact.stage.engagement().is_some_and(|with| with.token == token) {
         let details = contact.details_mut();
         details.disposition = disposition.or(details.disposition.take());
@@ -119,7 +119,7 @@ pub(super) fn add_remote_input(contact: &mut Contact, input: Earlier) {
     // Both sides have the notes from before the partition.
     let notes = notes.filter(|notes| !contact.notes().as_str().contains(notes.as_str()));
     if disposition.is_some() || resolved.is_some() || notes.is_some() {
-        let earlier = contact.earlier_mut(token);
+        let earlier = contact.segment_mut(token);
         earlier.disposition = disposition.or(earlier.disposition.take());
         earlier.resolved = resolved.or(earlier.resolved);
         earlier.notes = notes.or(earlier.notes.take());

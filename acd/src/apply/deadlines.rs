@@ -8,13 +8,13 @@ use crate::centre::Centre;
 use crate::command::{Command, Subject};
 use crate::contact::{Contact, Stage};
 use crate::event::{AgentEvent, Alarm, Event, OfferEnd};
+use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::QueueId;
 use crate::limits;
 use crate::record::Outcome;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::table::Slot;
 use crate::timers::{DeadlineOwner, Due};
-use crate::way::{Happened, Plain};
 
 impl Centre {
     /// Fires due deadlines once per entry, up to [`limits::DEADLINES_PER_ENTRY_MAX`]. The rest fire
@@ -24,7 +24,7 @@ impl Centre {
     /// need no special ordering. Any deadlines that they set are in the future and do not fire
     /// here.
     pub(crate) fn fire_due(&mut self) {
-        if self.entry.fired || self.is_over() {
+        if self.entry.fired || self.is_ended_island() {
             return;
         }
         self.entry.fired = true;
@@ -43,9 +43,9 @@ impl Centre {
     fn flush_interval_stats(&mut self) {
         let now = self.clocks.now;
         // An island keeps its agents' time in its statistics until the merge.
-        if self.island.is_none() && self.tally.is_over(now) {
-            let tally = core::mem::replace(&mut self.tally, Arc::new(Tally::since(now)));
-            self.tallied = Some(Box::new(Arc::unwrap_or_clone(tally)));
+        if self.island.is_none() && self.stats.is_due(now) {
+            let tally = core::mem::replace(&mut self.stats, Arc::new(IntervalStats::since(now)));
+            self.completed_stats = Some(Box::new(Arc::unwrap_or_clone(tally)));
         }
     }
 
@@ -60,7 +60,7 @@ impl Centre {
         if self.next_deadline().is_none_or(|next| next > self.clocks.now) {
             return; // Nothing is overdue.
         }
-        let (owner, slot) = match command.terms().subject {
+        let (owner, slot) = match command.metadata().subject {
             Subject::Agent(id) => {
                 (DeadlineOwner::Agent, self.agents.find(id.as_str()).map(Slot::index))
             }
@@ -144,9 +144,9 @@ impl Centre {
     fn on_agent_deadline(&mut self, slot: Slot<Agent>) {
         let now = self.clocks.attended();
         let agent = self.agents.get(slot);
-        let due = agent.passed_on.iter().filter(|passed_on| passed_on.deadline <= now);
-        let first = due.min_by_key(|passed_on| (passed_on.deadline, passed_on.token));
-        match first.map(|passed_on| passed_on.token) {
+        let due = agent.passed_on.iter().filter(|transferred| transferred.deadline <= now);
+        let first = due.min_by_key(|transferred| (transferred.deadline, transferred.token));
+        match first.map(|transferred| transferred.token) {
             Some(token) => self.end_wrap_up(slot, token),
             None => self.go_offline(slot, AgentEvent::Offline),
         }
@@ -154,7 +154,7 @@ impl Centre {
 
     /// Handles a contact's attended-time deadline.
     fn on_contact_deadline(&mut self, slot: Slot<Contact>) {
-        if self.keep_call(slot) {
+        if self.postpone_call_deadline(slot) {
             return;
         }
         match self.contacts.get(slot).stage {
@@ -164,7 +164,7 @@ impl Centre {
             }
             Stage::Stranded { .. } => self.close_unanswered(slot, Outcome::LostIngress),
             Stage::Offered { with, .. } => {
-                let unanswered = self.unanswered(slot);
+                let unanswered = self.missed_offer(slot);
                 self.end_offer(slot, with, OfferEnd::Rona);
                 self.apply_rona(with.agent, unanswered);
                 self.return_to_queue(slot);
@@ -194,7 +194,7 @@ impl Centre {
                 }
             }
             Stage::Connected { with, .. } | Stage::Held { with, .. }
-                if self.is_left_alone(slot, with) =>
+                if self.can_reassign(slot, with) =>
             {
                 self.reassign_from_lost_agent(slot, with);
             }
@@ -234,7 +234,7 @@ impl Centre {
                 contact.wait_deadline = wait_deadline;
                 (contact.step, contact.spilled) = (0, false);
                 let queue = contact.queue;
-                self.append_history(slot, None, Happened::Plain(Plain::Due));
+                self.append_history(slot, None, HistoryEvent::Plain(SimpleEvent::Due));
                 self.queues.get_mut(queue).length += u32::from(self.is_customer(slot));
                 self.return_to_queue(slot);
             }

@@ -3,12 +3,13 @@
 //! The island does not know when the drill ends. So the cluster counts the island's contacts from their histories as it merges
 //! them, each wait in the phase of the drill in which it ended.
 
-use super::ways::target_of;
+use super::contact_history::target_of;
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::contact::{Contact, Stage};
 use crate::drill::Drill;
 use crate::event::OverflowCause;
+use crate::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use crate::ids::QueueId;
 use crate::island::Island;
 use crate::metrics::QueueCounters;
@@ -17,7 +18,6 @@ use crate::record::ContactRecord;
 use crate::rules;
 use crate::table::Table;
 use crate::time::LogTime;
-use crate::way::{Happened, Moment, Plain};
 
 /// The history of a merged contact, open or closed.
 struct MergedHistory<'a> {
@@ -25,9 +25,9 @@ struct MergedHistory<'a> {
     channel: Channel,
     /// The contact's last queue, for a history whose beginning is in an earlier chunk.
     queue: &'a QueueId,
-    moments: &'a [Moment],
+    events: &'a [HistoryEntry],
     /// The last answer that the cluster has counted already.
-    counted: Option<LogTime>,
+    last_counted_answer: Option<LogTime>,
 }
 
 impl Centre {
@@ -41,8 +41,9 @@ impl Centre {
         let is_counted = self.supports_level(rules::LEVEL_5) && record.consult_of.is_none();
         let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
         let ContactRecord { arrived, channel, ref queue, ref way, .. } = *record;
-        let counted = copy.and_then(|copy| copy.answered);
-        MergedHistory { arrived, channel, queue, moments: way, counted }.count(drill, &self.queues);
+        let last_counted_answer = copy.and_then(|copy| copy.answered);
+        MergedHistory { arrived, channel, queue, events: way, last_counted_answer }
+            .count(drill, &self.queues);
         let is_inbound = channel != Channel::Outgoing || record.transfers > 0;
         if is_inbound && record.agent.is_none() {
             let waited = record.closed.since(record.entered_queue);
@@ -67,8 +68,8 @@ impl Centre {
             arrived: contact.arrived,
             channel: contact.channel,
             queue: self.queues.get(contact.queue).id(),
-            moments: contact.way.moments(),
-            counted: copy.and_then(|copy| copy.answered),
+            events: contact.way.entries(),
+            last_counted_answer: copy.and_then(|copy| copy.answered),
         };
         history.count(drill, &self.queues);
         // It will count as resumed when its connector claims it.
@@ -85,21 +86,25 @@ impl MergedHistory<'_> {
         let (mut queue, mut entered) = (self.queue, self.arrived);
         // An outgoing call waits only after a transfer.
         let mut is_inbound = self.channel != Channel::Outgoing;
-        for moment in self.moments {
-            let at = self.arrived.plus(moment.after);
+        for event in self.events {
+            let at = self.arrived.plus(event.after);
             let waited = at.since(entered);
-            match &moment.what {
-                Happened::Enqueued(to) => (queue, entered) = (to, at),
-                Happened::Transferred(to) => (queue, entered, is_inbound) = (to, at, true),
-                Happened::Overflowed { to, cause } => {
+            match &event.what {
+                HistoryEvent::Enqueued(to) => (queue, entered) = (to, at),
+                HistoryEvent::Transferred(to) => (queue, entered, is_inbound) = (to, at, true),
+                HistoryEvent::Overflowed { to, cause } => {
                     let was_closed = *cause == OverflowCause::Closed;
-                    count_in_phase(drill, at, |counters| counters.overflow(waited, was_closed));
+                    count_in_phase(drill, at, |counters| {
+                        counters.count_overflowed(waited, was_closed)
+                    });
                     (queue, entered) = (to, at);
                 }
-                Happened::Plain(Plain::Due) => entered = at,
-                Happened::Plain(Plain::Connected) if is_inbound && Some(at) > self.counted => {
+                HistoryEvent::Plain(SimpleEvent::Due) => entered = at,
+                HistoryEvent::Plain(SimpleEvent::Connected)
+                    if is_inbound && Some(at) > self.last_counted_answer =>
+                {
                     let target = target_of(queues, queue).within;
-                    count_in_phase(drill, at, |counters| counters.answer(waited, target));
+                    count_in_phase(drill, at, |counters| counters.count_answered(waited, target));
                 }
                 _ => {}
             }

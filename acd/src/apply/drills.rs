@@ -7,16 +7,16 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::configure::check_revision;
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::command::DrillCommand;
 use crate::contact::{Contact, Stage};
-use crate::drill::{Aborted, Drill, DrillPlan, Facts, LogCheck, NewLeader, Phase};
+use crate::drill::{Aborted, Drill, DrillMeasurements, DrillPlan, LogCheck, NewLeader, Phase};
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd, SiteState};
 use crate::ids::{AgentId, ContactId, DrillId, NodeId, PrincipalId, Revision, SiteId};
-use crate::island::GivenBack;
+use crate::island::IslandMerge;
 use crate::limits;
-use crate::members::{Seat, spread};
+use crate::members::{VoterCandidate, spread};
 use crate::metrics::QueueCounters;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
@@ -95,7 +95,7 @@ impl Centre {
             nodes,
             aborted: None,
             ended: None,
-            facts: Facts { stillness_from: now, ..Facts::default() },
+            facts: DrillMeasurements { stillness_from: now, ..DrillMeasurements::default() },
             logs: Vec::new(),
             before: self.recent_counters(),
             during: QueueCounters::default(),
@@ -118,7 +118,7 @@ impl Centre {
 
     fn end_drill(&mut self, drill: DrillId, logs: Vec<LogCheck>) -> Outcome {
         let now = self.clocks.now;
-        let alone = self.drill_orphan_count(drill);
+        let orphans = self.drill_orphan_count(drill);
         let found = self.find_drill(drill)?;
         match found.phase(now) {
             Phase::Failing => return Err(Rejection::DrillRunning { drill }),
@@ -128,7 +128,7 @@ impl Centre {
         }
         found.ended = Some(now);
         found.logs = logs;
-        found.facts.parted = found.facts.parted.saturating_add(alone);
+        found.facts.parted = found.facts.parted.saturating_add(orphans);
         self.events.push(Event::DrillEnded { drill });
         Ok(Reply::Done)
     }
@@ -154,8 +154,8 @@ impl Centre {
     }
 
     fn find_drill(&mut self, drill: DrillId) -> Result<&mut Drill, Rejection> {
-        let found = self.drills.iter_mut().find(|known| known.id == drill);
-        found.ok_or_else(|| unknown("drill", &format!("{drill}")))
+        let found = self.drills.iter_mut().find(|existing| existing.id == drill);
+        found.ok_or_else(|| unknown_object("drill", &format!("{drill}")))
     }
 
     // -- Preconditions ----------------------------------------------------------------------------
@@ -192,13 +192,14 @@ impl Centre {
         if !self.nodes.values().any(|node| takes_people(node.site, node.role)) {
             return is_unsafe("no other city could take its people in");
         }
-        let seats = self.members().filter(|(node, _)| node.role.votes());
-        let seats: Vec<_> =
-            seats.map(|(node, site)| Seat { node: node.id, site, votes: true }).collect();
-        let voters = spread(&seats);
-        let there = |node: &&NodeId| self.nodes.get(node).is_some_and(|n| n.site == slot);
-        let there = voters.iter().filter(there).count();
-        if (voters.len() - there) * 2 <= voters.len() {
+        let voter_sites = self.members().filter(|(node, _)| node.role.votes());
+        let voter_sites: Vec<_> = voter_sites
+            .map(|(node, site)| VoterCandidate { node: node.id, site, votes: true })
+            .collect();
+        let voters = spread(&voter_sites);
+        let present = |node: &&NodeId| self.nodes.get(node).is_some_and(|n| n.site == slot);
+        let present = voters.iter().filter(present).count();
+        if (voters.len() - present) * 2 <= voters.len() {
             return is_unsafe("without its voters there is no majority");
         }
         Ok(())
@@ -233,10 +234,10 @@ impl Centre {
     // -- Measurements -----------------------------------------------------------------------------
 
     /// Returns the merged islands that the drill's site ran during the drill, oldest first.
-    pub fn islands_of(&self, drill: &Drill) -> Vec<GivenBack> {
-        let islands = self.given_back().filter(|known| drill.has_island(&known.island));
+    pub fn islands_of(&self, drill: &Drill) -> Vec<IslandMerge> {
+        let islands = self.merges().filter(|existing| drill.has_island(&existing.island));
         let mut islands: Vec<_> = islands.cloned().collect();
-        islands.sort_by_key(|known| (known.island.began, known.island.epoch));
+        islands.sort_by_key(|existing| (existing.island.began, existing.island.epoch));
         islands
     }
 
@@ -247,11 +248,11 @@ impl Centre {
         let Some(site) = drill.and_then(|drill| self.sites.find(drill.site().as_str())) else {
             return 0;
         };
-        let talks = |contact: &Contact| {
+        let is_connected = |contact: &Contact| {
             matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. })
         };
         let is_alone =
-            |contact: &&Contact| contact.site == site && contact.orphaned && talks(contact);
+            |contact: &&Contact| contact.site == site && contact.orphaned && is_connected(contact);
         self.contacts.iter().filter(is_alone).count() as u32
     }
 
@@ -293,10 +294,10 @@ impl Centre {
     fn record_drill_event(&self, drill: &mut Drill, event: &Event) {
         let now = self.clocks.now;
         let is_failing = drill.phase(now) == Phase::Failing;
-        let is_there = |site: &SiteId| site == drill.plan.site();
+        let is_drill_site = |site: &SiteId| site == drill.plan.site();
         let facts = &mut drill.facts;
         match event {
-            Event::Site { site, state } if is_there(site) => match state {
+            Event::Site { site, state } if is_drill_site(site) => match state {
                 SiteState::Suspect | SiteState::Lost => {
                     let first = match state {
                         SiteState::Lost => &mut facts.lost,
@@ -310,7 +311,7 @@ impl Centre {
                 }
                 SiteState::Returning { .. } => record_first_time(&mut facts.returning, now),
                 // Can precede the abort entry: a recalled site returns without waiting for it.
-                SiteState::Active if !is_failing || facts.was_gone() => {
+                SiteState::Active if !is_failing || facts.was_detected() => {
                     record_first_time(&mut facts.active, now);
                 }
                 SiteState::Active | SiteState::Draining | SiteState::Drained => {}
@@ -325,21 +326,21 @@ impl Centre {
                 });
             }
             Event::Contact { contact, what } => match what {
-                ContactEvent::Offered { site, .. } if is_failing && !is_there(site) => {
+                ContactEvent::Offered { site, .. } if is_failing && !is_drill_site(site) => {
                     record_first_time(&mut facts.offer, now);
                     if facts.moved.is_none() && self.was_offer_withdrawn(contact, drill.started) {
                         facts.moved = Some((contact.clone(), now));
                     }
                 }
                 ContactEvent::OfferEnded { agent, end: OfferEnd::AgentLost, .. }
-                    if self.session_site(agent).is_some_and(is_there) =>
+                    if self.session_site(agent).is_some_and(is_drill_site) =>
                 {
                     increment(&mut facts.taken_back);
                 }
                 ContactEvent::Stranded { .. } => increment(&mut facts.stranded),
                 ContactEvent::Resumed => increment(&mut facts.resumed),
                 ContactEvent::Orphaned { .. } => increment(&mut facts.orphaned),
-                ContactEvent::Closed(record) if drill.island && is_there(&record.site) => {
+                ContactEvent::Closed(record) if drill.island && is_drill_site(&record.site) => {
                     use Ending::{Cut, LostIngress, Orphaned};
                     if matches!(record.outcome, Orphaned | LostIngress | Cut) {
                         increment(&mut facts.parted);
@@ -348,10 +349,10 @@ impl Centre {
                 _ => {}
             },
             Event::Agent { agent, what } => match what {
-                AgentEvent::Unreachable if self.session_site(agent).is_some_and(is_there) => {
+                AgentEvent::Unreachable if self.session_site(agent).is_some_and(is_drill_site) => {
                     increment(&mut facts.agents_unreachable);
                 }
-                AgentEvent::LoggedIn { site, .. } if is_failing && !is_there(site) => {
+                AgentEvent::LoggedIn { site, .. } if is_failing && !is_drill_site(site) => {
                     increment(&mut facts.log_ins_elsewhere);
                 }
                 _ => {}

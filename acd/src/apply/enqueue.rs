@@ -11,21 +11,21 @@ use crate::config::{Priority, Requirements};
 use crate::contact::{Contact, Stage};
 use crate::digest::Digest;
 use crate::event::ContactEvent;
+use crate::event_history::ContactHistory;
 use crate::ids::{ContactId, PrincipalId};
 use crate::limits;
-use crate::matching::fit::{DemandKey, Scope};
+use crate::matching::fit::{DemandKey, SiteScope};
 use crate::queue::Queue;
-use crate::record::{Outcome as Ending, TurnedAway, is_valid_identifier};
+use crate::record::{Outcome as Ending, RejectReason, is_valid_identifier};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Attributes;
 use crate::time::{LogTime, Millis};
-use crate::way::Way;
 
 use super::admission::Admission;
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 
 /// Parameters for creating a contact.
 pub(crate) struct NewContact {
@@ -38,7 +38,7 @@ pub(crate) struct NewContact {
     pub(crate) requirements: Requirements,
     pub(crate) attributes: Attributes,
     pub(crate) fingerprint: u64,
-    pub(crate) effective: i64,
+    pub(crate) effective_arrival: i64,
     pub(crate) consult_of: Option<ContactId>,
 }
 
@@ -60,13 +60,13 @@ impl Centre {
             return Err(Rejection::ChannelNotTaken { queue: config.id.as_str().into() });
         }
         let (head_start, preferred_wait) = (config.head_start(priority), config.preferred_wait);
-        let own = self.by_hand(principal);
+        let own = self.manual_principal(principal);
         let own_site = own.and_then(|p| p.site.as_ref());
         let site = self.find_site(site.as_ref().or(own_site).ok_or(Rejection::NoSite)?)?;
         let requirements = normalise_requirements(requirements)?;
         for requirement in requirements.iter() {
             if self.skills.find(requirement.skill.as_str()).is_none() {
-                return Err(unknown("skill", requirement.skill.as_str()));
+                return Err(unknown_object("skill", requirement.skill.as_str()));
             }
         }
         if let Some(agent) = &command.preferred {
@@ -93,7 +93,11 @@ impl Centre {
             requirements,
             attributes: command.attributes,
             fingerprint,
-            effective: self.reported_time().0.cast_signed().saturating_sub_unsigned(head_start.0),
+            effective_arrival: self
+                .reported_time()
+                .0
+                .cast_signed()
+                .saturating_sub_unsigned(head_start.0),
             consult_of: None,
         };
         let admission =
@@ -106,12 +110,12 @@ impl Centre {
         let (slot, reply) = self.create_contact(new);
         match admission {
             Admission::Admitted => {}
-            Admission::Elsewhere(other, cause) => self.enter_queue(slot, other, cause),
-            Admission::AsCallback(cause) => self.become_callback(slot, Some(cause)),
+            Admission::Overflow(other, cause) => self.enter_queue(slot, other, cause),
+            Admission::AsCallback(cause) => self.turn_into_callback(slot, Some(cause)),
             Admission::NotAdmitted(why) => {
                 let outcome = match why {
-                    TurnedAway::Closed => Ending::TurnedAwayClosed,
-                    TurnedAway::Full => Ending::TurnedAwayFull,
+                    RejectReason::Closed => Ending::TurnedAwayClosed,
+                    RejectReason::Full => Ending::TurnedAwayFull,
                 };
                 self.close_unanswered(slot, outcome);
                 return Ok(Reply::TurnedAway { why });
@@ -125,7 +129,7 @@ impl Centre {
         self.on_customer_connected(slot);
         match later {
             Some(until) => self.schedule(slot, until),
-            None => self.wait(slot),
+            None => self.start_waiting(slot),
         }
         Ok(reply)
     }
@@ -154,7 +158,7 @@ impl Centre {
         id: &ContactId,
         fingerprint: u64,
     ) -> Result<Option<Reply>, Rejection> {
-        let (known, reply) = if let Some(live) = self.contacts.by_key(id.as_str()) {
+        let (existing, reply) = if let Some(live) = self.contacts.by_key(id.as_str()) {
             let reply = Reply::Enqueued { seq: live.seq, arrived: live.arrived };
             (live.fingerprint, reply)
         } else if let Some(closed) = self.closed.find(id) {
@@ -162,7 +166,7 @@ impl Centre {
         } else {
             return Ok(None);
         };
-        if known == fingerprint {
+        if existing == fingerprint {
             Ok(Some(reply))
         } else {
             Err(Rejection::ContactIdReused { contact: id.clone() })
@@ -183,15 +187,19 @@ impl Centre {
         if !self.matcher.is_full() {
             return Ok(());
         }
-        let scope = Scope { own: new.site, spilled: false };
+        let scope = SiteScope { own_site: new.site, spilled: false };
         let key = DemandKey {
             queue: new.queue,
             channel: new.channel,
             step: 0,
             requirements: new.requirements.clone(),
             scope: scope.in_queue(self.queues.get(new.queue)),
-            cut_off: self.sites.get(new.site).unreachable_sites(),
-            returning: self.sites.get(new.site).is_local_only(self.version).then_some(new.site),
+            unreachable_sites: self.sites.get(new.site).unreachable_sites(),
+            returning: self
+                .sites
+                .get(new.site)
+                .is_local_only(self.feature_level)
+                .then_some(new.site),
         };
         if self.matcher.is_full_for(&key) {
             let max = limits::DEMAND_CLASSES_MAX as u64;
@@ -226,7 +234,7 @@ impl Centre {
             attributes: new.attributes,
             fingerprint: new.fingerprint,
             arrived: now,
-            effective: new.effective,
+            effective: new.effective_arrival,
             entered_queue: now,
             step: 0,
             spilled: false,
@@ -243,7 +251,7 @@ impl Centre {
             hold_here: Millis::ZERO,
             talk_here: Millis::ZERO,
             transfers: 0,
-            way: Way::default(),
+            way: ContactHistory::default(),
             details: None,
         };
         if let Some(customer) = new.consult_of {
@@ -256,7 +264,7 @@ impl Centre {
             self.complete_numbers(&mut contact);
             self.set_customer_attribute(&mut contact);
         }
-        let in_line = u32::from(contact.is_customer(self.version));
+        let in_line = u32::from(contact.is_customer(self.feature_level));
         let slot = self.contacts.insert(contact);
         self.calls.add(slot, self.contacts.get(slot));
         let entered = self.queues.get_mut(queue);
@@ -266,7 +274,7 @@ impl Centre {
             queue: entered.id().clone(),
             channel,
             priority,
-            effective: new.effective,
+            effective: new.effective_arrival,
             site: self.sites.get(site).id().clone(),
             ingress,
         };
@@ -281,21 +289,21 @@ impl Centre {
         for attribute in &self.customer_attributes {
             let name = contact.attributes.value(attribute.as_str());
             let is_new = |name: &String| {
-                let (known, whole) =
+                let (existing, whole) =
                     (contact.names(), plan.and_then(|plan| self.complete_number(plan, name)));
                 is_valid_identifier(name)
-                    && !known.contains(name)
-                    && whole.is_none_or(|whole| !known.contains(&whole))
+                    && !existing.contains(name)
+                    && whole.is_none_or(|whole| !existing.contains(&whole))
             };
             let Some(name) = name.filter(is_new) else { continue };
             // Leave room for a `callback` attribute.
             let number = "0".repeat(limits::PHONE_BYTES_MAX);
-            let has_room = |all: &Attributes| all.behind("callback", &number).is_ok();
-            match contact.attributes.before("customer", &name).ok().filter(has_room) {
+            let has_room = |all: &Attributes| all.with_prepended("callback", &number).is_ok();
+            match contact.attributes.with_appended("customer", &name).ok().filter(has_room) {
                 Some(all) => contact.attributes = all,
                 None => {
                     let further = &mut contact.details_mut().about;
-                    if let Ok(all) = further.before("customer", &name) {
+                    if let Ok(all) = further.with_appended("customer", &name) {
                         *further = all;
                     }
                 }

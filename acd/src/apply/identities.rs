@@ -4,14 +4,14 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::sign_ins::of_another_kind;
-use super::{Outcome, unknown};
+use super::sign_ins::wrong_key_kind;
+use super::{Outcome, unknown_object};
 use crate::apply::configure::check_revision;
 use crate::centre::Centre;
 use crate::command::IdentityCommand;
 use crate::config::limit;
 use crate::event::Event;
-use crate::identity::{ANY_SIGNING_TIME, Certificate, Holder, Unlisted};
+use crate::identity::{ANY_SIGNING_TIME, Certificate, CertificateSubject, Unlisted};
 use crate::ids::{PrincipalId, Revision};
 use crate::limits;
 use crate::rejection::Rejection;
@@ -26,8 +26,8 @@ impl Centre {
         match command {
             IdentityCommand::Issue { principal, serial, expires, instead, expected } => {
                 check_not_node(&principal)?;
-                let known = self.holder(&principal).map(|holder| holder.revision);
-                check_revision(principal.as_str(), expected, known)?;
+                let existing = self.subject(&principal).map(|subject| subject.revision);
+                check_revision(principal.as_str(), expected, existing)?;
                 self.issue_certificate(&principal, serial, expires, instead)
             }
             IdentityCommand::Renew { principal, serial, expires } => {
@@ -61,7 +61,7 @@ impl Centre {
 
     fn put_ssh_key(&mut self, key: SshKey) -> Outcome {
         if key.key.is_session() || key.key.is_invitation() {
-            return Err(of_another_kind());
+            return Err(wrong_key_kind());
         }
         self.check_principal_active(&key.principal)?;
         let now = self.certificate_time();
@@ -86,7 +86,7 @@ impl Centre {
     pub(super) fn check_principal_active(&self, principal: &PrincipalId) -> Result<(), Rejection> {
         // A mistyped name would admit a user without any permissions.
         if self.permanent_roles(principal).is_empty() {
-            return Err(unknown("principal", principal.as_str()));
+            return Err(unknown_object("principal", principal.as_str()));
         }
         match self.is_revoked(principal) {
             true => Err(Rejection::IdentityRevoked { principal: principal.as_str().into() }),
@@ -101,7 +101,7 @@ impl Centre {
                 self.events.push(Event::Identity { principal, revoked: true });
                 Ok(Reply::Done)
             }
-            None => Err(unknown("SSH key", key.as_str())),
+            None => Err(unknown_object("SSH key", key.as_str())),
         }
     }
 
@@ -117,25 +117,25 @@ impl Centre {
             let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of a certificate", value, min, max });
         }
-        let mut holder = self.subject_or_new(principal);
-        holder.certificates.retain(|known| {
+        let mut subject = self.subject_or_new(principal);
+        subject.certificates.retain(|existing| {
             // Allow for clock skew: a certificate that has just expired may still be in use.
-            known.expires.plus(limits::CERTIFICATE_KEPT) > now
+            existing.expires.plus(limits::CERTIFICATE_KEPT) > now
         });
         if instead {
-            holder.certificates.retain(|known| known.serial == serial);
-            holder.unlisted = None;
+            subject.certificates.retain(|existing| existing.serial == serial);
+            subject.unlisted = None;
         }
-        if let Some(unlisted) = &mut holder.unlisted {
+        if let Some(unlisted) = &mut subject.unlisted {
             unlisted.revoked.retain(|revoked| *revoked != serial);
         }
-        if !holder.certificates.iter().any(|known| known.serial == serial) {
-            let (is, max) = (holder.certificates.len() + 1, limits::CERTIFICATES_PER_HOLDER_MAX);
+        if !subject.certificates.iter().any(|existing| existing.serial == serial) {
+            let (is, max) = (subject.certificates.len() + 1, limits::CERTIFICATES_PER_HOLDER_MAX);
             limit("certificates of one principal", is, max)?;
             let issued = self.clocks.now;
-            holder.certificates.push(Certificate { serial, issued, expires });
+            subject.certificates.push(Certificate { serial, issued, expires });
         }
-        self.put_subject(holder)
+        self.put_subject(subject)
     }
 
     fn renew_certificate(
@@ -144,12 +144,13 @@ impl Centre {
         serial: u128,
         expires: LogTime,
     ) -> Outcome {
-        let mut holder = self.subject_or_new(principal);
+        let mut subject = self.subject_or_new(principal);
         // A revoked certificate is no longer listed, so a renewal that races with the revocation fails here.
-        let listed = holder.certificates.iter_mut().find(|listed| listed.serial == serial);
-        let listed = listed.ok_or_else(|| unknown("certificate", &format!("{serial:032x}")))?;
+        let listed = subject.certificates.iter_mut().find(|listed| listed.serial == serial);
+        let listed =
+            listed.ok_or_else(|| unknown_object("certificate", &format!("{serial:032x}")))?;
         listed.expires = listed.expires.max(expires);
-        self.put_subject(holder)
+        self.put_subject(subject)
     }
 
     fn revoke(
@@ -158,24 +159,24 @@ impl Centre {
         serial: Option<u128>,
         expected: Option<Revision>,
     ) -> Outcome {
-        let known = self.holder(principal);
+        let existing = self.subject(principal);
         // Revoking a mistyped name must not appear to succeed.
-        if known.is_none() && self.roles_of(principal).is_empty() {
-            return Err(unknown("principal", principal.as_str()));
+        if existing.is_none() && self.roles_of(principal).is_empty() {
+            return Err(unknown_object("principal", principal.as_str()));
         }
-        check_revision(principal.as_str(), expected, known.map(|holder| holder.revision))?;
-        let mut holder = self.subject_or_new(principal);
+        check_revision(principal.as_str(), expected, existing.map(|subject| subject.revision))?;
+        let mut subject = self.subject_or_new(principal);
         match serial {
             None => {
-                if self.supports_level(4) && !holder.is_revoked() {
-                    holder.since = self.signing_time_bound();
+                if self.supports_level(4) && !subject.is_revoked() {
+                    subject.since = self.signing_time_bound();
                 }
-                (holder.certificates, holder.unlisted) = (Vec::new(), None);
+                (subject.certificates, subject.unlisted) = (Vec::new(), None);
             }
             Some(serial) => {
-                let listed = holder.certificates.len();
-                holder.certificates.retain(|known| known.serial != serial);
-                match &mut holder.unlisted {
+                let listed = subject.certificates.len();
+                subject.certificates.retain(|existing| existing.serial != serial);
+                match &mut subject.unlisted {
                     // The certificate is now unlisted, so it needs an explicit revocation entry.
                     Some(unlisted) if !unlisted.revoked.contains(&serial) => {
                         let max = limits::REVOKED_PER_HOLDER_MAX;
@@ -187,8 +188,8 @@ impl Centre {
                         unlisted.revoked.push(serial);
                     }
                     Some(_) => {}
-                    None if holder.certificates.len() == listed => {
-                        return Err(unknown("certificate", &format!("{serial:032x}")));
+                    None if subject.certificates.len() == listed => {
+                        return Err(unknown_object("certificate", &format!("{serial:032x}")));
                     }
                     None => {}
                 }
@@ -197,11 +198,11 @@ impl Centre {
         let admin = Roles::of(&[Role::Admin]);
         let is_admin =
             self.principals.by_key(principal.as_str()).is_some_and(|p| p.roles.any_of(admin));
-        let can_act = holder.can_act(self.certificate_time());
+        let can_act = subject.can_act(self.certificate_time());
         if is_admin && !can_act && !self.has_another_admin(principal) {
             return Err(Rejection::LastAdmin);
         }
-        let revised = self.put_subject(holder)?;
+        let revised = self.put_subject(subject)?;
         if serial.is_none() {
             // A stolen key must not become valid again with the next certificate.
             self.remove_credentials(principal);
@@ -227,9 +228,9 @@ impl Centre {
         let now = self.certificate_time();
         let is_nobody = |id: &&PrincipalId| {
             // The IdP may vouch for a principal that has no manually assigned role.
-            self.permanent_roles(id).is_empty() && self.voucher(id, now).is_none()
+            self.permanent_roles(id).is_empty() && self.assertion(id, now).is_none()
         };
-        let names = self.holders.iter().map(|holder| &holder.id).filter(is_nobody);
+        let names = self.subjects.iter().map(|subject| &subject.id).filter(is_nobody);
         let mut names: Vec<_> = names.cloned().collect();
         names.sort();
         for principal in names {
@@ -247,7 +248,8 @@ impl Centre {
         let barred = before.is_revoked();
         let since = self.signing_time_bound();
         let unlisted = Some(Unlisted { revoked: Vec::new(), barred });
-        let after = Holder { certificates: Vec::new(), unlisted, since, ..before.clone() };
+        let after =
+            CertificateSubject { certificates: Vec::new(), unlisted, since, ..before.clone() };
         let were_any = invalidates_certificate(&before, &after);
         if after != before {
             // Fails only if there are more certificate subjects than there can be users.
@@ -261,19 +263,19 @@ impl Centre {
     fn remove_credentials(&mut self, principal: &PrincipalId) -> bool {
         let had_sessions = self.end_sessions(|session| session.principal == *principal);
         let had_password = self.drop_password(principal);
-        let voucher = self.vouchers.find(principal.as_str());
-        voucher.into_iter().for_each(|slot| drop(self.vouchers.remove(slot)));
-        let theirs = self.ssh_keys.iter().filter(|key| key.principal == *principal);
-        let theirs: Vec<_> = theirs.map(|key| key.key.clone()).collect();
-        if !theirs.is_empty() {
+        let assertion = self.assertions.find(principal.as_str());
+        assertion.into_iter().for_each(|slot| drop(self.assertions.remove(slot)));
+        let own_keys = self.ssh_keys.iter().filter(|key| key.principal == *principal);
+        let own_keys: Vec<_> = own_keys.map(|key| key.key.clone()).collect();
+        if !own_keys.is_empty() {
             let keys = Arc::make_mut(&mut self.ssh_keys);
-            theirs.iter().for_each(|key| drop(keys.remove(key)));
+            own_keys.iter().for_each(|key| drop(keys.remove(key)));
         }
-        had_sessions || had_password || !theirs.is_empty()
+        had_sessions || had_password || !own_keys.is_empty()
     }
 
-    fn subject_or_new(&self, principal: &PrincipalId) -> Holder {
-        self.holder(principal).cloned().unwrap_or_else(|| Holder {
+    fn subject_or_new(&self, principal: &PrincipalId) -> CertificateSubject {
+        self.subject(principal).cloned().unwrap_or_else(|| CertificateSubject {
             id: principal.clone(),
             certificates: Vec::new(),
             unlisted: Some(Unlisted::default()),
@@ -283,54 +285,54 @@ impl Centre {
     }
 
     /// Stores a certificate subject and emits an event, if anything changed.
-    fn put_subject(&mut self, holder: Holder) -> Outcome {
-        let before = self.subject_or_new(&holder.id);
-        if holder == before {
+    fn put_subject(&mut self, subject: CertificateSubject) -> Outcome {
+        let before = self.subject_or_new(&subject.id);
+        if subject == before {
             return Ok(Reply::Revised { revision: before.revision });
         }
-        let (principal, revoked) = (holder.id.clone(), invalidates_certificate(&before, &holder));
-        let revision = self.store_subject(holder)?;
+        let (principal, revoked) = (subject.id.clone(), invalidates_certificate(&before, &subject));
+        let revision = self.store_subject(subject)?;
         self.events.push(Event::Identity { principal, revoked });
         Ok(Reply::Revised { revision })
     }
 
     /// Stores a certificate subject and returns its new revision.
-    fn store_subject(&mut self, mut holder: Holder) -> Result<Revision, Rejection> {
-        holder.revision.0 += 1;
-        let revision = holder.revision;
-        if let Some(slot) = self.holders.find(holder.id.as_str()) {
-            *self.holders.get_mut(slot) = holder;
+    fn store_subject(&mut self, mut subject: CertificateSubject) -> Result<Revision, Rejection> {
+        subject.revision.0 += 1;
+        let revision = subject.revision;
+        if let Some(slot) = self.subjects.find(subject.id.as_str()) {
+            *self.subjects.get_mut(slot) = subject;
             return Ok(revision);
         }
-        if self.holders.len() >= limits::HOLDERS_MAX {
+        if self.subjects.len() >= limits::HOLDERS_MAX {
             self.evict_oldest_subject();
         }
-        limit("holders of certificates", self.holders.len() + 1, limits::HOLDERS_MAX)?;
-        self.holders.insert(holder);
+        limit("holders of certificates", self.subjects.len() + 1, limits::HOLDERS_MAX)?;
+        self.subjects.insert(subject);
         Ok(revision)
     }
 
     /// Evicts the subject that was removed longest ago and whose name is unused. Its certificates
     /// have most likely expired.
     fn evict_oldest_subject(&mut self) {
-        let removed = self.holders.slots().filter_map(|slot| {
-            let holder = self.holders.get(slot);
-            let is_nobody = |_: &LogTime| self.permanent_roles(&holder.id).is_empty();
-            Some((holder.removed().filter(is_nobody)?, &holder.id, slot))
+        let removed = self.subjects.slots().filter_map(|slot| {
+            let subject = self.subjects.get(slot);
+            let is_nobody = |_: &LogTime| self.permanent_roles(&subject.id).is_empty();
+            Some((subject.removed().filter(is_nobody)?, &subject.id, slot))
         });
         if let Some(first) = removed.min().map(|(.., slot)| slot) {
-            self.holders.remove(first);
+            self.subjects.remove(first);
         }
     }
 
     /// Returns whether a principal other than `but` is an admin with usable credentials.
-    pub(crate) fn has_another_admin(&self, but: &PrincipalId) -> bool {
+    pub(crate) fn has_another_admin(&self, except: &PrincipalId) -> bool {
         let admin = Roles::of(&[Role::Admin]);
         let now = self.certificate_time();
         self.principals.iter().any(|other| {
-            other.id != *but
+            other.id != *except
                 && other.roles.any_of(admin)
-                && self.holder(&other.id).is_none_or(|holder| holder.can_act(now))
+                && self.subject(&other.id).is_none_or(|subject| subject.can_act(now))
         })
     }
 
@@ -352,11 +354,11 @@ impl Centre {
 }
 
 /// Returns whether the change invalidates a previously valid certificate.
-fn invalidates_certificate(before: &Holder, after: &Holder) -> bool {
+fn invalidates_certificate(before: &CertificateSubject, after: &CertificateSubject) -> bool {
     let others = match (&before.unlisted, &after.unlisted) {
-        (Some(but), Some(now_but)) => {
+        (Some(except), Some(now_but)) => {
             after.is_past(before.since)
-                || now_but.revoked.iter().any(|serial| !but.revoked.contains(serial))
+                || now_but.revoked.iter().any(|serial| !except.revoked.contains(serial))
         }
         (Some(_), None) => true,
         (None, _) => false,

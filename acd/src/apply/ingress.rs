@@ -5,12 +5,13 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::admission::Admission;
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::command::{ContactCommand, HeldContact};
 use crate::contact::{Contact, Stage};
 use crate::event::{ContactEvent, Event, OfferEnd, OverflowCause};
+use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::{ContactId, NodeId, OfferToken, PrincipalId, QueueId};
 use crate::limits;
 use crate::record::Outcome as Ending;
@@ -20,7 +21,6 @@ use crate::roles::{Role, Roles};
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime};
-use crate::way::{Happened, Plain};
 
 impl Centre {
     pub(crate) fn contact_command(
@@ -32,12 +32,14 @@ impl Centre {
         match command {
             ContactCommand::Enqueue(enqueue) => self.enqueue(principal, enqueue),
             ContactCommand::HangUp { contact } => self.hang_up(principal, &contact),
-            ContactCommand::Bridged { contact, token } => self.bridged(principal, &contact, token),
+            ContactCommand::Bridged { contact, token } => {
+                self.on_bridged(principal, &contact, token)
+            }
             ContactCommand::BridgeFailed { contact, token } => {
-                self.bridge_failed(principal, &contact, token, None)
+                self.on_bridge_failed(principal, &contact, token, None)
             }
             ContactCommand::BridgeFailedBecause { contact, token, why } => {
-                self.bridge_failed(principal, &contact, token, Some(why))
+                self.on_bridge_failed(principal, &contact, token, Some(why))
             }
             ContactCommand::WithdrawCallback { contact } => {
                 self.withdraw_callback(principal, &contact)
@@ -57,7 +59,7 @@ impl Centre {
             ContactCommand::Move { contact, to } => self.move_contact(&contact, &to),
             ContactCommand::Remove { contact } => self.remove_contact(&contact),
             ContactCommand::Overhear { contact, phone, how } => {
-                self.overhear(principal, reason, &contact, phone, how)
+                self.monitor(principal, reason, &contact, phone, how)
             }
             ContactCommand::PlayRecording { contact, recording, phone } => {
                 self.play_recording(principal, reason, contact, recording, phone)
@@ -76,7 +78,11 @@ impl Centre {
     fn hang_up(&mut self, principal: &PrincipalId, id: &ContactId) -> Outcome {
         let Some(slot) = self.find_own_contact(principal, id)? else {
             let closed = self.closed.find(id).is_some();
-            return if closed { Ok(Reply::Done) } else { Err(unknown("contact", id.as_str())) };
+            return if closed {
+                Ok(Reply::Done)
+            } else {
+                Err(unknown_object("contact", id.as_str()))
+            };
         };
         if self.is_foreign_callback(slot, principal) {
             return Ok(Reply::Done); // Another connector has taken over the call.
@@ -85,7 +91,7 @@ impl Centre {
         let contact = self.contacts.get(slot);
         if contact.stage.is_live() {
             if let Stage::Connected { .. } | Stage::Held { .. } = contact.stage {
-                self.append_history(slot, None, Happened::Plain(Plain::HungUp));
+                self.append_history(slot, None, HistoryEvent::Plain(SimpleEvent::HungUp));
             }
             return self.end_conversation(slot);
         }
@@ -157,7 +163,7 @@ impl Centre {
             }
             _ => {}
         }
-        self.become_callback(slot, cause);
+        self.turn_into_callback(slot, cause);
     }
 
     fn set_recording(
@@ -227,7 +233,7 @@ impl Centre {
             self.find_host(node)?;
         }
         if !self.has_any_role(&ingress, Roles::of(&[Role::Ingress, Role::Gateway])) {
-            return Err(unknown("ingress", ingress.as_str()));
+            return Err(unknown_object("ingress", ingress.as_str()));
         }
         self.record_island_ingress(&ingress);
         let nodes = self.ingresses.entry(ingress.clone()).or_default();
@@ -314,7 +320,7 @@ impl Centre {
     /// end, and a lost desktop must not drop the call.
     pub(crate) fn orphan(&mut self, slot: Slot<Contact>) {
         let sooner = self.attended_time_after(self.settings.orphan_after);
-        let (is_carried, is_renewed) = (self.is_carried(slot), self.supports_level(3));
+        let (is_carried, is_renewed) = (self.has_live_ingress(slot), self.supports_level(3));
         let contact = self.contacts.get_mut(slot);
         let (Stage::Connected { deadline, .. } | Stage::Held { deadline, .. }) = &mut contact.stage
         else {
@@ -332,7 +338,7 @@ impl Centre {
     }
 
     /// Returns whether a live ingress carries the conversation.
-    fn is_carried(&self, slot: Slot<Contact>) -> bool {
+    fn has_live_ingress(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         self.supports_level(3)
             && contact.channel.needs_bridging()
@@ -342,7 +348,7 @@ impl Centre {
     /// Extends the deadline of an orphan whose ingress has returned but whose agent has not.
     fn extend_orphan_deadline(&mut self, slot: Slot<Contact>, renewed: AttendedTime) {
         let sooner = self.attended_time_after(self.settings.orphan_after);
-        if !self.is_carried(slot) {
+        if !self.has_live_ingress(slot) {
             return;
         }
         if let Stage::Connected { deadline, .. } | Stage::Held { deadline, .. } =
@@ -355,7 +361,7 @@ impl Centre {
     }
 
     /// Restores an orphaned conversation once its agent and ingress are both back.
-    pub(crate) fn adopt(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn restore_orphan(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let Some(with) = contact.stage.engagement().filter(|_| contact.orphaned) else {
             return;
@@ -450,7 +456,7 @@ impl Centre {
             }
             Stage::Queued | Stage::Scheduled { .. } => Verdict::Waiting,
             stage => {
-                self.adopt(slot);
+                self.restore_orphan(slot);
                 stage.engagement().map_or(Verdict::Waiting, |with| Verdict::WithAgent(with.token))
             }
         }

@@ -4,7 +4,7 @@ use super::redact_for_audit;
 use crate::agent::Presence;
 use crate::centre::Centre;
 use crate::command::{
-    AgentCommand, Command, ConfigCommand, ContactCommand, DutyCommand, Put, SiteCommand,
+    AgentCommand, Command, ConfigCommand, ContactCommand, OperationsCommand, Put, SiteCommand,
 };
 use crate::config::Object;
 use crate::ids::{AgentId, Seq};
@@ -19,7 +19,7 @@ impl Centre {
         if self.supports_level(Put::SINCE)
             && let Some(object) = self.deleted_by(command)
         {
-            return Some(Put { rules: self.version, object, expected: None }.into());
+            return Some(Put { rules: self.feature_level, object, expected: None }.into());
         }
         match command {
             // A revocation is never undone; a new credential is issued instead.
@@ -42,13 +42,13 @@ impl Centre {
             Command::Agent(_) => None,
             Command::Site(site) => self.inverse_of_site(site).map(Command::Site),
             Command::Config(config) => self.inverse_of_config(config),
-            Command::Duty(duty) => self.inverse_of_operations(duty).map(Command::Duty),
+            Command::Duty(operation) => self.inverse_of_operations(operation).map(Command::Duty),
         }
     }
 
     /// Returns a command that describes the state before `command`, for cases in which the inverse
     /// does not. It is informational and is not used for undo.
-    pub(crate) fn before(&self, command: &Command) -> Option<Command> {
+    pub(crate) fn prior_state(&self, command: &Command) -> Option<Command> {
         use ConfigCommand as C;
         let webhook = |id| {
             let config = self.webhooks.get(id)?.config.clone();
@@ -72,7 +72,7 @@ impl Centre {
             }
             _ => None,
         };
-        Some(redact_for_audit(before?.into(), self.version))
+        Some(redact_for_audit(before?.into(), self.feature_level))
     }
 
     /// Returns the object that `command` deletes.
@@ -96,7 +96,7 @@ impl Centre {
                 self.agents.by_key(agent.as_str())?.whole().into()
             }
             Command::Config(C::DeleteChoice { list, choice, .. }) => {
-                self.choices.get(&(*list, choice.clone()))?.whole().into()
+                self.codes.get(&(*list, choice.clone()))?.whole().into()
             }
             Command::Config(C::DeletePrincipal { principal, .. }) => {
                 self.principals.by_key(principal.as_str())?.whole().into()
@@ -105,29 +105,29 @@ impl Centre {
         })
     }
 
-    fn inverse_of_operations(&self, command: &DutyCommand) -> Option<DutyCommand> {
+    fn inverse_of_operations(&self, command: &OperationsCommand) -> Option<OperationsCommand> {
         match command {
             // The elevation will draw the next sequence number; nothing else draws one first.
-            DutyCommand::Elevate { .. } => {
-                Some(DutyCommand::StepDown { elevation: Seq(self.last_seq.0 + 1) })
+            OperationsCommand::Elevate { .. } => {
+                Some(OperationsCommand::StepDown { elevation: Seq(self.last_seq.0 + 1) })
             }
-            DutyCommand::ShelveAlarm { alarm, .. } => {
+            OperationsCommand::ShelveAlarm { alarm, .. } => {
                 let until = self.alarms.get(alarm)?.shelved_until;
                 let rest = until.map_or(Millis::ZERO, |until| until.since(self.clocks.now));
                 // Drop a remainder shorter than the minimum shelving time.
                 let duration = if rest < limits::SHELVED_MIN { Millis::ZERO } else { rest };
-                Some(DutyCommand::ShelveAlarm { alarm: alarm.clone(), duration })
+                Some(OperationsCommand::ShelveAlarm { alarm: alarm.clone(), duration })
             }
             // Acknowledgements cannot be undone, and a dropped elevation must be requested again.
-            DutyCommand::AcknowledgeAlarm { .. }
-            | DutyCommand::StepDown { .. }
-            | DutyCommand::SignIn { .. }
-            | DutyCommand::SignOut { .. }
-            | DutyCommand::SetPassword { .. }
-            | DutyCommand::Read { .. }
-            | DutyCommand::Access { .. }
-            | DutyCommand::RaiseAlarm { .. }
-            | DutyCommand::ClearAlarm { .. } => None,
+            OperationsCommand::AcknowledgeAlarm { .. }
+            | OperationsCommand::StepDown { .. }
+            | OperationsCommand::SignIn { .. }
+            | OperationsCommand::SignOut { .. }
+            | OperationsCommand::SetPassword { .. }
+            | OperationsCommand::Read { .. }
+            | OperationsCommand::Access { .. }
+            | OperationsCommand::RaiseAlarm { .. }
+            | OperationsCommand::ClearAlarm { .. } => None,
         }
     }
 
@@ -272,7 +272,7 @@ impl Centre {
                 C::PutTimetable { of: of.clone(), rules: rules_of(&self.timetables, of.clone()) }
             }
             C::PutChoice { config, .. } => {
-                match self.choices.get(&(config.list, config.id.clone())) {
+                match self.codes.get(&(config.list, config.id.clone())) {
                     Some(old) => C::PutChoice { config: old.config.clone(), expected },
                     None => {
                         let (list, choice) = (config.list, config.id.clone());
@@ -281,7 +281,7 @@ impl Centre {
                 }
             }
             C::DeleteChoice { list, choice, .. } => {
-                let config = self.choices.get(&(*list, choice.clone()))?.config.clone();
+                let config = self.codes.get(&(*list, choice.clone()))?.config.clone();
                 C::PutChoice { config, expected }
             }
             C::PutCallbacks { queue, .. } => {

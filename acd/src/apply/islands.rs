@@ -3,11 +3,11 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::agent::{Agent, Presence};
 use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
-use crate::command::{ClusterCommand, Command, DutyCommand, IdentityCommand, SiteCommand};
+use crate::command::{ClusterCommand, Command, IdentityCommand, OperationsCommand, SiteCommand};
 use crate::contact::{Contact, Engagement, Stage};
 use crate::dedup::RequestDedupTable;
 use crate::event::SiteState;
@@ -16,7 +16,7 @@ use crate::island::{Island, OwnIsland, island_seq_base};
 use crate::members::Recovery;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::rules;
 use crate::site::{NodeRole, Site};
 use crate::table::Slot;
@@ -26,7 +26,7 @@ impl Centre {
 
     /// Returns whether this is the state of an island that has ended. No deadlines fire in it and
     /// nothing expires.
-    pub(crate) fn is_over(&self) -> bool {
+    pub(crate) fn is_ended_island(&self) -> bool {
         self.island.as_ref().is_some_and(|own| own.over.is_some())
     }
 
@@ -40,7 +40,7 @@ impl Centre {
             Command::Cluster(L::EndIsland { .. }) => Ok(Reply::Done),
             // The island's node may still send housekeeping commands.
             Command::Cluster(L::Tick | L::TermStarted { .. } | L::SetTime { .. }) => {
-                Ok(self.time())
+                Ok(self.time_reply())
             }
             _ => Err(Rejection::IslandOver { site: own.island.site.as_str().into() }),
         })
@@ -89,7 +89,7 @@ impl Centre {
                     | S::CaughtUp { .. }
             ),
             Command::Identity(command) => matches!(command, IdentityCommand::Vouch { .. }),
-            Command::Duty(command) => !matches!(command, DutyCommand::SetPassword { .. }),
+            Command::Duty(command) => !matches!(command, OperationsCommand::SetPassword { .. }),
             Command::Config(_) | Command::Drill(_) => false,
         };
         match is_its_own {
@@ -123,15 +123,15 @@ impl Centre {
             Some(own) => own.island.index,
             None => self.entry.index.saturating_sub(1),
         };
-        let (after, front_ends) = (self.last_seq, Vec::new());
-        let island = Island { epoch, site, began, index, after, front_ends };
+        let (after, ingresses) = (self.last_seq, Vec::new());
+        let island = Island { epoch, site, began, index, after, front_ends: ingresses };
         self.island = Some(OwnIsland { island, over: None, ended_by: None, closed: 0 });
         if !mutated!(self, IslandNumbers) {
             self.last_seq = island_seq_base(self.last_seq, node);
         }
         if !mutated!(self, IslandTally) {
             // The cluster counts everything before this point.
-            self.tally = Tally::since(began).into();
+            self.stats = IntervalStats::since(began).into();
             let agents: Vec<_> = self.agents.slots().collect();
             for agent in agents {
                 self.agents.get_mut(agent).activity_since = began;
@@ -160,36 +160,36 @@ impl Centre {
 
     /// Moves the sessions of agents whose phones are at this site to its node. Such sessions stay
     /// on another site's node after the local node has been restarted.
-    fn rehome_sessions(&mut self, city: Slot<Site>, node: NodeId) {
-        let here = self.sites.get(city).id();
+    fn rehome_sessions(&mut self, site: Slot<Site>, node: NodeId) {
+        let site_id = self.sites.get(site).id();
         let is_astray = |slot: &Slot<Agent>| {
             let agent = self.agents.get(*slot);
-            agent.session.is_some_and(|session| session.site != city)
-                && agent.rings().is_some_and(|phone| phone.site == *here)
+            agent.session.is_some_and(|session| session.site != site)
+                && agent.effective_phone().is_some_and(|phone| phone.site == *site_id)
         };
         let mut agents: Vec<_> = self.agents.slots().filter(is_astray).collect();
         agents.sort_by_key(|slot| self.agents.get(*slot).seq);
         for slot in agents {
             if let Some(session) = &mut self.agents.get_mut(slot).session {
-                (session.site, session.node) = (city, node);
+                (session.site, session.node) = (site, node);
             }
             for contact in self.agents.get(slot).work.clone() {
                 let Some(with) = self.contacts.get_mut(contact).stage.engagement_mut() else {
                     continue;
                 };
-                let there = core::mem::replace(&mut with.site, city);
-                self.sites.get_mut(there).engaged -= 1;
-                self.sites.get_mut(city).engaged += 1;
+                let previous_site = core::mem::replace(&mut with.site, site);
+                self.sites.get_mut(previous_site).engaged -= 1;
+                self.sites.get_mut(site).engaged += 1;
             }
             self.reclassify(slot);
         }
     }
 
-    fn discard_remote_contacts(&mut self, city: Slot<Site>) {
+    fn discard_remote_contacts(&mut self, site: Slot<Site>) {
         if mutated!(self, OtherCalls) {
             return;
         }
-        let is_others = |slot: &Slot<Contact>| !self.is_site_call(city, self.contacts.get(*slot));
+        let is_others = |slot: &Slot<Contact>| !self.is_site_call(site, self.contacts.get(*slot));
         let mut others: Vec<_> = self.contacts.slots().filter(is_others).collect();
         others.sort_by_key(|slot| self.contacts.get(*slot).seq);
         others.into_iter().for_each(|slot| drop(self.remove_contact_silently(slot)));
@@ -197,22 +197,22 @@ impl Centre {
 
     /// Returns whether the site's connector has the contact on a call or is about to. Of the
     /// contacts with remote agents, the island keeps only customers.
-    fn is_site_call(&self, city: Slot<Site>, contact: &Contact) -> bool {
+    fn is_site_call(&self, site: Slot<Site>, contact: &Contact) -> bool {
         let is_called = matches!(contact.stage, Stage::Accepted { .. });
         let is_on_line = contact.channel.medium() == Medium::Voice
             && (contact.waits_as() != Channel::Callback || is_called);
-        let is_there = |with: Engagement| with.site == city;
+        let is_local = |with: Engagement| with.site == site;
         is_on_line
-            && self.is_connector_of(&contact.ingress, self.sites.get(city).id())
-            && (contact.stage.engagement().is_none_or(is_there)
-                || contact.is_customer(self.version)
+            && self.is_connector_of(&contact.ingress, self.sites.get(site).id())
+            && (contact.stage.engagement().is_none_or(is_local)
+                || contact.is_customer(self.feature_level)
                     && !matches!(contact.stage, Stage::WrapUp { .. }))
     }
 
     /// Takes agents at other sites offline on the island.
-    fn log_out_remote_agents(&mut self, city: Slot<Site>) {
+    fn log_out_remote_agents(&mut self, site: Slot<Site>) {
         let is_elsewhere = |slot: &Slot<Agent>| {
-            self.agents.get(*slot).session.is_some_and(|session| session.site != city)
+            self.agents.get(*slot).session.is_some_and(|session| session.site != site)
         };
         let mut agents: Vec<_> = self.agents.slots().filter(is_elsewhere).collect();
         agents.sort_by_key(|slot| self.agents.get(*slot).seq);
@@ -221,9 +221,9 @@ impl Centre {
             let agent = self.agents.get_mut(slot);
             agent.presence = Presence::Offline;
             (agent.pending, agent.stretch) = (None, None);
-            for passed_on in core::mem::take(&mut agent.passed_on) {
-                agent.load[passed_on.medium.index()] -= 1;
-                self.passed_on.remove(&passed_on.token);
+            for transferred in core::mem::take(&mut agent.passed_on) {
+                agent.load[transferred.medium.index()] -= 1;
+                self.transfer_wrap_ups.remove(&transferred.token);
             }
             self.touch(slot);
             if self.supports_level(rules::LEVEL_5) {
@@ -246,18 +246,18 @@ impl Centre {
         let sites: Vec<_> = self.sites.slots().collect();
         for slot in sites {
             let site = self.sites.get_mut(slot);
-            let was_local_only = site.is_local_only(self.version);
+            let was_local_only = site.is_local_only(self.feature_level);
             site.state = if slot == city { SiteState::Active } else { SiteState::Lost };
             (site.silent, site.drain, site.calls_over, site.island_until) =
                 (false, None, None, None);
             site.cut_off.clear();
-            if was_local_only || site.is_local_only(self.version) {
+            if was_local_only || site.is_local_only(self.feature_level) {
                 self.reclassify_site(slot);
             }
         }
-        let here = self.sites.get(city).id().clone();
+        let site_id = self.sites.get(city).id().clone();
         let ingresses = core::mem::take(&mut self.ingresses).into_iter();
-        self.ingresses = ingresses.filter(|(id, _)| self.is_connector_of(id, &here)).collect();
+        self.ingresses = ingresses.filter(|(id, _)| self.is_connector_of(id, &site_id)).collect();
         let nodes: Vec<_> = self.nodes.keys().copied().collect();
         for other in nodes {
             self.on_node_lost(other);
@@ -271,18 +271,19 @@ impl Centre {
 
     /// Records that this island carries the ingress's calls from now on. Until now another island
     /// at the site may have carried them and counted their agents' time.
-    pub(super) fn record_island_ingress(&mut self, front_end: &PrincipalId) {
-        if self.has_calls_of(front_end) {
+    pub(super) fn record_island_ingress(&mut self, ingress: &PrincipalId) {
+        if self.has_calls_of(ingress) {
             return;
         }
-        let counts_elsewhere =
-            |slot: &Slot<Agent>| self.agents.get(*slot).is_busy() && self.counts_elsewhere(*slot);
+        let counts_elsewhere = |slot: &Slot<Agent>| {
+            self.agents.get(*slot).is_busy() && self.is_counted_elsewhere(*slot)
+        };
         let agents: Vec<_> = self.agents.slots().filter(counts_elsewhere).collect();
         for agent in agents {
             self.agents.get_mut(agent).activity_since = self.clocks.now;
         }
         if let Some(own) = &mut self.island {
-            own.island.front_ends.push(front_end.clone());
+            own.island.front_ends.push(ingress.clone());
         }
     }
 
@@ -290,19 +291,19 @@ impl Centre {
 
     /// Ends the island. All connections are dropped as on a node loss, and ongoing work is merged
     /// in that state.
-    pub(super) fn end_island(&mut self, principal: &PrincipalId, city: &SiteId) -> Outcome {
-        if self.island.as_ref().is_none_or(|own| own.island.site != *city) {
-            return Err(unknown("island", city.as_str()));
+    pub(super) fn end_island(&mut self, principal: &PrincipalId, site: &SiteId) -> Outcome {
+        if self.island.as_ref().is_none_or(|own| own.island.site != *site) {
+            return Err(unknown_object("island", site.as_str()));
         }
         let nodes: Vec<_> = self.nodes.keys().copied().collect();
         nodes.into_iter().for_each(|node| self.on_node_lost(node));
-        let is_there = |slot: &Slot<Agent>| {
+        let is_local = |slot: &Slot<Agent>| {
             let agent = self.agents.get(*slot);
             agent.session.is_some() || agent.is_busy()
         };
-        let agents: Vec<_> = self.agents.slots().filter(is_there).collect();
+        let agents: Vec<_> = self.agents.slots().filter(is_local).collect();
         for agent in agents {
-            self.account(agent);
+            self.account_time(agent);
         }
         let now = self.clocks.now;
         if let Some(own) = &mut self.island {

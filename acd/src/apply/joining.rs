@@ -13,10 +13,10 @@ use crate::table::Slot;
 use crate::text::{Address, Label};
 use crate::time::Millis;
 
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 
 /// A node that redeems a token.
-pub(super) struct Joiner {
+pub(super) struct JoiningNode {
     /// The first 16 bytes of the SHA-256 of its public key.
     pub key: u128,
     /// Random id of its disk, regenerated each time the disk is initialised.
@@ -104,7 +104,7 @@ impl Centre {
     pub(super) fn revoke_token(&mut self, id: Seq) -> Outcome {
         let at = self.clocks.now;
         let Some(IssuedToken { token, .. }) = self.tokens.get_mut(&id) else {
-            return Err(unknown("token", &alloc::format!("{}", id.0)));
+            return Err(unknown_object("token", &alloc::format!("{}", id.0)));
         };
         match token.end {
             None => {
@@ -118,8 +118,8 @@ impl Centre {
         }
     }
 
-    pub(super) fn redeem_token(&mut self, hash: u128, joiner: Joiner) -> Outcome {
-        let Joiner { key, incarnation, address } = joiner;
+    pub(super) fn redeem_token(&mut self, hash: u128, joiner: JoiningNode) -> Outcome {
+        let JoiningNode { key, incarnation, address } = joiner;
         let token = self.tokens().find(|token| token.hash == hash);
         let token = token.ok_or(Rejection::TokenUnknown)?;
         if let Some(node) = token.may_redeem(key, incarnation, self.clocks.now)? {
@@ -172,8 +172,8 @@ impl Centre {
 
     /// Returns the node at `address`, unless it is leaving.
     pub(super) fn node_at(&self, address: &Address) -> Option<NodeId> {
-        let is_there = |node: &&Node| !node.leaving && node.address() == Some(address);
-        self.nodes.values().find(is_there).map(|node| node.id)
+        let has_address = |node: &&Node| !node.leaving && node.address() == Some(address);
+        self.nodes.values().find(has_address).map(|node| node.id)
     }
 
     /// Returns the site of a joining node, creating the site if needed.
@@ -196,7 +196,7 @@ impl Centre {
         let mut site = WholeSite::from(config);
         let others = self.sites.iter().filter_map(|site| site.options.island);
         site.options.island = others.min().filter(|_| role != NodeRole::Witness);
-        self.put_site(self.version, site, None)?;
+        self.put_site(self.feature_level, site, None)?;
         self.find_site(&id)
     }
 }

@@ -6,9 +6,9 @@
 use crate::centre::Centre;
 use crate::command::{Command, ContactCommand, WorkCommand};
 use crate::contact::Contact;
+use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
-use crate::way::{Happened, Plain};
 use crate::{limits, rules};
 
 /// The lateness of the command that is being applied. The default is a command that is on time.
@@ -49,8 +49,8 @@ impl Centre {
             return;
         }
         let contact = self.contacts.get(slot);
-        let previous = contact.way.moments().iter().rfind(|moment| !is_routing(&moment.what));
-        let previous = previous.map(|moment| contact.arrived.plus(moment.after));
+        let previous = contact.way.entries().iter().rfind(|event| !is_routing(&event.what));
+        let previous = previous.map(|event| contact.arrived.plus(event.after));
         let bounds = [Some(contact.entered_queue), previous, earliest].into_iter().flatten();
         let at = bounds.fold(self.reported_time(), LogTime::max).min(self.clocks.now);
         self.entry.late.backdated = Some((slot, at));
@@ -68,12 +68,12 @@ impl Centre {
 }
 
 /// Whether the cluster adds this event by itself. It may have done so before it learned of an earlier event on the line.
-fn is_routing(event: &Happened) -> bool {
-    use Plain::{Adopted, Orphaned, Resumed, Stranded};
+fn is_routing(event: &HistoryEvent) -> bool {
+    use SimpleEvent::{Adopted, Orphaned, Resumed, Stranded};
     matches!(
         event,
-        Happened::Offered { .. }
-            | Happened::OfferEnded(_)
-            | Happened::Plain(Stranded | Resumed | Orphaned | Adopted)
+        HistoryEvent::Offered { .. }
+            | HistoryEvent::OfferEnded(_)
+            | HistoryEvent::Plain(Stranded | Resumed | Orphaned | Adopted)
     )
 }

@@ -12,17 +12,17 @@ use crate::table::Slot;
 
 impl Centre {
     /// Records that phones at `to` could not be reached from `from`.
-    pub(crate) fn cut_off(&mut self, from: Slot<Site>, to: Slot<Site>) {
+    pub(crate) fn mark_link_down(&mut self, from: Slot<Site>, to: Slot<Site>) {
         if from == to {
             return;
         }
         let site = self.sites.get(to).id().clone();
         let until = self.clocks.now.plus(limits::CUT_OFF_FOR);
-        let known = &mut self.sites.get_mut(from).cut_off;
-        match known.binary_search_by(|cut_off| cut_off.site.cmp(&site)) {
-            Ok(at) => known[at].until = until,
+        let failed_links = &mut self.sites.get_mut(from).cut_off;
+        match failed_links.binary_search_by(|link| link.site.cmp(&site)) {
+            Ok(at) => failed_links[at].until = until,
             Err(at) => {
-                known.insert(at, CutOff { site, until });
+                failed_links.insert(at, CutOff { site, until });
                 self.refresh_demand_at_site(from);
             }
         }
@@ -31,11 +31,11 @@ impl Centre {
     /// Clears a site's link failures that are due for a retry. Returns whether there were any.
     pub(crate) fn retry_failed_links(&mut self, slot: Slot<Site>) -> bool {
         let now = self.clocks.now;
-        let is_due = |cut_off: &CutOff| cut_off.until <= now;
+        let is_due = |link: &CutOff| link.until <= now;
         if !self.sites.get(slot).cut_off.iter().any(is_due) {
             return false;
         }
-        self.sites.get_mut(slot).cut_off.retain(|cut_off| !is_due(cut_off));
+        self.sites.get_mut(slot).cut_off.retain(|link| !is_due(link));
         self.refresh_demand_at_site(slot);
         true
     }
@@ -44,12 +44,12 @@ impl Centre {
     /// or lost site are reachable only from that site.
     pub(crate) fn can_reach(&self, contact: &Contact, agent: &Agent) -> bool {
         let remote = agent.session.map(|session| session.site).filter(|site| *site != contact.site);
-        if remote.is_some_and(|site| self.sites.get(site).is_local_only(self.version)) {
+        if remote.is_some_and(|site| self.sites.get(site).is_local_only(self.feature_level)) {
             return false;
         }
-        let known = &self.sites.get(contact.site).cut_off;
+        let failed_links = &self.sites.get(contact.site).cut_off;
         let site = agent.session.map(|session| self.sites.get(session.site).id());
-        known.is_empty() || !known.iter().any(|cut_off| Some(&cut_off.site) == site)
+        failed_links.is_empty() || !failed_links.iter().any(|link| Some(&link.site) == site)
     }
 
     /// Re-evaluates the demand of waiting contacts whose media is at `site`.

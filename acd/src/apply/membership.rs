@@ -10,7 +10,7 @@ use super::configure::check_revision;
 use crate::centre::Centre;
 use crate::event::Event;
 use crate::ids::{NodeId, Revision};
-use crate::members::{Seat, spread};
+use crate::members::{VoterCandidate, spread};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Node, NodeRole};
@@ -25,19 +25,19 @@ impl Centre {
         expected: Option<Revision>,
     ) -> Outcome {
         self.check_membership_change(node, expected)?;
-        let known = self.nodes.get(&node);
-        if known.is_some_and(|known| known.leaving) {
+        let member = self.nodes.get(&node);
+        if member.is_some_and(|member| member.leaving) {
             return Err(Rejection::NodeLeaving { node });
         }
-        if known.is_some_and(|known| known.role == role) {
+        if member.is_some_and(|member| member.role == role) {
             return Ok(Reply::Revised { revision: self.members_revision });
         }
         self.check_voters(fewer, |other| match other.id == node {
             true => role.votes(),
             false => other.role.votes(),
         })?;
-        if let Some(known) = self.nodes.get_mut(&node) {
-            known.role = role;
+        if let Some(member) = self.nodes.get_mut(&node) {
+            member.role = role;
         }
         if role == NodeRole::Witness {
             self.on_node_lost(node);
@@ -53,7 +53,7 @@ impl Centre {
         expected: Option<Revision>,
     ) -> Outcome {
         self.check_membership_change(node, expected)?;
-        if self.nodes.get(&node).is_some_and(|known| known.leaving) {
+        if self.nodes.get(&node).is_some_and(|member| member.leaving) {
             return Ok(Reply::Revised { revision: self.members_revision });
         }
         self.check_voters(fewer, |other| other.id != node && other.role.votes())?;
@@ -63,8 +63,8 @@ impl Centre {
 
     /// Marks a member as leaving and ends its sessions. The caller raises the membership revision.
     pub(super) fn begin_retirement(&mut self, node: NodeId) {
-        if let Some(known) = self.nodes.get_mut(&node) {
-            known.leaving = true;
+        if let Some(member) = self.nodes.get_mut(&node) {
+            member.leaving = true;
         }
         self.on_node_lost(node);
         self.events.push(Event::NodeLeaving { node });
@@ -76,17 +76,17 @@ impl Centre {
         expected: Option<Revision>,
     ) -> Outcome {
         self.check_membership_change(node, expected)?;
-        let known = self.nodes.get(&node).filter(|known| known.leaving);
-        let Some(known) = known else {
+        let member = self.nodes.get(&node).filter(|member| member.leaving);
+        let Some(member) = member else {
             return Ok(Reply::Revised { revision: self.members_revision });
         };
         // Another node may have taken its address since its retirement began.
-        if let Some(taken) = known.address().and_then(|address| self.node_at(address)) {
+        if let Some(taken) = member.address().and_then(|address| self.node_at(address)) {
             return Err(Rejection::AddressTaken { node: taken });
         }
-        let role = known.role;
-        if let Some(known) = self.nodes.get_mut(&node) {
-            known.leaving = false;
+        let role = member.role;
+        if let Some(member) = self.nodes.get_mut(&node) {
+            member.leaving = false;
         }
         self.events.push(Event::NodeRoleChanged { node, role });
         Ok(self.bump_membership_revision())
@@ -101,17 +101,17 @@ impl Centre {
         expected: Option<Revision>,
     ) -> Outcome {
         self.check_membership_change(node, expected)?;
-        if let Some(there) = self.node_at(&address) {
-            return match there == node {
+        if let Some(occupant) = self.node_at(&address) {
+            return match occupant == node {
                 true => Ok(Reply::Revised { revision: self.members_revision }),
-                false => Err(Rejection::AddressTaken { node: there }),
+                false => Err(Rejection::AddressTaken { node: occupant }),
             };
         }
-        if let Some(known) = self.nodes.get_mut(&node) {
-            if known.leaving {
+        if let Some(member) = self.nodes.get_mut(&node) {
+            if member.leaving {
                 return Err(Rejection::NodeLeaving { node });
             }
-            known.moved_to = Some(address);
+            member.moved_to = Some(address);
         }
         Ok(self.bump_membership_revision())
     }
@@ -136,13 +136,14 @@ impl Centre {
 
     /// Rejects a change that leaves no voters, or that reduces their number unless `fewer` is set.
     fn check_voters(&self, fewer: bool, votes: impl Fn(&Node) -> bool) -> Result<(), Rejection> {
-        let meant = |votes: &dyn Fn(&Node) -> bool| {
+        let count_voters = |votes: &dyn Fn(&Node) -> bool| {
             let nodes = self.members().filter(|(node, _)| !node.leaving && votes(node));
-            let seats: Vec<_> =
-                nodes.map(|(node, site)| Seat { node: node.id, site, votes: true }).collect();
-            spread(&seats).len() as u64
+            let voter_sites: Vec<_> = nodes
+                .map(|(node, site)| VoterCandidate { node: node.id, site, votes: true })
+                .collect();
+            spread(&voter_sites).len() as u64
         };
-        let (now, then) = (meant(&|node| node.role.votes()), meant(&votes));
+        let (now, then) = (count_voters(&|node| node.role.votes()), count_voters(&votes));
         if then == 0 {
             return Err(Rejection::LastVoter);
         }

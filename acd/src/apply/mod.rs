@@ -28,70 +28,72 @@
 pub(crate) mod admission;
 mod agent_states;
 mod agents;
+mod assertions;
 mod callbacks;
-mod choices;
 mod closing;
 mod cluster;
+mod codes;
 mod configure;
 mod configure_queue;
 mod consultations;
+mod contact_history;
 mod conversation;
 mod cross_site;
 mod deadlines;
+mod double_calls;
 mod drill_islands;
 mod drills;
-mod duty;
 mod enqueue;
-mod erasing;
+mod erasure;
+mod external_consultations;
 mod identities;
 mod ingress;
 mod inverse;
+mod island_calls;
 mod islands;
 mod joining;
-mod kept_calls;
 pub(crate) mod late_events;
-mod lines;
 mod links;
 mod membership;
+mod merge;
 mod nodes;
 mod notes;
 mod numbers;
 mod offers;
-mod outgoing;
-mod outside_consultations;
+mod operations;
+mod outbound;
 mod passwords;
 mod phones;
-mod promises;
 mod recovery;
 mod relay;
-mod returning;
+mod returning_sites;
 mod roster;
+mod scheduled_callbacks;
 mod scopes;
 pub(crate) mod settle;
 mod sign_ins;
 mod sites;
-mod taking_back;
 mod timetables;
 mod transfers;
-mod vouchers;
 mod waiting;
-mod ways;
 mod webhooks;
 mod whole;
 
 use alloc::{boxed::Box, string::ToString, vec::Vec};
 
 use crate::agent::Agent;
+use crate::audit_log;
 use crate::centre::{Centre, EntryProgress};
-use crate::codec::quick_read::{QuickCommand, QuickSubmission};
-use crate::codec::{self, quick_read};
+use crate::codec::fast_decode::{FastCommand, QuickSubmission};
+use crate::codec::{self, fast_decode};
 use crate::command::{
-    ClusterCommand, Command, ConfigCommand, ContactCommand, DutyCommand, Request, Submission,
+    ClusterCommand, Command, ConfigCommand, ContactCommand, OperationsCommand, Request, Submission,
 };
 use crate::config::Phone;
 use crate::contact::Contact;
 use crate::dedup::{AnsweredRequest, FirstAnswer};
 use crate::event::{AgentEvent, ContactEvent, Event};
+use crate::event_history::HistoryEvent;
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
 use crate::queue::Queue;
 use crate::record::AuditRecord;
@@ -103,8 +105,6 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
-use crate::trail;
-use crate::way::Happened;
 
 /// The result of a command: a reply or a rejection.
 pub(crate) type Outcome = Result<Reply, Rejection>;
@@ -129,12 +129,12 @@ impl Centre {
     pub fn begin(&mut self, index: u64, stamp: LogTime) {
         let previous = self.clocks.now;
         self.entry = EntryProgress { index, previous, ..EntryProgress::default() };
-        self.tallied = None;
-        self.passages.clear();
+        self.completed_stats = None;
+        self.history_chunks.clear();
         if !self.replay {
             self.clocks.now = self.clocks.now.max(stamp);
         }
-        if self.is_over() {
+        if self.is_ended_island() {
             return;
         }
         self.measure_log_stall();
@@ -155,7 +155,7 @@ impl Centre {
         if self.supports_level(crate::rules::LEVEL_5) {
             self.entry.numbers = numbers;
         }
-        let outcome = self.run_and_settle(events, |centre| centre.answer(submission));
+        let outcome = self.run_and_settle(events, |centre| centre.apply_submission(submission));
         self.entry.numbers.clear();
         outcome
     }
@@ -165,24 +165,24 @@ impl Centre {
     /// Equivalent to [`codec::decode_submission`] followed by [`Centre::execute`], with less
     /// copying for the most common commands.
     pub fn execute_encoded(&mut self, submission: &[u8], events: &mut Vec<Event>) -> Outcome {
-        let known = self.asker.and_then(|asker| self.principals.try_get(asker));
+        let cached = self.last_sender.and_then(|sender| self.principals.try_get(sender));
         let mut subject = None;
         let live = |id: &[u8]| {
             subject = self.contacts.find_bytes(id);
             subject.map(|subject| self.contacts.get(subject).id.clone())
         };
-        let quick = quick_read::submission(submission, known.map(|known| &known.id), live);
-        self.subject = subject;
+        let quick = fast_decode::submission(submission, cached.map(|cached| &cached.id), live);
+        self.last_contact = subject;
         match quick {
-            Some(quick) if self.is_over() => self.execute(quick.into(), events),
+            Some(quick) if self.is_ended_island() => self.execute(quick.into(), events),
             Some(quick) => self.run_and_settle(events, |centre| centre.apply_fast_path(quick)),
-            None => match codec::decode_submission_at_level(self.version, submission) {
+            None => match codec::decode_submission_at_level(self.feature_level, submission) {
                 Ok(submission) => self.execute(submission, events),
-                Err(refusal) => {
+                Err(rejection) => {
                     // Report the feature level that a newer command requires.
                     let later = codec::decode_submission_general(submission);
                     self.require_feature_level(later.map_or(0, |later| later.command.since()))?;
-                    Err(refusal)
+                    Err(rejection)
                 }
             },
         }
@@ -219,7 +219,7 @@ impl Centre {
     /// most 110,000 entries at 0.1 µs each.
     pub(crate) fn prune_expired(&mut self) {
         self.closed.expire(self.clocks.now);
-        self.open_lines.expire(self.clocks.attended());
+        self.call_leases.expire(self.clocks.attended());
         self.requests.expire(self.clocks.now, &mut self.digest);
     }
 
@@ -230,7 +230,7 @@ impl Centre {
     ) -> Outcome {
         self.fire_due();
         match command {
-            QuickCommand::Contact(command) => {
+            FastCommand::Contact(command) => {
                 let queue = match &command {
                     ContactCommand::Enqueue(enqueue) => Some(&enqueue.queue),
                     _ => None,
@@ -244,16 +244,16 @@ impl Centre {
                 }
                 self.contact_command(&principal, None, command)
             }
-            QuickCommand::Work(command) => {
+            FastCommand::Work(command) => {
                 self.require_any_role(&principal, roles::AGENT_ACTION_ROLES)?;
                 self.work_command(&principal, session, command)
             }
         }
     }
 
-    fn answer(&mut self, submission: Submission) -> Outcome {
+    fn apply_submission(&mut self, submission: Submission) -> Outcome {
         // Commands that advance time fire deadlines themselves.
-        if !submission.command.terms().moves_time {
+        if !submission.command.metadata().moves_time {
             self.fire_due();
         }
         self.fire_overdue_subject(&submission.command);
@@ -272,13 +272,13 @@ impl Centre {
     /// outcome.
     fn apply_admin_command(&mut self, mut submission: Submission) -> Outcome {
         submission.request =
-            submission.request.map(|asked| self.strip_unsupported_elevation(asked));
+            submission.request.map(|requested| self.strip_unsupported_elevation(requested));
         // A retry may have a different origin, so keep the origin out of the fingerprint.
-        let way = submission.way.take().filter(|_| self.supports_level(trail::SINCE));
+        let origin = submission.way.take().filter(|_| self.supports_level(audit_log::SINCE));
         let fingerprint = self.request_fingerprint(&submission);
         let Submission { principal, session, request, reason, command, .. } = submission;
-        let (inverse, kept) = (self.inverse(&command), self.retention.audit);
-        let before = self.before(&command);
+        let (inverse, retention) = (self.inverse(&command), self.retention.audit);
+        let before = self.prior_state(&command);
         let mut outcome = self.authorise(&principal, &command);
         let has_quotas = self.supports_level(crate::rules::LEVEL_5);
         let account = has_quotas.then(|| RequestAccount::of(&principal, &command));
@@ -287,7 +287,7 @@ impl Centre {
             outcome = match self.requests.look_up(request, fingerprint, account.as_ref(), now) {
                 // A retry gets the first reply, even if the elevation has since expired or the
                 // command moved its target out of scope.
-                Ok(Some(first)) => return first,
+                Ok(Some(first_answer)) => return first_answer,
                 Ok(None) => self.check_elevation(&principal, request, &command),
                 Err(rejection) => Err(rejection),
             };
@@ -307,8 +307,8 @@ impl Centre {
             });
             let evictable = answer.is_ok() && is_fenced(&command);
             let charge = account.map(|account| RequestCharge { account, evictable });
-            let first = FirstAnswer { request, fingerprint, answer };
-            self.requests.remember(AnsweredRequest { first, charge }, &mut self.digest);
+            let first_answer = FirstAnswer { request, fingerprint, answer };
+            self.requests.remember(AnsweredRequest { first_answer, charge }, &mut self.digest);
         }
         let mut record = AuditRecord {
             request,
@@ -316,11 +316,15 @@ impl Centre {
             refused: outcome.as_ref().err().cloned(),
             inverse: inverse.filter(|_| outcome.is_ok()).map(Box::new),
             before: before.filter(|_| outcome.is_ok()).map(Box::new),
-            way,
-            ..AuditRecord::new(self.clocks.now, principal, redact_for_audit(command, self.version))
+            way: origin,
+            ..AuditRecord::new(
+                self.clocks.now,
+                principal,
+                redact_for_audit(command, self.feature_level),
+            )
         };
-        if self.supports_level(trail::SINCE) {
-            self.trail.add(&mut record, kept, self.retention.audit);
+        if self.supports_level(audit_log::SINCE) {
+            self.audit_trail.append(&mut record, retention, self.retention.audit);
         }
         self.events.push(Event::Audit(Box::new(record)));
         outcome
@@ -331,14 +335,14 @@ impl Centre {
     fn request_fingerprint(&self, submission: &Submission) -> u64 {
         let Some(request) = submission.request else { return 0 };
         let first = self.requests.find(request.id).filter(|_| self.supports_level(3));
-        let asked = match first.map(|first| first.request.issued_at) {
+        let requested = match first.map(|first| first.request.issued_at) {
             Some(issued_at) if issued_at != request.issued_at => {
                 let request = Some(Request { issued_at, ..request });
                 codec::encode_submission(&Submission { request, ..submission.clone() })
             }
             _ => codec::encode_submission(submission),
         };
-        xxhash_rust::xxh3::xxh3_64(&asked)
+        xxhash_rust::xxh3::xxh3_64(&requested)
     }
 
     fn dispatch_command(
@@ -356,22 +360,22 @@ impl Centre {
             Command::Agent(command) => {
                 let setter =
                     is_administration.then(|| (command.subject().clone(), principal.clone()));
-                self.entry.setter = setter;
+                self.entry.state_setter = setter;
                 let outcome = self.agent_command(principal, command);
-                self.entry.setter = None;
+                self.entry.state_setter = None;
                 outcome
             }
             Command::Site(command) => self.site_command(command),
             Command::Config(command) => self.config_command(command),
             Command::Identity(command) => self.identity_command(command),
             Command::Drill(command) => self.drill_command(principal, reason, command),
-            Command::Duty(command) => self.duty_command(principal, reason, command),
+            Command::Duty(command) => self.operations_command(principal, reason, command),
         }
     }
 
     /// Rejects a command that needs a higher feature level than the cluster's.
     fn require_feature_level(&self, needs: u32) -> Result<(), Rejection> {
-        match self.version {
+        match self.feature_level {
             // An uninitialised cluster is at level 1.
             0 if needs > 1 => Err(Rejection::NotInitialised),
             now if needs > now.max(1) => Err(Rejection::NeedsUpgrade { now, needs }),
@@ -382,11 +386,11 @@ impl Centre {
     // -- Authorisation ----------------------------------------------------------------------------
 
     /// Returns a principal's roles, including those of its groups while an [IdP
-    /// assertion](crate::voucher) is valid.
+    /// assertion](crate::assertion) is valid.
     pub fn roles_of(&self, principal: &PrincipalId) -> Roles {
         let held = self.permanent_roles(principal);
-        let voucher = self.voucher(principal, self.certificate_time());
-        voucher.map_or(held, |voucher| voucher.roles.iter().fold(held, Roles::with))
+        let assertion = self.assertion(principal, self.certificate_time());
+        assertion.map_or(held, |assertion| assertion.roles.iter().fold(held, Roles::with))
     }
 
     /// Returns the manually assigned roles, plus `agent` for agents on the roster and `node` for
@@ -414,7 +418,7 @@ impl Centre {
             };
         }
         let outcome = match self
-            .require_any_role(principal, roles::needed_at(command, self.version))
+            .require_any_role(principal, roles::needed_at(command, self.feature_level))
         {
             Err(Rejection::NotPermitted { .. }) if self.is_recovery_node(principal, command) => {
                 Ok(())
@@ -441,11 +445,11 @@ impl Centre {
         if self.is_revoked(principal) {
             return Err(Rejection::IdentityRevoked { principal: principal.as_str().into() });
         }
-        let held = match self.asker(principal) {
-            Some(asker) => asker.roles,
+        let held = match self.cached_sender(principal) {
+            Some(sender) => sender.roles,
             None => {
-                self.asker = self.principals.find(principal.as_str());
-                self.asker.map_or(Roles::NONE, |asker| self.principals.get(asker).roles)
+                self.last_sender = self.principals.find(principal.as_str());
+                self.last_sender.map_or(Roles::NONE, |sender| self.principals.get(sender).roles)
             }
         };
         if held.any_of(needed) || self.has_any_role(principal, needed) {
@@ -454,26 +458,26 @@ impl Centre {
         Err(Rejection::NotPermitted { principal: principal.as_str().into(), needed })
     }
 
-    fn asker(&self, principal: &PrincipalId) -> Option<&Principal> {
-        self.principals.try_get(self.asker?).filter(|asker| asker.id == *principal)
+    fn cached_sender(&self, principal: &PrincipalId) -> Option<&Principal> {
+        self.principals.try_get(self.last_sender?).filter(|sender| sender.id == *principal)
     }
 
     /// Looks up a principal with manually assigned roles, trying the most recent sender first.
-    pub(crate) fn by_hand(&self, principal: &PrincipalId) -> Option<&Principal> {
-        self.asker(principal).or_else(|| self.principals.by_key(principal.as_str()))
+    pub(crate) fn manual_principal(&self, principal: &PrincipalId) -> Option<&Principal> {
+        self.cached_sender(principal).or_else(|| self.principals.by_key(principal.as_str()))
     }
 
     /// Returns whether a principal holds any of the `needed` roles, checking only the sources that
     /// could grant them.
     pub(crate) fn has_any_role(&self, principal: &PrincipalId, needed: Roles) -> bool {
-        let by_hand = self.by_hand(principal);
+        let by_hand = self.manual_principal(principal);
         if by_hand.is_some_and(|p| p.roles.any_of(needed)) {
             return true;
         }
         let follows = needed.any_of(Roles::of(&[Role::Agent, Role::Node]))
             && self.permanent_roles(principal).any_of(needed);
         let now = self.certificate_time();
-        follows || self.voucher(principal, now).is_some_and(|word| word.roles.any_of(needed))
+        follows || self.assertion(principal, now).is_some_and(|word| word.roles.any_of(needed))
     }
 
     /// Rejects a principal that is neither `owner` nor a gateway, which may act for others.
@@ -492,15 +496,15 @@ impl Centre {
     // -- Lookups ----------------------------------------------------------------------------------
 
     pub(crate) fn find_queue(&self, id: &QueueId) -> Result<Slot<Queue>, Rejection> {
-        self.queues.find(id.as_str()).ok_or_else(|| unknown("queue", id.as_str()))
+        self.queues.find(id.as_str()).ok_or_else(|| unknown_object("queue", id.as_str()))
     }
 
     pub(crate) fn find_agent(&self, id: &AgentId) -> Result<Slot<Agent>, Rejection> {
-        self.agents.find(id.as_str()).ok_or_else(|| unknown("agent", id.as_str()))
+        self.agents.find(id.as_str()).ok_or_else(|| unknown_object("agent", id.as_str()))
     }
 
     pub(crate) fn find_site(&self, id: &SiteId) -> Result<Slot<Site>, Rejection> {
-        self.sites.find(id.as_str()).ok_or_else(|| unknown("site", id.as_str()))
+        self.sites.find(id.as_str()).ok_or_else(|| unknown_object("site", id.as_str()))
     }
 
     /// Checks that the phone's site exists, and interns the site id.
@@ -512,7 +516,7 @@ impl Centre {
     /// Looks up a live contact, first firing any of its overdue deadlines.
     pub(crate) fn find_contact(&mut self, id: &ContactId) -> Option<Slot<Contact>> {
         // Usually already found while decoding the command.
-        let subject = self.subject.filter(|subject| {
+        let subject = self.last_contact.filter(|subject| {
             self.contacts.try_get(*subject).is_some_and(|contact| contact.id == *id)
         });
         let slot = subject.or_else(|| self.contacts.find(id.as_str()))?;
@@ -523,7 +527,7 @@ impl Centre {
 
     pub(crate) fn emit_contact_event(&mut self, contact: Slot<Contact>, what: ContactEvent) {
         if self.supports_level(3)
-            && let Some(happened) = Happened::of(&what)
+            && let Some(happened) = HistoryEvent::of(&what)
         {
             let first = match &what {
                 ContactEvent::Overflowed { from, .. } | ContactEvent::Transferred { from, .. } => {
@@ -550,7 +554,7 @@ impl Centre {
 }
 
 /// Returns the rejection for a reference to an object that does not exist.
-pub(crate) fn unknown(kind: &'static str, id: &str) -> Rejection {
+pub(crate) fn unknown_object(kind: &'static str, id: &str) -> Rejection {
     Rejection::Unknown { kind, id: id.into() }
 }
 
@@ -558,16 +562,16 @@ pub(crate) fn unknown(kind: &'static str, id: &str) -> Rejection {
 ///
 /// The audit log can prove the erasure of a known customer, but omits the key that would allow
 /// guessing names. It also omits password hashes and webhook secrets, and redacts webhook URLs.
-fn redact_for_audit(mut command: Command, rules: u32) -> Command {
+fn redact_for_audit(mut command: Command, level: u32) -> Command {
     match &mut command {
         Command::Cluster(ClusterCommand::Erase { key, contacts, .. }) => {
             *key = 0;
             contacts.clear();
         }
-        Command::Duty(DutyCommand::SetPassword { password, .. }) => *password = None,
-        Command::Duty(DutyCommand::Access { key, .. }) => *key = None,
+        Command::Duty(OperationsCommand::SetPassword { password, .. }) => *password = None,
+        Command::Duty(OperationsCommand::Access { key, .. }) => *key = None,
         Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) => {
-            config.url = if rules >= 4 { config.url.veiled() } else { config.url.server() };
+            config.url = if level >= 4 { config.url.veiled() } else { config.url.server() };
             *secret = None;
         }
         _ => {}

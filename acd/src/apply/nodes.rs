@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::agent::Agent;
 use crate::centre::Centre;
 use crate::event::Event;
@@ -42,7 +42,7 @@ impl Centre {
     pub(crate) fn remove_node(&mut self, node: NodeId) -> Outcome {
         self.find_node(node)?;
         // The retirement may have been cancelled since the leader proposed the removal.
-        if self.supports_level(2) && self.nodes.get(&node).is_some_and(|known| !known.leaving) {
+        if self.supports_level(2) && self.nodes.get(&node).is_some_and(|member| !member.leaving) {
             return Err(Rejection::NodeStays { node });
         }
         self.on_node_lost(node);
@@ -56,17 +56,17 @@ impl Centre {
     pub(crate) fn find_node(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         match self.nodes.get(&node) {
             Some(member) => Ok(member.site),
-            None => Err(unknown("node", &alloc::format!("{}", node.0))),
+            None => Err(unknown_object("node", &alloc::format!("{}", node.0))),
         }
     }
 
     /// Returns the site of a member that can host sessions and streams.
     pub(crate) fn find_host(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         let site = self.find_node(node)?;
-        let known = self.nodes.get(&node);
-        let why = match known {
-            Some(known) if known.leaving => "it is being retired",
-            Some(known) if known.role == NodeRole::Witness => "it is a witness",
+        let member = self.nodes.get(&node);
+        let why = match member {
+            Some(member) if member.leaving => "it is being retired",
+            Some(member) if member.role == NodeRole::Witness => "it is a witness",
             _ => return Ok(site),
         };
         Err(Rejection::WrongNode { node, why })

@@ -32,18 +32,18 @@ impl Centre {
         if contact.stage.engagement().is_some_and(|with| with.token == token) {
             details.notes = notes.written();
         } else {
-            details.earlier_mut(token).notes = None;
+            details.segment_mut(token).notes = None;
             let others = details.all_notes();
-            details.earlier_mut(token).notes = notes.beyond(&others).written();
+            details.segment_mut(token).notes = notes.beyond(&others).written();
         }
         let all = details.all_notes();
         // The combined notes share one length limit.
         Notes::new(all.as_str())?;
         if all != contact.notes() {
             // Events outlive the contact.
-            let told = if details.erased.is_some() { Notes::default() } else { all };
+            let emitted = if details.erased.is_some() { Notes::default() } else { all };
             self.contacts.get_mut(slot).details = Some(Box::new(details));
-            self.emit_notes(id, told);
+            self.emit_notes(id, emitted);
         }
         Ok(())
     }

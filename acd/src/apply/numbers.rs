@@ -6,7 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::outside_consultations::CALLED;
+use super::external_consultations::DIALLED_ATTRIBUTE;
 use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
 use crate::command::{AgentCommand, Command, ContactCommand, Submission, WorkCommand};
@@ -20,7 +20,7 @@ use crate::text::Attributes;
 
 /// The attribute with the customer's number on a channel.
 fn number_attribute(channel: Channel) -> &'static str {
-    if channel == Channel::Outgoing { CALLED } else { "from" }
+    if channel == Channel::Outgoing { DIALLED_ATTRIBUTE } else { "from" }
 }
 
 impl Centre {
@@ -47,7 +47,7 @@ impl Centre {
             Command::Agent(AgentCommand::Call { agent, number, attributes, .. }) => {
                 let agent = self.agents.by_key(agent.as_str())?;
                 let works_at = agent.session.map(|session| session.site);
-                let site = agent.rings().map_or(works_at, |phone| slot(&phone.site));
+                let site = agent.effective_phone().map_or(works_at, |phone| slot(&phone.site));
                 (site, Some(number), Some((Channel::Outgoing, attributes)))
             }
             Command::Work(WorkCommand::CallBackAt { contact, number, .. }) => {

@@ -9,7 +9,7 @@ use crate::contact::{Contact, Engagement, PastOffer, Stage};
 use crate::event::{AgentEvent, ContactEvent, NotReadyReason, OfferEnd};
 use crate::ids::OfferToken;
 use crate::limits;
-use crate::matching::{Choice, SiteSelectionState};
+use crate::matching::{AgentSelection, SiteSelectionState};
 use crate::report::AgentTime;
 use crate::table::Slot;
 use crate::time::Millis;
@@ -24,12 +24,12 @@ pub(crate) struct MissedOffer {
 
 impl Centre {
     /// Offers a waiting contact to an agent.
-    pub(crate) fn offer(&mut self, slot: Slot<Contact>, choice: Choice) {
-        let Choice { agent, reason, site_memory } = choice;
+    pub(crate) fn offer(&mut self, slot: Slot<Contact>, choice: AgentSelection) {
+        let AgentSelection { agent, reason, site_state } = choice;
         self.stop_waiting(slot);
         let contact = self.contacts.get(slot);
         let (queue_slot, medium) = (contact.queue, contact.channel.medium());
-        match site_memory {
+        match site_state {
             None => {}
             Some(SiteSelectionState::Credits(credits)) => {
                 self.queues.get_mut(queue_slot).credits = credits
@@ -40,7 +40,7 @@ impl Centre {
         }
         let seq = self.next_seq();
         let token = OfferToken(seq.0);
-        let with_agent = self.account(agent);
+        let with_agent = self.account_time(agent);
         with_agent.work.push(slot);
         with_agent.load[medium.index()] += 1;
         with_agent.last_offer = seq;
@@ -108,14 +108,14 @@ impl Centre {
         match end {
             _ if !is_customer => {}
             OfferEnd::Declined => {
-                self.queues.get_mut(queue).metrics.count(now, settings, |c| c.decline());
-                self.sites.get_mut(site).metrics.count(now, settings, |c| c.decline());
-                self.agents.get_mut(agent).metrics.count(now, settings, |c| c.decline());
+                self.queues.get_mut(queue).metrics.count(now, settings, |c| c.count_declined());
+                self.sites.get_mut(site).metrics.count(now, settings, |c| c.count_declined());
+                self.agents.get_mut(agent).metrics.count(now, settings, |c| c.count_declined());
             }
             OfferEnd::Rona => {
-                self.queues.get_mut(queue).metrics.count(now, settings, |c| c.ring_in_vain());
-                self.sites.get_mut(site).metrics.count(now, settings, |c| c.ring_in_vain());
-                self.agents.get_mut(agent).metrics.count(now, settings, |c| c.ring_in_vain());
+                self.queues.get_mut(queue).metrics.count(now, settings, |c| c.count_missed());
+                self.sites.get_mut(site).metrics.count(now, settings, |c| c.count_missed());
+                self.agents.get_mut(agent).metrics.count(now, settings, |c| c.count_missed());
             }
             _ => {}
         }
@@ -128,11 +128,11 @@ impl Centre {
         // The channel still gives the right medium, because it changes only while no agent has the
         // contact.
         let medium = self.contacts.get(slot).channel.medium();
-        let agent = self.account(with.agent);
+        let agent = self.account_time(with.agent);
         agent.work.retain(|work| *work != slot);
         agent.load[medium.index()] -= 1;
         self.sites.get_mut(with.site).engaged -= 1;
-        self.to_finish.push(with.site);
+        self.drains_to_check.push(with.site);
         self.on_contact_released(with.agent);
     }
 
@@ -149,7 +149,7 @@ impl Centre {
     }
 
     /// Returns the RONA properties of this contact.
-    pub(crate) fn unanswered(&self, slot: Slot<Contact>) -> MissedOffer {
+    pub(crate) fn missed_offer(&self, slot: Slot<Contact>) -> MissedOffer {
         let contact = self.contacts.get(slot);
         let medium = contact.channel.medium();
         let of_queue = &self.queues.get(contact.queue).options;
@@ -174,12 +174,12 @@ impl Centre {
             return;
         }
         // Keep a requested break, or a non-ACD call after which the agent becomes ready again.
-        let stays = |reason: &NotReadyReason| {
+        let persists = |reason: &NotReadyReason| {
             use NotReadyReason::{OtherCall, Said, Supervisor};
             matches!(reason, Said(_) | Supervisor(_) | OtherCall)
         };
         if !(self.supports_level(4)
-            && self.not_ready_reasons(slot).into_iter().flatten().any(stays))
+            && self.not_ready_reasons(slot).into_iter().flatten().any(persists))
         {
             self.request_not_ready(slot, NotReadyReason::Rona);
         }
@@ -198,9 +198,9 @@ impl Centre {
 
     /// Accounts for the time since the agent's last activity change, and returns the agent for the
     /// next change.
-    pub(crate) fn account(&mut self, slot: Slot<Agent>) -> &mut Agent {
+    pub(crate) fn account_time(&mut self, slot: Slot<Agent>) -> &mut Agent {
         let now = self.clocks.now;
-        if self.counts_elsewhere(slot) {
+        if self.is_counted_elsewhere(slot) {
             self.agents.get_mut(slot).activity_since = now;
         }
         let is_at_work = self.is_at_work(self.agents.get(slot));
@@ -212,13 +212,13 @@ impl Centre {
         if (handling, available, at_work) != (Millis::ZERO, Millis::ZERO, Millis::ZERO) {
             agent.metrics.count(now, &self.settings, |c| {
                 c.add_agent_time(handling, available);
-                c.work(at_work);
+                c.add_other_work(at_work);
             });
         }
         let time = AgentTime { handling, available };
         if is_tallied && time != AgentTime::default() {
-            let Agent { config, tallied, .. } = &mut *agent;
-            Arc::make_mut(&mut self.tally).add_time(&config.id, now, time, tallied);
+            let Agent { config, stats_row, .. } = &mut *agent;
+            Arc::make_mut(&mut self.stats).add_time(&config.id, now, time, stats_row);
         }
         agent
     }

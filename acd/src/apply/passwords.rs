@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use super::sign_ins::of_another_kind;
-use super::{Outcome, unknown};
+use super::sign_ins::wrong_key_kind;
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::Event;
@@ -25,7 +25,7 @@ impl Centre {
         expires: LogTime,
     ) -> Outcome {
         if !key.is_invitation() {
-            return Err(of_another_kind());
+            return Err(wrong_key_kind());
         }
         self.check_principal_active(&principal)?;
         if self.supports_level(4) && self.permanent_roles(&principal).any_of(OF_MACHINES) {
@@ -36,7 +36,7 @@ impl Centre {
             let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of an invitation", value, min, max });
         }
-        let is_over = |known: &Invitation| known.expires <= now || known.key == key;
+        let is_over = |existing: &Invitation| existing.expires <= now || existing.key == key;
         let all = self.invitations.slots();
         let over: Vec<_> = all.filter(|slot| is_over(self.invitations.get(*slot))).collect();
         let count = self.invitations.len() - over.len() + 1;
@@ -59,10 +59,12 @@ impl Centre {
         hash: Option<PasswordHash>,
     ) -> Outcome {
         // The hash is absent only in audit entries.
-        let hash = hash.ok_or_else(of_another_kind)?;
+        let hash = hash.ok_or_else(wrong_key_kind)?;
         let invitation = self.invitation(key, self.certificate_time());
-        let invitation = invitation.filter(|known| known.principal == *principal && !known.used);
-        let invitation = invitation.cloned().ok_or_else(|| unknown("invitation", key.as_str()))?;
+        let invitation =
+            invitation.filter(|existing| existing.principal == *principal && !existing.used);
+        let invitation =
+            invitation.cloned().ok_or_else(|| unknown_object("invitation", key.as_str()))?;
         let is_first = self.passwords.by_key(principal.as_str()).is_none();
         let count = self.passwords.len() + usize::from(is_first);
         limit("passwords of people", count, limits::PASSWORDS_MAX)?;
@@ -75,9 +77,10 @@ impl Centre {
     }
 
     pub(super) fn delete_password(&mut self, principal: &PrincipalId) -> Outcome {
-        let is_invited = || self.invitations.iter().any(|known| known.principal == *principal);
+        let is_invited =
+            || self.invitations.iter().any(|existing| existing.principal == *principal);
         if self.passwords.by_key(principal.as_str()).is_none() && !is_invited() {
-            return Err(unknown("password of", principal.as_str()));
+            return Err(unknown_object("password of", principal.as_str()));
         }
         self.drop_password(principal);
         self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
@@ -93,10 +96,10 @@ impl Centre {
             session.principal == *principal && session.ssh_key.is_none() && !session.vouched
         });
         let all = self.invitations.slots();
-        let theirs = all.filter(|slot| self.invitations.get(*slot).principal == *principal);
-        let theirs: Vec<_> = theirs.collect();
-        let was_invited = !theirs.is_empty();
-        theirs.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
+        let invitations = all.filter(|slot| self.invitations.get(*slot).principal == *principal);
+        let invitations: Vec<_> = invitations.collect();
+        let was_invited = !invitations.is_empty();
+        invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
         let password = self.passwords.find(principal.as_str());
         password.into_iter().for_each(|slot| drop(self.passwords.remove(slot)));
         had_sessions || was_invited || password.is_some()

@@ -7,7 +7,7 @@ use super::configure::check_revision;
 use crate::agent::{Agent, Presence, SessionPhone};
 use crate::centre::Centre;
 use crate::channel::Medium;
-use crate::command::{ListenerPhone, Overhearing};
+use crate::command::{ListenerPhone, MonitorMode};
 use crate::config::Phone;
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{ContactEvent, Event, NotReadyReason, ObjectKind};
@@ -33,18 +33,18 @@ impl Centre {
         let agent = self.agents.get_mut(slot);
         agent.revision.0 += 1;
         let revision = agent.revision;
-        self.revised(ObjectKind::Agent, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
     pub(crate) fn use_phone(
         &mut self,
         slot: Slot<Agent>,
         phone: Option<Phone>,
-        alone: bool,
+        phone_only: bool,
     ) -> Outcome {
         let phone = phone.map(|phone| self.find_phone(phone)).transpose()?;
         let agent = self.agents.get(slot);
-        if alone && phone.is_none() && agent.phone.is_none() {
+        if phone_only && phone.is_none() && agent.phone.is_none() {
             return Err(Rejection::InvalidConfig {
                 what: "whoever works with a phone alone has one",
             });
@@ -55,12 +55,12 @@ impl Centre {
             let is_call = contact.channel.medium() == Medium::Voice;
             is_call && matches!(contact.stage, Stage::Offered { .. })
         };
-        if alone != agent.has_phone_alone() && agent.work.iter().any(is_ringing) {
+        if phone_only != agent.has_phone_alone() && agent.work.iter().any(is_ringing) {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }
-        let is_special = alone || phone.is_some();
-        let said = is_special.then(|| Box::new(SessionPhone { phone, alone }));
-        self.change_phone(slot, |agent| agent.session_phone = said);
+        let is_special = phone_only || phone.is_some();
+        let session_phone = is_special.then(|| Box::new(SessionPhone { phone, alone: phone_only }));
+        self.change_phone(slot, |agent| agent.session_phone = session_phone);
         Ok(Reply::Done)
     }
 
@@ -75,7 +75,7 @@ impl Centre {
         if !is_call || agent.has_phone_alone() != answers {
             return;
         }
-        let Some(phone) = agent.rings().cloned() else { return };
+        let Some(phone) = agent.effective_phone().cloned() else { return };
         let (token, agent) = (with.token, agent.id().clone());
         self.emit_contact_event(slot, ContactEvent::Ring { token, agent, phone, answers });
     }
@@ -140,24 +140,25 @@ impl Centre {
     /// report the end of the call, so the agent's own status applies.
     pub(crate) fn is_on_other_call(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
-        if self.supports_level(4) && agent.rings().is_some_and(Phone::is_outside) {
+        if self.supports_level(4) && agent.effective_phone().is_some_and(Phone::is_external) {
             return false;
         }
         let works_at = || agent.session.map(|session| self.sites.get(session.site).id());
-        let site = agent.rings().map(|phone| &phone.site).or_else(works_at);
-        agent.phone_in_use && self.connectors().any(|(_, there)| Some(there) == site)
+        let site = agent.effective_phone().map(|phone| &phone.site).or_else(works_at);
+        agent.phone_in_use
+            && self.connectors().any(|(_, connector_site)| Some(connector_site) == site)
     }
 
     // -- Supervisors --------------------------------------------------------------------------------
 
     /// Asks the ingress to let a supervisor monitor, whisper or barge. Changes no state.
-    pub(crate) fn overhear(
+    pub(crate) fn monitor(
         &mut self,
         principal: &PrincipalId,
         reason: Option<&Label>,
         id: &ContactId,
         phone: Phone,
-        how: Overhearing,
+        how: MonitorMode,
     ) -> Outcome {
         if reason.is_none() {
             return Err(Rejection::ReasonMissing);

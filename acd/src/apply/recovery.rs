@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::command::{ClusterCommand, Command};
 use crate::contact::{Contact, Stage};
@@ -22,6 +22,7 @@ const RECOVERY_FEATURE_LEVEL: u32 = 2;
 impl Centre {
     /// Returns the id for the first node of a restored cluster. It was not assigned before the
     /// backup, nor after it provided that enough ids are skipped.
+    #[doc(alias = "first_restored_node")]
     pub fn node_to_begin_with(&self) -> NodeId {
         NodeId(self.last_node.saturating_add(NODES_LEFT_OUT).saturating_add(1))
     }
@@ -31,6 +32,7 @@ impl Centre {
     /// Calls may still be in progress under those offer tokens, and a new offer with the same token
     /// would be confused with them. This is not a command because it is part of the recovered
     /// cluster's initial state.
+    #[doc(alias = "skip_sequence_numbers")]
     pub fn leave_out_numbers(&mut self) {
         self.last_seq.0 = self.last_seq.0.saturating_add(NUMBERS_LEFT_OUT);
     }
@@ -39,6 +41,7 @@ impl Centre {
     /// have since been erased.
     ///
     /// This is not a command because the new epoch's log must not mention them either.
+    #[doc(alias = "discard_contacts")]
     pub fn leave_out(&mut self, is_left_out: impl Fn(&Contact) -> bool) {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
         contacts.retain(|slot| is_left_out(self.contacts.get(*slot)));
@@ -92,9 +95,9 @@ impl Centre {
         }
         let is_member = self.nodes.contains_key(&node);
         if !is_member && node != self.node_to_begin_with() {
-            return Err(unknown("node", &alloc::format!("{}", node.0)));
+            return Err(unknown_object("node", &alloc::format!("{}", node.0)));
         }
-        let known = match self.supports_level(4) {
+        let last_known_seq = match self.supports_level(4) {
             true => Seq(self.last_seq.0.saturating_sub(NUMBERS_LEFT_OUT)),
             false => Seq(0),
         };
@@ -131,9 +134,9 @@ impl Centre {
         invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
 
         if new_authority {
-            let holders: Vec<_> = self.holders.slots().collect();
-            for holder in holders {
-                self.holders.remove(holder);
+            let holders: Vec<_> = self.subjects.slots().collect();
+            for subject in holders {
+                self.subjects.remove(subject);
             }
         }
 
@@ -148,9 +151,9 @@ impl Centre {
         });
         self.last_node = self.last_node.saturating_add(NODES_LEFT_OUT).max(node.0);
         self.members_revision.0 += 1;
-        self.recovery = Some(Recovery { epoch, at: now, known });
-        if self.version < RECOVERY_FEATURE_LEVEL {
-            self.version = RECOVERY_FEATURE_LEVEL;
+        self.recovery = Some(Recovery { epoch, at: now, known: last_known_seq });
+        if self.feature_level < RECOVERY_FEATURE_LEVEL {
+            self.feature_level = RECOVERY_FEATURE_LEVEL;
             self.events.push(Event::VersionRaised { to: RECOVERY_FEATURE_LEVEL });
         }
         Ok(Reply::Revised { revision: self.members_revision })

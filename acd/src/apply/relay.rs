@@ -21,7 +21,7 @@ impl Centre {
         let host = self.sites.get(relay.site);
         (relay.role == NodeRole::Witness || host.state.is_out())
             && host.id() != site
-            && self.site(site).is_some_and(|site| site.can_be_relayed(self.version))
+            && self.site(site).is_some_and(|site| site.can_be_relayed(self.feature_level))
     }
 
     /// Returns whether `node` relays agent sessions for `site`. This also requires an attached connector, which shows that the
@@ -40,7 +40,8 @@ impl Centre {
         node: NodeId,
     ) -> Option<Slot<Site>> {
         let site = self.site_of_principal(principal);
-        let site = site.or(agent.rings().map(|phone| &phone.site)).unwrap_or(agent.home_site());
+        let site =
+            site.or(agent.effective_phone().map(|phone| &phone.site)).unwrap_or(agent.home_site());
         self.sites.find(site.as_str()).filter(|_| self.relays_sessions(node, site))
     }
 
@@ -49,7 +50,7 @@ impl Centre {
         let site = self.sites.get(session.site);
         let is_relayed =
             || self.nodes.get(&session.node).is_some_and(|node| node.site != session.site);
-        site.takes_offers(self.version) && (site.state != SiteState::Lost || is_relayed())
+        site.takes_offers(self.feature_level) && (site.state != SiteState::Lost || is_relayed())
     }
 
     /// Returns the site at which a principal is registered.

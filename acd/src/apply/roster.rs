@@ -4,10 +4,10 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::configure::{check_revision, check_table_capacity};
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::agent::{Agent, Presence, TemporaryMove};
 use crate::centre::Centre;
-use crate::config::agent::{limit, normalise_teams, unique};
+use crate::config::agent::{check_unique, limit, normalise_teams};
 use crate::config::queue::check_deadline;
 use crate::config::{AgentConfig, Assignment};
 use crate::event::{AgentEvent, ObjectKind};
@@ -23,7 +23,7 @@ impl Centre {
         let id = config.id.clone();
         let slot = self.configure_agent(config, expected)?;
         let revision = self.agents.get(slot).revision;
-        self.revised(ObjectKind::Agent, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
     /// Creates or updates an agent without emitting its revision.
@@ -36,8 +36,8 @@ impl Centre {
         // Intern the ids so that the whole roster shares the strings.
         config.home_site = self.sites.get(self.find_site(&config.home_site)?).id().clone();
         for (skill, _) in &mut config.skills {
-            let known = self.skills.by_key(skill.as_str());
-            *skill = known.ok_or_else(|| unknown("skill", skill.as_str()))?.id.clone();
+            let existing = self.skills.by_key(skill.as_str());
+            *skill = existing.ok_or_else(|| unknown_object("skill", skill.as_str()))?.id.clone();
         }
         self.check_assignments(&mut config.queues)?;
         let id = config.id.as_str();
@@ -71,7 +71,7 @@ impl Centre {
         agent.teams = teams;
         agent.revision.0 += 1;
         let revision = agent.revision;
-        self.revised(ObjectKind::Agent, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
     /// Checks that the queues exist, and interns their ids.
@@ -90,13 +90,13 @@ impl Centre {
         if agent.presence != Presence::Offline || agent.is_busy() {
             return Err(Rejection::AgentBusy { agent: id.as_str().into() });
         }
-        if let Some(phone) = self.agents.remove(slot).rings() {
+        if let Some(phone) = self.agents.remove(slot).effective_phone() {
             self.phones.remove(phone, slot);
         }
         if let Ok(principal) = PrincipalId::new(id.as_str()) {
             self.invalidate_if_roleless(&principal);
         }
-        self.deleted(ObjectKind::Agent, id.as_str())
+        self.emit_deleted(ObjectKind::Agent, id.as_str())
     }
 
     pub(crate) fn move_agent(
@@ -111,7 +111,7 @@ impl Centre {
         check_revision(id.as_str(), expected, Some(self.agents.get(slot).revision))?;
         queues.sort();
         limit("queues of an agent", queues.len(), limits::QUEUES_PER_AGENT_MAX)?;
-        unique("queue", queues.iter().map(|a| a.queue.as_str()))?;
+        check_unique("queue", queues.iter().map(|a| a.queue.as_str()))?;
         self.check_assignments(&mut queues)?;
         if let Some(site) = &home_site {
             self.find_site(site)?;
@@ -141,7 +141,7 @@ impl Centre {
         let revision = agent.revision;
         self.emit_agent_event(slot, AgentEvent::Moved { until });
         self.reclassify(slot);
-        self.revised(ObjectKind::Agent, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
     pub(crate) fn end_move_now(&mut self, id: &AgentId, expected: Option<Revision>) -> Outcome {

@@ -4,7 +4,7 @@ use alloc::borrow::Cow;
 
 use crate::agent::Agent;
 use crate::centre::Centre;
-use crate::command::{Command, ConfigCommand, ContactCommand, Limit, Subject};
+use crate::command::{Command, ConfigCommand, ContactCommand, ScopeHandling, Subject};
 use crate::config::Assignment;
 use crate::contact::Contact;
 use crate::ids::{PrincipalId, QueueId, SiteId};
@@ -18,14 +18,15 @@ impl Centre {
     ///
     /// Returns `None` if the principal is unrestricted or has none of these roles. A principal's
     /// own scope applies to all its roles, regardless of groups.
+    #[doc(alias = "scope_of")]
     pub fn limit_of(&self, principal: &PrincipalId, needed: Roles) -> Option<Cow<'_, Scope>> {
-        let known = self.by_hand(principal);
-        let scope = match known.and_then(|known| known.scope.as_deref()) {
+        let manual = self.manual_principal(principal);
+        let scope = match manual.and_then(|manual| manual.scope.as_deref()) {
             Some(own) => Cow::Borrowed(own),
-            None if known.is_some_and(|known| known.roles.any_of(needed)) => return None,
+            None if manual.is_some_and(|manual| manual.roles.any_of(needed)) => return None,
             None => {
-                let voucher = self.voucher(principal, self.certificate_time())?;
-                Cow::Owned(voucher.limit_of(needed)?)
+                let assertion = self.assertion(principal, self.certificate_time())?;
+                Cow::Owned(assertion.scope_for(needed)?)
             }
         };
         (!self.has_any_role(principal, UNSCOPED_ROLES)).then_some(scope)
@@ -46,12 +47,12 @@ impl Centre {
         principal: &PrincipalId,
         command: &Command,
     ) -> Result<(), Rejection> {
-        let terms = command.terms();
+        let terms = command.metadata();
         let Some(scope) = self.limit_of(principal, terms.roles) else { return Ok(()) };
         let is_within = match terms.limit {
-            Limit::Own => true,
-            Limit::Whole => false,
-            Limit::Within => {
+            ScopeHandling::Own => true,
+            ScopeHandling::Whole => false,
+            ScopeHandling::Within => {
                 self.covers_subject(&scope, terms.subject)
                     && self.covers_destination(&scope, command)
             }
@@ -110,7 +111,7 @@ impl Centre {
                 moved.is_none_or(|agent| {
                     // A supervisor cannot make a borrowed agent's move permanent.
                     let (leads, from) = match duration {
-                        Some(_) => (scope.leads(agent), (agent.queues(), agent.home_site())),
+                        Some(_) => (scope.manages(agent), (agent.queues(), agent.home_site())),
                         None => (
                             scope.leads_for_good(agent),
                             (&*agent.config.profile.queues, &agent.config.home_site),

@@ -8,7 +8,7 @@ use crate::channel::Media;
 use crate::contact::{Contact, ContactNames};
 use crate::event::{Event, SiteState};
 use crate::matching::fit::SupplyKey;
-use crate::matching::{MatchView, Standing, view};
+use crate::matching::{Availability, MatchView, view};
 use crate::table::Slot;
 use crate::timers::DeadlineOwner;
 
@@ -55,7 +55,7 @@ impl Centre {
         }
         self.gained = gained; // Reuse the allocation.
         self.finish_drains();
-        if core::mem::take(&mut self.forget_classes) {
+        if core::mem::take(&mut self.prune_classes) {
             self.matcher.drop_empty_classes();
         }
     }
@@ -113,7 +113,7 @@ impl Centre {
             let key = self.supply_key(slot);
             self.matcher.classify(slot, key);
         }
-        let gained = self.stand(slot);
+        let gained = self.update_availability(slot);
         if self.matcher.is_waited_for(slot) {
             self.release_waiting_contacts(slot, self.media_waited_for(slot));
         }
@@ -122,12 +122,12 @@ impl Centre {
 
     /// Updates an agent's open media and rank in the matcher. Returns whether any medium is newly
     /// open.
-    pub(crate) fn stand(&mut self, slot: Slot<Agent>) -> bool {
+    pub(crate) fn update_availability(&mut self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let Some(session) = agent.live_session() else { return false };
         let takes_offers = self.session_takes_offers(session);
-        let standing = standing(agent, takes_offers, self.supports_level(3));
-        self.matcher.stand(slot, standing)
+        let standing = availability(agent, takes_offers, self.supports_level(3));
+        self.matcher.set_availability(slot, standing)
     }
 
     /// Returns the supply class of an agent who has a session.
@@ -137,7 +137,7 @@ impl Centre {
             Some(session) => session.site,
             None => unreachable!("an agent in a routing class must have a session"),
         };
-        let local_only = self.sites.get(site).is_local_only(self.version);
+        let local_only = self.sites.get(site).is_local_only(self.feature_level);
         SupplyKey::of(agent, site, local_only, &self.queues, &self.skills)
     }
 
@@ -145,11 +145,11 @@ impl Centre {
     /// `but`.
     ///
     /// No contact may wait for an agent who is gone, is unreachable or no longer takes its medium.
-    fn release_waiting_contacts(&mut self, agent: Slot<Agent>, but: Media) {
+    fn release_waiting_contacts(&mut self, agent: Slot<Agent>, except: Media) {
         for contact in self.matcher.waiting_for(agent) {
             let waiting = self.contacts.get(contact);
             let is_reached = self.can_reach(waiting, self.agents.get(agent));
-            if !is_reached || !but.contains(waiting.channel.medium()) {
+            if !is_reached || !except.contains(waiting.channel.medium()) {
                 self.refresh_demand(contact);
             }
         }
@@ -157,10 +157,10 @@ impl Centre {
 
     /// Marks draining sites as drained once their agents have no work left.
     fn finish_drains(&mut self) {
-        if self.to_finish.is_empty() {
+        if self.drains_to_check.is_empty() {
             return;
         }
-        let mut sites = core::mem::take(&mut self.to_finish);
+        let mut sites = core::mem::take(&mut self.drains_to_check);
         sites.sort_unstable_by_key(|s| self.sites.try_get(*s).map(|site| site.seq));
         sites.dedup();
         for slot in sites.drain(..) {
@@ -169,7 +169,7 @@ impl Centre {
                 self.set_site_state(slot, SiteState::Drained);
             }
         }
-        self.to_finish = sites; // Reuse the allocation; the loop adds no sites.
+        self.drains_to_check = sites; // Reuse the allocation; the loop adds no sites.
     }
 
     /// Sets a site's state and emits the event. The caller handles the consequences.
@@ -202,16 +202,16 @@ impl Centre {
             set(DeadlineOwner::Contact, slot.index(), seq, review, deadline);
         });
         self.agents.drain_changed(|slot, agent| {
-            let times = agent.map(|a| (a.seq, a.review(), a.deadline()));
+            let times = agent.map(|a| (a.seq, a.next_review(), a.deadline()));
             let (seq, review, deadline) = times.unwrap_or_default();
             set(DeadlineOwner::Agent, slot.index(), seq, review, deadline);
         });
         self.queues.drain_changed(|slot, queue| {
-            let (seq, review) = queue.map(|q| (q.seq, q.review())).unwrap_or_default();
+            let (seq, review) = queue.map(|q| (q.seq, q.next_review())).unwrap_or_default();
             set(DeadlineOwner::Queue, slot.index(), seq, review, None);
         });
         self.sites.drain_changed(|slot, site| {
-            let (seq, review) = site.map(|s| (s.seq, s.review())).unwrap_or_default();
+            let (seq, review) = site.map(|s| (s.seq, s.next_review())).unwrap_or_default();
             set(DeadlineOwner::Site, slot.index(), seq, review, None);
         });
         self.calendars.drain_changed(|slot, calendar| {
@@ -226,11 +226,11 @@ impl Centre {
         // each command.
         self.skills.drain_changed(|_, _| {});
         self.principals.drain_changed(|_, _| {});
-        self.holders.drain_changed(|_, _| {});
+        self.subjects.drain_changed(|_, _| {});
         self.sign_ins.drain_changed(|_, _| {});
         self.passwords.drain_changed(|_, _| {});
         self.invitations.drain_changed(|_, _| {});
-        self.vouchers.drain_changed(|_, _| {});
+        self.assertions.drain_changed(|_, _| {});
         let digest = &mut self.digest;
         let names = ContactNames { queues: &self.queues, agents: &self.agents, sites: &self.sites };
         self.contacts.hash_oldest(names, digest);
@@ -240,19 +240,19 @@ impl Centre {
         self.skills.hash_oldest((), digest);
         self.calendars.hash_oldest((), digest);
         self.principals.hash_oldest((), digest);
-        self.holders.hash_oldest((), digest);
+        self.subjects.hash_oldest((), digest);
         self.sign_ins.hash_oldest((), digest);
         self.passwords.hash_oldest((), digest);
         self.invitations.hash_oldest((), digest);
-        self.vouchers.hash_oldest((), digest);
+        self.assertions.hash_oldest((), digest);
     }
 }
 
 /// Computes a connected agent's open media and rank. With `by_load`, agents with fewer contacts
 /// rank first.
-pub(crate) fn standing(agent: &Agent, takes_offers: bool, by_load: bool) -> Standing {
+pub(crate) fn availability(agent: &Agent, takes_offers: bool, by_load: bool) -> Availability {
     let load = agent.load().into_iter().fold(0, u8::saturating_add);
-    Standing {
+    Availability {
         load: if by_load { load } else { 0 },
         media: if takes_offers { agent.open_media() } else { Media::NONE },
         idle: agent.idle.0,

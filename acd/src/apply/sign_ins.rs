@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::command::NewSession;
 use crate::config::limit;
@@ -22,14 +22,14 @@ impl Centre {
     pub(super) fn sign_in(
         &mut self,
         principal: &PrincipalId,
-        way: Label,
+        method: Label,
         session: Option<NewSession>,
     ) -> Outcome {
         // Only recorded in the audit log.
         let Some(session) = session else { return Ok(Reply::Done) };
         let NewSession { key, expires, ssh_key, vouched } = session;
         if !key.is_session() {
-            return Err(of_another_kind());
+            return Err(wrong_key_kind());
         }
         let now = self.certificate_time();
         if expires <= now {
@@ -40,23 +40,23 @@ impl Centre {
             // The key may have been revoked since OpenSSH checked it.
             let found = self.admitted_by(ssh_key, now);
             if found.is_none_or(|found| found.principal != *principal) {
-                return Err(unknown("SSH key", ssh_key.as_str()));
+                return Err(unknown_object("SSH key", ssh_key.as_str()));
             }
         }
-        if vouched && self.voucher(principal, now).is_none() {
-            return Err(unknown("word of the OpenID provider for", principal.as_str()));
+        if vouched && self.assertion(principal, now).is_none() {
+            return Err(unknown_object("word of the OpenID provider for", principal.as_str()));
         }
-        let (mut gone, mut theirs) = (Vec::new(), Vec::new());
+        let (mut gone, mut own_sessions) = (Vec::new(), Vec::new());
         for slot in self.sign_ins.slots() {
-            let known = self.sign_ins.get(slot);
-            if self.end_of(known, now) <= now || known.key == key {
+            let existing = self.sign_ins.get(slot);
+            if self.end_of(existing, now) <= now || existing.key == key {
                 gone.push(slot);
-            } else if known.principal == *principal {
-                theirs.push((known.expires, &known.key, slot));
+            } else if existing.principal == *principal {
+                own_sessions.push((existing.expires, &existing.key, slot));
             }
         }
-        let makes_room = theirs.len() >= limits::SESSIONS_PER_PERSON_MAX;
-        gone.extend(theirs.iter().min().filter(|_| makes_room).map(|(_, _, first)| *first));
+        let makes_room = own_sessions.len() >= limits::SESSIONS_PER_PERSON_MAX;
+        gone.extend(own_sessions.iter().min().filter(|_| makes_room).map(|(_, _, first)| *first));
         let count = self.sign_ins.len() - gone.len() + 1;
         limit("sessions of people", count, limits::SESSIONS_MAX)?;
 
@@ -69,7 +69,7 @@ impl Centre {
         self.sign_ins.insert(SignInSession {
             key,
             principal: principal.clone(),
-            way,
+            way: method,
             began: self.clocks.now,
             expires: expires.min(longest),
             ssh_key,
@@ -83,7 +83,7 @@ impl Centre {
         let is_theirs =
             |slot: &Slot<SignInSession>| self.sign_ins.get(*slot).principal == *principal;
         let Some(slot) = self.sign_ins.find(session.as_str()).filter(is_theirs) else {
-            return Err(unknown("session", session.as_str()));
+            return Err(unknown_object("session", session.as_str()));
         };
         self.sign_ins.remove(slot);
         self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
@@ -114,6 +114,6 @@ impl Centre {
 }
 
 /// Returns the rejection for a key of the wrong kind, such as a session key in place of an SSH key.
-pub(super) fn of_another_kind() -> Rejection {
+pub(super) fn wrong_key_kind() -> Rejection {
     Rejection::Malformed { what: "the key is of another kind".into() }
 }

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 
 use super::Outcome;
 use super::configure::check_revision;
-use super::joining::Joiner;
+use super::joining::JoiningNode;
 use crate::centre::Centre;
 use crate::command::SiteCommand;
 use crate::config::ReturnMode;
@@ -41,7 +41,7 @@ impl Centre {
             }
             SiteCommand::RevokeToken { token } => self.revoke_token(token),
             SiteCommand::RedeemToken { hash, key, incarnation, address } => {
-                self.redeem_token(hash, Joiner { key, incarnation, address })
+                self.redeem_token(hash, JoiningNode { key, incarnation, address })
             }
             SiteCommand::SetNodeRole { node, role, fewer, expected } => {
                 self.set_node_role(node, role, fewer, expected)
@@ -90,8 +90,8 @@ impl Centre {
                 if self.supports_level(3) {
                     // Nodes may take 20 s to detect a lost connector, and a live connector as long
                     // to fail over.
-                    let known = self.clocks.now.plus(limits::CALLBACKS_LEFT_AFTER);
-                    self.sites.get_mut(slot).calls_over = Some(known);
+                    let failover_at = self.clocks.now.plus(limits::CALLBACKS_LEFT_AFTER);
+                    self.sites.get_mut(slot).calls_over = Some(failover_at);
                 }
                 Ok(self.bump_site_revision(slot))
             }
@@ -116,7 +116,7 @@ impl Centre {
                     expired: false,
                 });
                 self.enter_site_state(slot, SiteState::Draining);
-                self.to_finish.push(slot);
+                self.drains_to_check.push(slot);
                 Ok(self.bump_site_revision(slot))
             }
             SiteCommand::CancelDrain { site, expected } => {
@@ -203,7 +203,7 @@ impl Centre {
         self.sites.get_mut(slot).silent = silent;
         if self.sites.get(slot).state == from {
             self.enter_site_state(slot, to);
-        } else if self.sites.get(slot).is_local_only(self.version) {
+        } else if self.sites.get(slot).is_local_only(self.feature_level) {
             self.reclassify_site(slot);
         }
         Ok(Reply::Done)
@@ -212,11 +212,11 @@ impl Centre {
     /// Moves a site to `state` and updates the availability of its agents.
     pub(crate) fn enter_site_state(&mut self, slot: Slot<Site>, state: SiteState) {
         let site = self.sites.get(slot);
-        let (before, was_local_only) = (site.state, site.is_local_only(self.version));
+        let (before, was_local_only) = (site.state, site.is_local_only(self.feature_level));
         let silent = site.silent && state == SiteState::Active;
         let state = if silent { SiteState::Suspect } else { state };
         self.set_site_state(slot, state);
-        let is_local_only = self.sites.get(slot).is_local_only(self.version);
+        let is_local_only = self.sites.get(slot).is_local_only(self.feature_level);
         // When a lost site returns, the sessions at its own nodes start to take offers.
         if was_local_only != is_local_only || is_local_only && before == SiteState::Lost {
             self.reclassify_site(slot);
@@ -236,10 +236,10 @@ impl Centre {
             return;
         }
         let agents = &self.agents;
-        let there = agents.slots().filter(|agent| {
+        let site_agents = agents.slots().filter(|agent| {
             agents.get(*agent).live_session().is_some_and(|session| session.site == slot)
         });
-        self.touched.extend(there.map(|agent| (agent, false)));
+        self.touched.extend(site_agents.map(|agent| (agent, false)));
         if !before.is_out() && state.is_out() {
             self.spill_from(slot);
         }
@@ -277,8 +277,9 @@ impl Centre {
         let site = self.sites.get_mut(slot);
         // A drained site starts no island unless it was partitioned before it learned of the drain.
         // It may have an earlier one.
-        let heard = site.island_until.map(|until| until.plus(limits::DRAIN_HEARD_WITHIN));
-        let may_begin = site.drain.is_none() || heard.is_some_and(|heard| now < heard);
+        let island_deadline = site.island_until.map(|until| until.plus(limits::DRAIN_HEARD_WITHIN));
+        let may_begin = site.drain.is_none()
+            || island_deadline.is_some_and(|island_deadline| now < island_deadline);
         let may_serve = !is_island && site.options.island.is_some() && may_begin;
         site.island_until = may_serve.then_some(now.plus(limits::ISLAND_FOR));
         site.silent = false; // `CaughtUp` reports its return.
@@ -310,7 +311,7 @@ impl Centre {
             (_, ReturnMode::ByHand) => SiteState::Returning { until: None },
         };
         if state == SiteState::Draining {
-            self.to_finish.push(slot);
+            self.drains_to_check.push(slot);
         }
         self.enter_site_state(slot, state);
         // Apply a drain deadline that passed while the site was lost.
@@ -357,7 +358,7 @@ impl Centre {
         self.sites.get_mut(slot).drain = None;
         if site_is_draining(self.sites.get(slot).state) {
             self.enter_site_state(slot, SiteState::Active);
-        } else if self.sites.get(slot).can_be_relayed(self.version) {
+        } else if self.sites.get(slot).can_be_relayed(self.feature_level) {
             self.reclassify_site(slot);
         }
     }

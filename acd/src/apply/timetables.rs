@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::configure::check_revision;
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::config::{Calendar, Interval, Settings};
 use crate::event::ObjectKind;
@@ -21,7 +21,7 @@ impl Centre {
         if let Some(id) = &of
             && self.calendars.find(id.as_str()).is_none()
         {
-            return Err(unknown("calendar", id.as_str()));
+            return Err(unknown_object("calendar", id.as_str()));
         }
         match rules {
             Some(rules) => {
@@ -41,7 +41,7 @@ impl Centre {
     }
 
     /// Returns whether the leader still extends this timetable.
-    fn goes_on(&self, of: Option<CalendarId>) -> bool {
+    fn is_extended(&self, of: Option<CalendarId>) -> bool {
         self.timetables.get(&of).is_some_and(|timetable| !timetable.outdated)
     }
 
@@ -53,8 +53,9 @@ impl Centre {
         covers_until: LogTime,
     ) -> Outcome {
         let slot = self.calendars.find(id.as_str());
-        let goes_on = self.goes_on(Some(id.clone()));
-        let slot = slot.filter(|_| goes_on).ok_or_else(|| unknown("timetable", id.as_str()))?;
+        let is_extended = self.is_extended(Some(id.clone()));
+        let slot =
+            slot.filter(|_| is_extended).ok_or_else(|| unknown_object("timetable", id.as_str()))?;
         let entry = self.calendars.get(slot);
         // A newer revision means a different timetable.
         check_revision(id.as_str(), Some(revision), Some(entry.revision))?;
@@ -68,8 +69,8 @@ impl Centre {
     }
 
     pub(crate) fn extend_days(&mut self, revision: Revision, day_starts: Vec<LogTime>) -> Outcome {
-        if !self.goes_on(None) {
-            return Err(unknown("timetable", "settings"));
+        if !self.is_extended(None) {
+            return Err(unknown_object("timetable", "settings"));
         }
         check_revision("settings", Some(revision), Some(self.settings_revision))?;
         self.settings = Settings { day_starts, ..self.settings.clone() }.normalise()?;

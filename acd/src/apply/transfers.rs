@@ -4,16 +4,17 @@ use alloc::sync::Arc;
 
 use super::Outcome;
 use super::admission::Admission;
-use crate::agent::{Agent, PassedOn};
+use crate::agent::{Agent, TransferWrapUp};
 use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
 use crate::command::{TransferTarget, WorkCommand};
 use crate::config::PhoneNumber;
-use crate::contact::{Contact, Earlier, Engagement, Stage};
+use crate::contact::{Contact, ContactSegment, Engagement, Stage};
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd};
+use crate::event_history::HistoryEvent;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, SessionEpoch};
 use crate::limits;
-use crate::matching::{Choice, MatchView, named, view};
+use crate::matching::{AgentSelection, MatchView, named, view};
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
@@ -23,7 +24,6 @@ use crate::table::Slot;
 use crate::text::{Label, Notes};
 use crate::time::Millis;
 use crate::timers::DeadlineOwner;
-use crate::way::Happened;
 
 impl Centre {
     pub(crate) fn transfer(
@@ -44,7 +44,7 @@ impl Centre {
         }
         let is_loop = contact.transfers >= limits::TRANSFERS_PER_CONTACT_MAX;
         let (channel, from) = (contact.waits_as(), contact.queue);
-        let (mut to, agent) = self.target(slot, to)?;
+        let (mut to, agent) = self.resolve_target(slot, to)?;
         if let Some(consult) = self.connected_consultation(slot, to, agent.as_ref()) {
             self.complete_consult_transfer(slot, with, consult);
             return Ok(Reply::Done);
@@ -65,7 +65,7 @@ impl Centre {
         }
         match admission {
             Admission::NotAdmitted(_) => return Err(self.is_closed(to)),
-            Admission::Elsewhere(other, _) => to = other,
+            Admission::Overflow(other, _) => to = other,
             Admission::Admitted | Admission::AsCallback(_) => {}
         }
         self.detach_for_transfer(slot, with, to);
@@ -75,7 +75,7 @@ impl Centre {
             self.set_preferred_agent(slot, agent, self.clocks.now.plus(wait));
         }
         if let Admission::AsCallback(cause) = admission {
-            self.become_callback(slot, Some(cause));
+            self.turn_into_callback(slot, Some(cause));
         }
         self.return_to_queue(slot);
         Ok(Reply::Done)
@@ -120,9 +120,9 @@ impl Centre {
         if self.is_customer(slot) {
             let (now, settings) = (self.clocks.now, &self.settings);
             let queue = self.contacts.get(slot).queue;
-            self.queues.get_mut(queue).metrics.count(now, settings, |c| c.transfer());
-            self.sites.get_mut(with.site).metrics.count(now, settings, |c| c.transfer());
-            self.agents.get_mut(with.agent).metrics.count(now, settings, |c| c.transfer());
+            self.queues.get_mut(queue).metrics.count(now, settings, |c| c.count_transferred());
+            self.sites.get_mut(with.site).metrics.count(now, settings, |c| c.count_transferred());
+            self.agents.get_mut(with.agent).metrics.count(now, settings, |c| c.count_transferred());
         }
     }
 
@@ -141,8 +141,8 @@ impl Centre {
         }
         let (contact, token) = command.subject();
         // Only notes can be rejected, and these commands have none.
-        if let Some(said) = said(command) {
-            self.record_agent_input(contact, token, said)?;
+        if let Some(input) = wrap_up_input(command) {
+            self.record_agent_input(contact, token, input)?;
         }
         if let WorkCommand::Complete { .. } = command {
             self.end_wrap_up(with.agent, token);
@@ -159,7 +159,7 @@ impl Centre {
         to: Slot<Queue>,
     ) {
         let from = self.contacts.get(slot).queue;
-        self.part(slot);
+        self.split_conference(slot);
         self.finish_talk(slot);
         // Wrap-up is counted when it ends.
         self.count_handled(slot, with, Millis::ZERO);
@@ -183,14 +183,14 @@ impl Centre {
         self.begin_wrap_up(slot, with, from);
         self.end_offer(slot, with, OfferEnd::Transferred);
         if self.supports_level(3) {
-            self.contacts.get_mut(slot).pass_on(with.token);
+            self.contacts.get_mut(slot).record_transfer(with.token);
             self.withdraw_consultations(slot);
         }
     }
 
     /// Returns whether a text contact has lost its agent and can be given to another. Consultations
     /// are never reassigned.
-    pub(crate) fn is_left_alone(&self, slot: Slot<Contact>, with: Engagement) -> bool {
+    pub(crate) fn can_reassign(&self, slot: Slot<Contact>, with: Engagement) -> bool {
         let contact = self.contacts.get(slot);
         self.supports_level(3)
             && self.agents.get(with.agent).live_session().is_none()
@@ -220,7 +220,7 @@ impl Centre {
             let work = self.contacts.get(*work);
             work.consult_of() == Some(&contact.id) && !work.stage.is_live()
         });
-        (is_asked || self.is_free_for(slot, contact.channel.medium()))
+        (is_asked || self.is_available_for(slot, contact.channel.medium()))
             && !contact.excludes(agent, self.clocks.now)
             && self.can_reach(contact, self.agents.get(slot))
     }
@@ -238,19 +238,20 @@ impl Centre {
             self.contacts.get(slot).details.as_deref().filter(|_| self.supports_level(3))?;
         details.consults.iter().find_map(|consult| {
             let consult = self.contacts.find(consult.as_str())?;
-            let asked = self.contacts.get(consult);
-            if asked.asks_outside() {
+            let consultation = self.contacts.get(consult);
+            if consultation.asks_outside() {
                 return None;
             }
-            let (Stage::Connected { with, .. } | Stage::Held { with, .. }) = asked.stage else {
+            let (Stage::Connected { with, .. } | Stage::Held { with, .. }) = consultation.stage
+            else {
                 return None;
             };
             let colleague = self.agents.get(with.agent);
-            let is_meant = match agent {
+            let is_target = match agent {
                 Some(agent) => colleague.id() == agent,
-                None => asked.queue == to,
+                None => consultation.queue == to,
             };
-            (is_meant && colleague.live_session().is_some()).then_some(consult)
+            (is_target && colleague.live_session().is_some()).then_some(consult)
         })
     }
 
@@ -262,14 +263,16 @@ impl Centre {
         with: Engagement,
         consult: Slot<Contact>,
     ) {
-        let asked = self.contacts.get(consult);
-        let queue = asked.queue;
-        let Some(colleague) = asked.stage.engagement().map(|with| with.agent) else { return };
+        let consultation = self.contacts.get(consult);
+        let queue = consultation.queue;
+        let Some(colleague) = consultation.stage.engagement().map(|with| with.agent) else {
+            return;
+        };
         self.detach_for_transfer(slot, with, queue);
         self.finish_talk(consult);
         self.close(consult, Ending::Handled);
         let reason = named(colleague, slot, view!(self));
-        self.offer(slot, Choice { agent: colleague, reason, site_memory: None });
+        self.offer(slot, AgentSelection { agent: colleague, reason, site_state: None });
         if let Some(with) = self.contacts.get(slot).stage.engagement() {
             // Accepting never fails.
             let _ = self.accept(slot, with);
@@ -295,7 +298,7 @@ impl Centre {
         }
         let contact = self.contacts.get(slot);
         let medium = contact.channel.medium();
-        let passed_on = PassedOn {
+        let transferred = TransferWrapUp {
             contact: contact.id.clone(),
             token: with.token,
             queue: queue.id.clone(),
@@ -305,9 +308,9 @@ impl Centre {
             deadline: self.attended_time_after(wrap_up),
             outgoing: contact.channel == Channel::Outgoing && contact.transfers == 1,
         };
-        self.passed_on.insert(with.token, with.agent);
+        self.transfer_wrap_ups.insert(with.token, with.agent);
         let agent = self.agents.get_mut(with.agent);
-        agent.passed_on.push(passed_on);
+        agent.passed_on.push(transferred);
         agent.load[medium.index()] += 1;
         let agent = agent.id().clone();
         self.emit_contact_event(slot, ContactEvent::WrapUpStarted { agent });
@@ -317,29 +320,29 @@ impl Centre {
     pub(crate) fn end_wrap_up(&mut self, slot: Slot<Agent>, token: OfferToken) {
         let found = self.agents.get(slot).passed_on.iter().position(|p| p.token == token);
         let Some(at) = found else { return };
-        self.account(slot);
-        self.passed_on.remove(&token);
+        self.account_time(slot);
+        self.transfer_wrap_ups.remove(&token);
         let agent = self.agents.get_mut(slot);
-        let passed_on = agent.passed_on.remove(at);
-        agent.load[passed_on.medium.index()] -= 1;
-        let spent = self.clocks.now.since(passed_on.since);
-        self.count_wrap_up(slot, &passed_on, spent);
+        let transferred = agent.passed_on.remove(at);
+        agent.load[transferred.medium.index()] -= 1;
+        let spent = self.clocks.now.since(transferred.since);
+        self.count_wrap_up(slot, &transferred, spent);
         let agent = self.agents.get(slot).id().clone();
-        if let Some(earlier) = self.earlier(&passed_on.contact, token) {
+        if let Some(earlier) = self.transferred_segment(&transferred.contact, token) {
             earlier.wrap_up.0 = earlier.wrap_up.0.saturating_add(spent.0);
-            if let Some(contact) = self.contacts.find(passed_on.contact.as_str()) {
-                self.append_history(contact, None, Happened::WrappedUp(agent));
+            if let Some(contact) = self.contacts.find(transferred.contact.as_str()) {
+                self.append_history(contact, None, HistoryEvent::WrappedUp(agent));
             }
         } else {
-            self.add_wrap_up_stats(&agent, &passed_on, spent);
+            self.add_wrap_up_stats(&agent, &transferred, spent);
         }
-        self.emit_agent_event(slot, AgentEvent::WrapUpEnded { contact: passed_on.contact });
+        self.emit_agent_event(slot, AgentEvent::WrapUpEnded { contact: transferred.contact });
         self.on_contact_released(slot);
     }
 
     /// Adds a wrap-up directly to the interval statistics because its contact has already closed.
-    fn add_wrap_up_stats(&mut self, agent: &AgentId, passed_on: &PassedOn, spent: Millis) {
-        let PassedOn { contact, token, queue, site, medium, outgoing, .. } = passed_on;
+    fn add_wrap_up_stats(&mut self, agent: &AgentId, transferred: &TransferWrapUp, spent: Millis) {
+        let TransferWrapUp { contact, token, queue, site, medium, outgoing, .. } = transferred;
         let closed = self.closed.find(contact).filter(|closed| closed.seq.0 < token.0);
         // A wrap-up may outlast the memory of closed contacts.
         let usual = || Channel::ALL.into_iter().find(|channel| channel.medium() == *medium);
@@ -350,29 +353,29 @@ impl Centre {
         };
         let at = self.clocks.now;
         let attribution = Attribution { at, queue, site: Some(site), agent: Some(agent) };
-        let tally = Arc::make_mut(&mut self.tally);
+        let stats = Arc::make_mut(&mut self.stats);
         match *outgoing {
-            true => tally.add_call_wrap_up(attribution, channel, spent),
-            false => tally.add_wrap_up(attribution, channel, spent),
+            true => stats.add_outbound_wrap_up(attribution, channel, spent),
+            false => stats.add_wrap_up(attribution, channel, spent),
         }
     }
 
-    fn count_wrap_up(&mut self, slot: Slot<Agent>, passed_on: &PassedOn, spent: Millis) {
+    fn count_wrap_up(&mut self, slot: Slot<Agent>, transferred: &TransferWrapUp, spent: Millis) {
         // The queue or site may have been deleted.
-        let queue = self.queues.find(passed_on.queue.as_str());
-        if passed_on.outgoing {
+        let queue = self.queues.find(transferred.queue.as_str());
+        if transferred.outgoing {
             if let Some(queue) = queue {
-                self.count_outgoing(queue, slot, |c| c.wrap_up(spent));
+                self.count_outbound(queue, slot, |c| c.add_wrap_up(spent));
             }
             return;
         }
         let (now, settings) = (self.clocks.now, &self.settings);
-        self.agents.get_mut(slot).metrics.count(now, settings, |c| c.wrap_up(spent));
+        self.agents.get_mut(slot).metrics.count(now, settings, |c| c.add_wrap_up(spent));
         if let Some(queue) = queue {
-            self.queues.get_mut(queue).metrics.count(now, settings, |c| c.wrap_up(spent));
+            self.queues.get_mut(queue).metrics.count(now, settings, |c| c.add_wrap_up(spent));
         }
-        if let Some(site) = self.sites.find(passed_on.site.as_str()) {
-            self.sites.get_mut(site).metrics.count(now, settings, |c| c.wrap_up(spent));
+        if let Some(site) = self.sites.find(transferred.site.as_str()) {
+            self.sites.get_mut(site).metrics.count(now, settings, |c| c.add_wrap_up(spent));
         }
     }
 
@@ -384,16 +387,17 @@ impl Centre {
         session: Option<SessionEpoch>,
         command: &WorkCommand,
     ) -> Option<Outcome> {
-        let said = said(command)?;
+        let input = wrap_up_input(command)?;
         let (contact, token) = command.subject();
-        let agent = *self.passed_on.get(&token)?;
+        let agent = *self.transfer_wrap_ups.get(&token)?;
         self.fire_overdue_of(DeadlineOwner::Agent, agent.index());
-        let mut passed_on = self.agents.get(agent).passed_on.iter();
-        passed_on.find(|passed_on| passed_on.token == token && passed_on.contact == *contact)?;
-        let noted = self
+        let mut transferred = self.agents.get(agent).passed_on.iter();
+        transferred
+            .find(|transferred| transferred.token == token && transferred.contact == *contact)?;
+        let recorded = self
             .check_agent_session(principal, session, agent)
-            .and_then(|()| self.record_agent_input(contact, token, said));
-        if let Err(rejection) = noted {
+            .and_then(|()| self.record_agent_input(contact, token, input));
+        if let Err(rejection) = recorded {
             return Some(Err(rejection));
         }
         if let WorkCommand::Complete { .. } = command {
@@ -411,11 +415,12 @@ impl Centre {
         command: &WorkCommand,
     ) -> Outcome {
         let (contact, token) = command.subject();
-        if let Some(said) = said(command).filter(|said| *said != Said::default()) {
+        if let Some(input) = wrap_up_input(command).filter(|input| *input != WrapUpInput::default())
+        {
             if let Some(agent) = self.agents.find(agent.as_str()) {
                 self.check_agent_session(principal, session, agent)?;
             }
-            self.record_agent_input(contact, token, said)?;
+            self.record_agent_input(contact, token, input)?;
         }
         Ok(Reply::Done)
     }
@@ -427,8 +432,8 @@ impl Centre {
         command: &WorkCommand,
     ) -> Result<(), Rejection> {
         let (contact, token) = command.subject();
-        match said(command) {
-            Some(said) => self.record_agent_input(contact, token, said),
+        match wrap_up_input(command) {
+            Some(input) => self.record_agent_input(contact, token, input),
             None => Ok(()),
         }
     }
@@ -439,22 +444,22 @@ impl Centre {
         &mut self,
         id: &ContactId,
         token: OfferToken,
-        said: Said,
+        input: WrapUpInput,
     ) -> Result<(), Rejection> {
-        let Said { disposition, resolved, notes } = said;
+        let WrapUpInput { disposition, resolved, notes } = input;
         if let Some(notes) = notes {
             self.set_notes(id, token, notes)?;
         }
         if disposition.is_none() && resolved.is_none() {
             return Ok(());
         }
-        let mut known = resolved;
-        if let Some(earlier) = self.earlier(id, token) {
+        let mut resolution = resolved;
+        if let Some(earlier) = self.transferred_segment(id, token) {
             earlier.disposition = disposition.clone().or(earlier.disposition.take());
             earlier.resolved = resolved.or(earlier.resolved);
-            known = earlier.resolved;
+            resolution = earlier.resolved;
         }
-        let what = noted(disposition, known);
+        let what = disposition_event(disposition, resolution);
         self.events.extend(what.map(|what| Event::Contact { contact: id.clone(), what }));
         Ok(())
     }
@@ -471,20 +476,25 @@ impl Centre {
     }
 
     /// Returns a transferring agent's part in a contact, or `None` if the contact is closed.
-    fn earlier(&mut self, id: &ContactId, token: OfferToken) -> Option<&mut Earlier> {
+    fn transferred_segment(
+        &mut self,
+        id: &ContactId,
+        token: OfferToken,
+    ) -> Option<&mut ContactSegment> {
         let slot = self.contact_for_token(id, token)?;
-        Some(self.contacts.get_mut(slot).earlier_mut(token))
+        Some(self.contacts.get_mut(slot).segment_mut(token))
     }
 
     /// Returns the total wrap-up time so far of the agents who transferred a contact.
-    pub(crate) fn total_wrap_up(&self, earlier: &[Earlier]) -> Millis {
-        let goes_on = |token: &OfferToken| {
-            let mut passed_on = self.agents.get(*self.passed_on.get(token)?).passed_on.iter();
-            let passed_on = passed_on.find(|passed_on| passed_on.token == *token)?;
-            Some(self.clocks.now.since(passed_on.since))
+    pub(crate) fn total_wrap_up(&self, earlier: &[ContactSegment]) -> Millis {
+        let continues = |token: &OfferToken| {
+            let mut transferred =
+                self.agents.get(*self.transfer_wrap_ups.get(token)?).passed_on.iter();
+            let transferred = transferred.find(|transferred| transferred.token == *token)?;
+            Some(self.clocks.now.since(transferred.since))
         };
         let each = earlier.iter().map(|e| {
-            let so_far = goes_on(&e.token).unwrap_or_default();
+            let so_far = continues(&e.token).unwrap_or_default();
             e.wrap_up.0.saturating_add(so_far.0)
         });
         Millis(each.fold(0, u64::saturating_add))
@@ -492,12 +502,15 @@ impl Centre {
 
     /// Returns whether a contact is an inbound customer contact, the only kind that is counted.
     pub(crate) fn is_customer(&self, slot: Slot<Contact>) -> bool {
-        self.contacts.get(slot).is_customer(self.version)
+        self.contacts.get(slot).is_customer(self.feature_level)
     }
 }
 
 /// Returns the event for a disposition or resolution, or `None` if neither is given.
-pub(crate) fn noted(disposition: Option<Label>, resolved: Option<bool>) -> Option<ContactEvent> {
+pub(crate) fn disposition_event(
+    disposition: Option<Label>,
+    resolved: Option<bool>,
+) -> Option<ContactEvent> {
     match (disposition, resolved) {
         (Some(disposition), Some(resolved)) => {
             Some(ContactEvent::DispositionSet { disposition, resolved })
@@ -509,7 +522,7 @@ pub(crate) fn noted(disposition: Option<Label>, resolved: Option<bool>) -> Optio
 
 /// The agent input carried by a wrap-up command.
 #[derive(Default, PartialEq)]
-struct Said {
+struct WrapUpInput {
     /// The disposition code.
     disposition: Option<Label>,
     /// Whether the customer's issue was resolved.
@@ -518,18 +531,18 @@ struct Said {
 }
 
 /// Extracts the input from a wrap-up command. Returns `None` for any other command.
-fn said(command: &WorkCommand) -> Option<Said> {
+fn wrap_up_input(command: &WorkCommand) -> Option<WrapUpInput> {
     Some(match command {
-        WorkCommand::End { .. } => Said::default(),
+        WorkCommand::End { .. } => WrapUpInput::default(),
         WorkCommand::Complete { disposition, resolved, .. } => {
-            Said { disposition: disposition.clone(), resolved: *resolved, notes: None }
+            WrapUpInput { disposition: disposition.clone(), resolved: *resolved, notes: None }
         }
         WorkCommand::SetDisposition { disposition, resolved, .. } => {
             let (disposition, resolved) = (Some(disposition.clone()), Some(*resolved));
-            Said { disposition, resolved, notes: None }
+            WrapUpInput { disposition, resolved, notes: None }
         }
         WorkCommand::SetNotes { notes, .. } => {
-            Said { notes: Some(notes.clone()), ..Said::default() }
+            WrapUpInput { notes: Some(notes.clone()), ..WrapUpInput::default() }
         }
         _ => return None,
     })

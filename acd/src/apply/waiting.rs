@@ -3,7 +3,7 @@
 use alloc::boxed::Box;
 
 use super::admission::Admission;
-use super::outside_consultations::CALLED;
+use super::external_consultations::DIALLED_ATTRIBUTE;
 use crate::centre::Centre;
 use crate::channel::{Channel, Media, Medium};
 use crate::config::{Overflow, SitePolicy};
@@ -15,15 +15,15 @@ use crate::matching::fit::DemandKey;
 use crate::matching::{MatchView, view};
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
-use crate::record::{Outcome, TurnedAway};
+use crate::record::{Outcome, RejectReason};
 use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
 
 impl Centre {
     /// Enqueues a contact at its position under its current demand. Matching happens at the end of
     /// the command.
-    pub(crate) fn wait(&mut self, slot: Slot<Contact>) {
-        if self.is_held(slot) {
+    pub(crate) fn start_waiting(&mut self, slot: Slot<Contact>) {
+        if self.hold_if_closed(slot) {
             return;
         }
         self.advance_step(slot);
@@ -62,7 +62,7 @@ impl Centre {
     /// Re-evaluates a waiting contact's demand.
     pub(crate) fn refresh_demand(&mut self, slot: Slot<Contact>) {
         self.stop_waiting(slot);
-        self.wait(slot);
+        self.start_waiting(slot);
     }
 
     /// Requeues a contact at its position after an offer ends or a scheduled or stranded contact
@@ -77,7 +77,7 @@ impl Centre {
         if self.clocks.attended() >= contact.wait_deadline {
             return self.on_max_wait(slot, false);
         }
-        if self.is_held(slot) {
+        if self.hold_if_closed(slot) {
             return;
         }
         if self.lacks_ingress(slot) {
@@ -85,13 +85,13 @@ impl Centre {
         }
         let queue = self.queues.get(self.contacts.get(slot).queue).id().clone();
         self.emit_contact_event(slot, ContactEvent::Queued { queue });
-        self.wait(slot);
+        self.start_waiting(slot);
     }
 
     /// Enqueues a contact that did not just come from its ingress, or strands it if the ingress is
     /// gone.
     pub(crate) fn wait_or_strand(&mut self, slot: Slot<Contact>) {
-        if self.lacks_ingress(slot) { self.strand(slot) } else { self.wait(slot) }
+        if self.lacks_ingress(slot) { self.strand(slot) } else { self.start_waiting(slot) }
     }
 
     /// Returns whether the contact needs an ingress that is gone.
@@ -103,7 +103,7 @@ impl Centre {
     /// Returns a contact's current demand.
     pub(crate) fn demand_key(&self, contact: &Contact) -> DemandKey {
         let (queue, site) = (self.queues.get(contact.queue), self.sites.get(contact.site));
-        DemandKey::of(contact, queue, site, self.version)
+        DemandKey::of(contact, queue, site, self.feature_level)
     }
 
     /// Advances a contact to the latest routing step that is due. Steps are timed from entry into
@@ -169,7 +169,7 @@ impl Centre {
         let in_time = self.clocks.now < until;
         let found = self.agents.find(id.as_str()).filter(|agent| {
             self.media_waited_for(*agent).contains(medium)
-                && (in_time || self.is_free_for(*agent, medium))
+                && (in_time || self.is_available_for(*agent, medium))
                 && !contact.excludes(&id, self.clocks.now)
                 && self.can_reach(contact, self.agents.get(*agent))
         });
@@ -181,7 +181,11 @@ impl Centre {
     }
 
     /// Returns whether the agent could be offered a contact of `medium` now.
-    pub(crate) fn is_free_for(&self, agent: Slot<crate::agent::Agent>, medium: Medium) -> bool {
+    pub(crate) fn is_available_for(
+        &self,
+        agent: Slot<crate::agent::Agent>,
+        medium: Medium,
+    ) -> bool {
         let agent = self.agents.get(agent);
         let session = agent.live_session();
         session.is_some_and(|s| self.session_takes_offers(s)) && agent.open_media().contains(medium)
@@ -191,9 +195,10 @@ impl Centre {
     /// available or busy, is on duty for.
     pub(crate) fn media_waited_for(&self, agent: Slot<crate::agent::Agent>) -> Media {
         let agent = self.agents.get(agent);
-        let there =
-            agent.live_session().is_some_and(|s| self.sites.get(s.site).is_staffed(self.version));
-        if there { agent.media_on_duty() } else { Media::NONE }
+        let is_present = agent
+            .live_session()
+            .is_some_and(|s| self.sites.get(s.site).is_staffed(self.feature_level));
+        if is_present { agent.media_on_duty() } else { Media::NONE }
     }
 
     /// Returns when to next re-evaluate a waiting contact: at its next step, spill-over, end of
@@ -246,7 +251,7 @@ impl Centre {
         let config = self.queues.get(contact.queue).config.clone();
         let channel = contact.waits_as();
         let is_closed = self.supports_level(3)
-            && self.rejection_cause(contact.queue) == Some(TurnedAway::Closed);
+            && self.rejection_cause(contact.queue) == Some(RejectReason::Closed);
         let rule = match &config.overflow {
             Overflow::Reject if is_closed => &config.closed,
             rule => rule,
@@ -256,8 +261,9 @@ impl Centre {
             is_closed && config.closed == Overflow::Callback && self.is_callback_eligible(slot);
         match rule {
             Overflow::Queue(other) => {
-                let takes = |q: &Slot<Queue>| self.queues.get(*q).config.channels.contains(channel);
-                match self.queues.find(other.as_str()).filter(takes) {
+                let accepts_channel =
+                    |q: &Slot<Queue>| self.queues.get(*q).config.channels.contains(channel);
+                match self.queues.find(other.as_str()).filter(accepts_channel) {
                     Some(other) => {
                         let from = self.contacts.get(slot).queue;
                         let admission = self.admit_from(from, other, channel);
@@ -277,7 +283,7 @@ impl Centre {
 
     fn end_expired_wait(&mut self, slot: Slot<Contact>, called_back: bool) {
         if called_back {
-            self.become_callback(slot, Some(OverflowCause::WaitedTooLong));
+            self.turn_into_callback(slot, Some(OverflowCause::WaitedTooLong));
             self.return_to_queue(slot);
         } else {
             self.close_unanswered(slot, Outcome::WaitedTooLong);
@@ -309,7 +315,7 @@ impl Centre {
     pub(crate) fn change_queue(&mut self, slot: Slot<Contact>, to: Slot<Queue>) {
         let contact = self.contacts.get(slot);
         let (from, channel) = (contact.queue, contact.waits_as());
-        let in_line = u32::from(contact.is_in_line(self.version));
+        let in_line = u32::from(contact.is_queued(self.feature_level));
         let deadline = self.wait_deadline(to, channel);
         let left = self.queues.get_mut(from);
         left.length -= in_line;
@@ -335,7 +341,7 @@ impl Centre {
 
     /// Converts a dequeued contact to a callback with the same queue position. Consultations are
     /// left unchanged.
-    pub(crate) fn become_callback(&mut self, slot: Slot<Contact>, cause: Option<OverflowCause>) {
+    pub(crate) fn turn_into_callback(&mut self, slot: Slot<Contact>, cause: Option<OverflowCause>) {
         if !self.is_customer(slot) {
             return;
         }
@@ -346,8 +352,8 @@ impl Centre {
         self.calls.remove(slot, contact);
         // For an outbound call, the dialled number becomes the callback number.
         if came_as == Channel::Outgoing
-            && let Some(number) = contact.attributes.value(CALLED)
-            && let Ok(attributes) = contact.attributes.behind("callback", &number)
+            && let Some(number) = contact.attributes.value(DIALLED_ATTRIBUTE)
+            && let Ok(attributes) = contact.attributes.with_prepended("callback", &number)
         {
             contact.attributes = attributes;
         }
@@ -362,7 +368,7 @@ impl Centre {
             details.origin.get_or_insert(origin);
         }
         let (now, settings) = (self.clocks.now, &self.settings);
-        let count = |c: &mut QueueCounters| c.become_callback(cause.is_some());
+        let count = |c: &mut QueueCounters| c.count_callback(cause.is_some());
         self.queues.get_mut(queue).metrics.count(now, settings, count);
         self.sites.get_mut(site).metrics.count(now, settings, count);
         self.emit_contact_event(slot, ContactEvent::BecameCallback { cause });

@@ -1,7 +1,7 @@
 //! Webhook configuration and delivery leases.
 
 use super::configure::check_revision;
-use super::{Outcome, unknown};
+use super::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::ObjectKind;
@@ -22,11 +22,11 @@ impl Centre {
         let config = config.normalise()?;
         let id = config.id.clone();
         let old = self.webhooks.get(&id);
-        check_revision(id.as_str(), expected, old.map(|known| known.revision))?;
+        check_revision(id.as_str(), expected, old.map(|existing| existing.revision))?;
         for queue in &config.queues {
             self.find_queue(queue)?;
         }
-        let secret = secret.or_else(|| old.map(|known| known.secret.clone()));
+        let secret = secret.or_else(|| old.map(|existing| existing.secret.clone()));
         let what = "a new webhook needs a secret";
         let secret = secret.ok_or(Rejection::InvalidConfig { what })?;
         let webhook = match old.cloned() {
@@ -47,14 +47,15 @@ impl Centre {
         };
         let revision = webhook.revision;
         self.webhooks.insert(id.clone(), webhook);
-        self.revised(ObjectKind::Webhook, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Webhook, id.as_str(), revision)
     }
 
     pub(super) fn delete_webhook(&mut self, id: &WebhookId, expected: Option<Revision>) -> Outcome {
-        let known = self.webhooks.get(id).ok_or_else(|| unknown("webhook", id.as_str()))?;
-        check_revision(id.as_str(), expected, Some(known.revision))?;
+        let existing =
+            self.webhooks.get(id).ok_or_else(|| unknown_object("webhook", id.as_str()))?;
+        check_revision(id.as_str(), expected, Some(existing.revision))?;
         self.webhooks.remove(id);
-        self.deleted(ObjectKind::Webhook, id.as_str())
+        self.emit_deleted(ObjectKind::Webhook, id.as_str())
     }
 
     /// Takes or renews a gateway's lease on a webhook and records its delivery progress. Only the
@@ -66,21 +67,22 @@ impl Centre {
         progress: Option<WebhookProgress>,
     ) -> Outcome {
         let now = self.clocks.now;
-        let known = self.webhooks.get_mut(id).ok_or_else(|| unknown("webhook", id.as_str()))?;
-        if known.sender.as_ref() != Some(&sender) {
-            let by = known.sender.as_ref().filter(|_| now < known.reserved);
+        let existing =
+            self.webhooks.get_mut(id).ok_or_else(|| unknown_object("webhook", id.as_str()))?;
+        if existing.sender.as_ref() != Some(&sender) {
+            let by = existing.sender.as_ref().filter(|_| now < existing.reserved);
             if let Some(by) = by {
                 return Err(Rejection::InUse { id: id.as_str().into(), by: by.as_str().into() });
             }
             if progress.is_some() {
-                return Err(unknown("sender", sender.as_str()));
+                return Err(unknown_object("sender", sender.as_str()));
             }
         }
         if let Some(progress) = progress {
-            known.progress = progress;
+            existing.progress = progress;
         }
-        known.sender = Some(sender);
-        known.reserved = now.plus(limits::WEBHOOK_RESERVED_FOR);
+        existing.sender = Some(sender);
+        existing.reserved = now.plus(limits::WEBHOOK_RESERVED_FOR);
         Ok(Reply::Done)
     }
 }

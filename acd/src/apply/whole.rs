@@ -7,7 +7,7 @@ use super::Outcome;
 use crate::centre::Centre;
 use crate::command::{Command, ConfigCommand, Put};
 use crate::config::{
-    CardRules, Object, RecordingRules, WholeAgent, WholeCalendar, WholePrincipal, WholeQueue,
+    Object, RecordingRules, ScreenPopRules, WholeAgent, WholeCalendar, WholePrincipal, WholeQueue,
     WholeSettings, normalise_customer_attributes, normalise_teams,
 };
 use crate::event::ObjectKind;
@@ -17,16 +17,16 @@ use crate::roles::{Role, Roles};
 use crate::timetable::rules_of;
 
 impl Centre {
-    pub(crate) fn put_whole(&mut self, Put { rules, object, expected }: Put) -> Outcome {
+    pub(crate) fn put_whole(&mut self, Put { rules: level, object, expected }: Put) -> Outcome {
         match object {
-            Object::Site(site) => self.put_site(rules, *site, expected),
-            Object::Skill(skill) => self.put_skill(rules, *skill, expected),
-            Object::Calendar(calendar) => self.put_whole_calendar(rules, *calendar, expected),
-            Object::Queue(queue) => self.put_whole_queue(rules, *queue, expected),
-            Object::Agent(agent) => self.put_whole_agent(rules, *agent, expected),
-            Object::Choice(choice) => self.put_choice(rules, *choice, expected),
-            Object::Principal(principal) => self.put_whole_principal(rules, *principal, expected),
-            Object::Settings(settings) => self.put_whole_settings(rules, *settings, expected),
+            Object::Site(site) => self.put_site(level, *site, expected),
+            Object::Skill(skill) => self.put_skill(level, *skill, expected),
+            Object::Calendar(calendar) => self.put_whole_calendar(level, *calendar, expected),
+            Object::Queue(queue) => self.put_whole_queue(level, *queue, expected),
+            Object::Agent(agent) => self.put_whole_agent(level, *agent, expected),
+            Object::Choice(choice) => self.put_code(level, *choice, expected),
+            Object::Principal(principal) => self.put_whole_principal(level, *principal, expected),
+            Object::Settings(settings) => self.put_whole_settings(level, *settings, expected),
         }
     }
 
@@ -61,8 +61,8 @@ impl Centre {
         else {
             return Ok(());
         };
-        let there = self.queues.by_key(queue.config.id.as_str()).map(|queue| &queue.card);
-        match queue.card == CardRules::default() || there == Some(&queue.card) {
+        let existing = self.queues.by_key(queue.config.id.as_str()).map(|queue| &queue.card);
+        match queue.card == ScreenPopRules::default() || existing == Some(&queue.card) {
             true => Ok(()),
             false => self.require_any_role(principal, Roles::of(&[Role::Admin])),
         }
@@ -70,7 +70,7 @@ impl Centre {
 
     fn put_whole_calendar(
         &mut self,
-        rules: u32,
+        level: u32,
         calendar: WholeCalendar,
         expected: Option<Revision>,
     ) -> Outcome {
@@ -78,33 +78,33 @@ impl Centre {
         let (id, options) = (config.id.clone(), options.normalise()?);
         let slot = self.configure_calendar(config, expected)?;
         let calendar = self.calendars.get_mut(slot);
-        calendar.options = options.with_newer_fields(take(&mut calendar.options), rules);
+        calendar.options = options.with_newer_fields(take(&mut calendar.options), level);
         let revision = calendar.revision;
         self.put_timetable(Some(id.clone()), timetable)?;
-        self.revised(ObjectKind::Calendar, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Calendar, id.as_str(), revision)
     }
 
     fn put_whole_queue(
         &mut self,
-        rules: u32,
+        level: u32,
         queue: WholeQueue,
         expected: Option<Revision>,
     ) -> Outcome {
-        let WholeQueue { config, callbacks, recording, card, options } = queue;
+        let WholeQueue { config, callbacks, recording, card: screen_pop, options } = queue;
         let (callbacks, options) = (callbacks.normalise()?, options.normalise()?);
         let recording = recording.map(RecordingRules::normalise).transpose()?;
-        let card = card.normalise()?;
+        let screen_pop = screen_pop.normalise()?;
         let slot = self.configure_queue(config, expected)?;
         let queue = self.queues.get_mut(slot);
-        (queue.callbacks, queue.recording, queue.card) = (callbacks, recording, card);
-        queue.options = options.with_newer_fields(take(&mut queue.options), rules);
+        (queue.callbacks, queue.recording, queue.card) = (callbacks, recording, screen_pop);
+        queue.options = options.with_newer_fields(take(&mut queue.options), level);
         let (id, revision) = (queue.id().clone(), queue.revision);
-        self.revised(ObjectKind::Queue, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
     fn put_whole_agent(
         &mut self,
-        rules: u32,
+        level: u32,
         agent: WholeAgent,
         expected: Option<Revision>,
     ) -> Outcome {
@@ -115,14 +115,14 @@ impl Centre {
         self.change_phone(slot, |agent| agent.phone = phone.map(Box::new));
         let agent = self.agents.get_mut(slot);
         agent.teams = teams;
-        agent.options = options.with_newer_fields(take(&mut agent.options), rules);
+        agent.options = options.with_newer_fields(take(&mut agent.options), level);
         let (id, revision) = (agent.id().clone(), agent.revision);
-        self.revised(ObjectKind::Agent, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
     fn put_whole_principal(
         &mut self,
-        rules: u32,
+        level: u32,
         principal: WholePrincipal,
         expected: Option<Revision>,
     ) -> Outcome {
@@ -131,14 +131,14 @@ impl Centre {
         let slot = self.configure_principal(&id, roles, site, expected)?;
         let principal = self.principals.get_mut(slot);
         principal.scope = scope;
-        principal.options = options.with_newer_fields(take(&mut principal.options), rules);
+        principal.options = options.with_newer_fields(take(&mut principal.options), level);
         let revision = principal.revision;
-        self.revised(ObjectKind::Principal, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
     fn put_whole_settings(
         &mut self,
-        rules: u32,
+        level: u32,
         settings: WholeSettings,
         expected: Option<Revision>,
     ) -> Outcome {
@@ -151,8 +151,8 @@ impl Centre {
             centre.put_timetable(None, days)?;
             (centre.settings, centre.retention, centre.provider) = (config, keep, provider);
             centre.customer_attributes = attributes;
-            let there = take(&mut centre.settings_options);
-            centre.settings_options = options.with_newer_fields(there, rules);
+            let existing = take(&mut centre.settings_options);
+            centre.settings_options = options.with_newer_fields(existing, level);
             Ok(())
         })
     }

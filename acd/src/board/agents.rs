@@ -3,14 +3,14 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::{Board, Doing};
-use crate::agent::{Agent, PassedOn, Presence};
+use super::{AgentActivity, Board};
+use crate::agent::{Agent, Presence, TransferWrapUp};
 use crate::ids::{ContactId, QueueId};
 use crate::metrics::{AgentCounters, Block, OutgoingCounters};
 
 /// Agent counts by state. Each agent is counted once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct AgentTally {
+pub struct AgentStateCounts {
     /// Available: ready and without contacts.
     pub free: u32,
     /// Logged in, with at least one contact or offer.
@@ -25,7 +25,7 @@ pub struct AgentTally {
     pub out_of_service: u32,
 }
 
-impl AgentTally {
+impl AgentStateCounts {
     /// Returns the number of agents with a connected session.
     pub(crate) fn sessions(&self) -> u32 {
         self.free + self.busy + self.not_ready + self.out_of_service
@@ -52,7 +52,7 @@ impl AgentTally {
 
 /// Counts of busy agents by activity. Each agent is counted once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct BusyTally {
+pub struct BusyAgentCounts {
     /// Talking, handling a text contact, or with a customer on hold.
     pub talking: u32,
     /// Being offered a contact or being connected.
@@ -61,14 +61,19 @@ pub struct BusyTally {
     pub wrapping_up: u32,
 }
 
-impl BusyTally {
+impl BusyAgentCounts {
     /// Counts an agent with this activity, unless the agent is not busy.
-    pub(super) fn add(&mut self, doing: Doing) {
-        let count = match doing {
-            Doing::Talking | Doing::Writing | Doing::OnHold => &mut self.talking,
-            Doing::Connecting | Doing::Ringing => &mut self.ringing,
-            Doing::WrapUp => &mut self.wrapping_up,
-            Doing::Ready | Doing::NotReady | Doing::Unreachable | Doing::Offline => return,
+    pub(super) fn add(&mut self, activity: AgentActivity) {
+        let count = match activity {
+            AgentActivity::Talking | AgentActivity::Writing | AgentActivity::OnHold => {
+                &mut self.talking
+            }
+            AgentActivity::Connecting | AgentActivity::Ringing => &mut self.ringing,
+            AgentActivity::WrapUp => &mut self.wrapping_up,
+            AgentActivity::Ready
+            | AgentActivity::NotReady
+            | AgentActivity::Unreachable
+            | AgentActivity::Offline => return,
         };
         *count += 1;
     }
@@ -100,14 +105,14 @@ pub struct AgentRow<'a> {
 
 impl Board {
     /// Counts the agents of each queue. Scans all agents once.
-    pub(crate) fn staff(&self) -> BTreeMap<&QueueId, AgentTally> {
-        let queues = self.queues.iter().map(|queue| (queue.id(), AgentTally::default()));
+    pub(crate) fn agents_by_queue(&self) -> BTreeMap<&QueueId, AgentStateCounts> {
+        let queues = self.queues.iter().map(|queue| (queue.id(), AgentStateCounts::default()));
         let mut staff: BTreeMap<_, _> = queues.collect();
         for agent in self.agents() {
             let in_service = agent.is_in_service(&self.sites);
             for assignment in agent.queues() {
-                if let Some(tally) = staff.get_mut(&assignment.queue) {
-                    tally.add(agent, in_service);
+                if let Some(counts) = staff.get_mut(&assignment.queue) {
+                    counts.add(agent, in_service);
                 }
             }
         }
@@ -115,8 +120,14 @@ impl Board {
     }
 
     /// Returns the number of offers that an agent missed today (RONA).
-    pub fn let_ring(&self, agent: &Agent) -> u32 {
+    pub fn missed_offers(&self, agent: &Agent) -> u32 {
         agent.metrics.today_at(self.now, &self.settings).rona
+    }
+
+    /// Former name of [`Self::missed_offers`].
+    #[deprecated(since = "0.1.5", note = "renamed to `missed_offers`")]
+    pub fn let_ring(&self, agent: &Agent) -> u32 {
+        self.missed_offers(agent)
     }
 
     /// Returns the row of an agent in this snapshot.
@@ -127,11 +138,11 @@ impl Board {
             let token = contact.stage.engagement().map(|with| with.token);
             (token, Work { contact: &contact.id, stage: contact.stage.word(), queue })
         });
-        let passed_on = agent.passed_on.iter().map(|passed_on| {
-            let PassedOn { contact, token, queue, .. } = passed_on;
+        let transferred = agent.passed_on.iter().map(|transferred| {
+            let TransferWrapUp { contact, token, queue, .. } = transferred;
             (Some(*token), Work { contact, stage: "wrap-up", queue })
         });
-        let mut work: Vec<_> = work.chain(passed_on).collect();
+        let mut work: Vec<_> = work.chain(transferred).collect();
         // Tokens increase monotonically.
         work.sort_by_key(|(token, _)| *token);
         AgentRow {

@@ -9,7 +9,7 @@ use crate::agent::Agent;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
 use crate::config::{
-    AgentConfig, Calendar, ChoiceEntry, ChoiceList, Object, QueueConfig, Settings, SiteConfig,
+    AgentConfig, Calendar, CodeEntry, CodeList, Object, QueueConfig, Settings, SiteConfig,
     WholeAgent, WholePrincipal, WholeSettings, WholeSkill,
 };
 use crate::ids::{CalendarId, ChoiceId, Revision};
@@ -21,6 +21,7 @@ use crate::timetable::Timetable;
 
 /// A configured object.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "ConfigObject")]
 pub enum Configured {
     /// A site's configuration.
     Site(SiteConfig),
@@ -49,14 +50,14 @@ pub struct Configuration {
     principals: Fork<Principal>,
     settings: (WholeSettings, Revision),
     timetables: BTreeMap<Option<CalendarId>, Timetable>,
-    choices: BTreeMap<(ChoiceList, ChoiceId), ChoiceEntry>,
+    codes: BTreeMap<(CodeList, ChoiceId), CodeEntry>,
 }
 
 impl Centre {
     /// Takes a snapshot of the configuration between two entries.
     pub fn configuration(&self) -> Configuration {
         Configuration {
-            version: self.version,
+            version: self.feature_level,
             sites: self.sites.fork(),
             skills: self.skills.fork(),
             calendars: self.calendars.fork(),
@@ -65,13 +66,14 @@ impl Centre {
             principals: self.principals.fork(),
             settings: (self.whole_settings(), self.settings_revision),
             timetables: self.timetables.clone(),
-            choices: self.choices.clone(),
+            codes: self.codes.clone(),
         }
     }
 }
 
 impl Configuration {
     /// Returns the cluster's feature level.
+    #[doc(alias = "feature_level")]
     pub fn version(&self) -> u32 {
         self.version
     }
@@ -81,9 +83,10 @@ impl Configuration {
     ///
     /// Only the configuration of queues and agents is retained, so a slow consumer does not pin
     /// pages that change with every command.
+    #[doc(alias = "full_objects")]
     pub fn wholes(self) -> impl Iterator<Item = (Object, Revision)> + Send + 'static {
         let Self { sites, skills, calendars, queues, agents, principals, .. } = self;
-        let Self { settings: (settings, revision), timetables, choices, .. } = self;
+        let Self { settings: (settings, revision), timetables, codes, .. } = self;
         let sites = map_eagerly(&sites, |s| (s.whole().into(), s.revision));
         let queues = map_eagerly(&queues, |q| (q.whole().into(), q.revision));
         // An agent's lists stay shared until the agent is yielded.
@@ -98,14 +101,14 @@ impl Configuration {
         let skills = map_lazily(skills, |s| (s.whole().into(), s.revision));
         let calendars = map_lazily(calendars, move |c| (c.whole(&timetables).into(), c.revision));
         let principals = map_lazily(principals, |p| (p.whole().into(), p.revision));
-        let choices = choices.into_values().map(|entry| (entry.whole().into(), entry.revision));
+        let codes = codes.into_values().map(|entry| (entry.whole().into(), entry.revision));
         sites
             .into_iter()
             .chain(skills)
             .chain(calendars)
             .chain(queues)
             .chain(agents)
-            .chain(choices)
+            .chain(codes)
             .chain(principals)
             .chain([(settings.into(), revision)])
     }

@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::centre::Centre;
-use crate::identity::Holder;
+use crate::identity::CertificateSubject;
 use crate::ids::PrincipalId;
 use crate::password::{Invitation, Password};
 use crate::roles::Principal;
@@ -18,7 +18,7 @@ use crate::table::Fork;
 ///
 /// Principals known only as having been removed are excluded.
 pub struct Identities {
-    holders: Fork<Holder>,
+    subjects: Fork<CertificateSubject>,
     principals: Fork<Principal>,
     ssh_keys: Arc<SshKeys>,
     sign_ins: Fork<SignInSession>,
@@ -30,7 +30,7 @@ impl Centre {
     /// Takes a snapshot of the principals between two entries.
     pub fn identities(&self) -> Identities {
         Identities {
-            holders: self.holders.fork(),
+            subjects: self.subjects.fork(),
             principals: self.principals.fork(),
             ssh_keys: self.ssh_keys.clone(),
             sign_ins: self.sign_ins.fork(),
@@ -43,8 +43,8 @@ impl Centre {
 impl Identities {
     /// Returns the first `count` names after `after`, in ascending order. Scans all principals.
     pub fn after(&self, after: &str, count: usize) -> Vec<PrincipalId> {
-        let holders = self.holders.iter().filter(|holder| holder.removed().is_none());
-        let names = holders.map(|holder| &holder.id);
+        let holders = self.subjects.iter().filter(|subject| subject.removed().is_none());
+        let names = holders.map(|subject| &subject.id);
         let names = names.chain(self.principals.iter().map(|principal| &principal.id));
         let names = names.chain(self.ssh_keys.iter().map(|key| &key.principal));
         let names = names.chain(self.sign_ins.iter().map(|session| &session.principal));

@@ -9,15 +9,15 @@
 //! per 32 entities. While a snapshot is alive, each page is copied on its first write, so drop the
 //! snapshot once the rows have been sent.
 
+mod activity;
 mod agents;
 mod configuration;
-mod doing;
+mod history_visibility;
 mod identities;
-mod long;
 mod names;
-mod past;
 mod queues;
 mod sites;
+mod thresholds;
 mod unserved;
 
 use alloc::collections::BTreeMap;
@@ -29,7 +29,7 @@ use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
 use crate::config::{NumberPlan, Settings, recorded_names};
 use crate::contact::{Contact, Stage};
-use crate::explain::With;
+use crate::explain::AssignedAgent;
 use crate::ids::{AgentId, ContactId, NodeId, SiteId};
 use crate::queue::Queue;
 use crate::scope::Scope;
@@ -37,17 +37,36 @@ use crate::site::{Node, Site};
 use crate::table::{Fork, Slot};
 use crate::time::LogTime;
 
-pub use agents::{AgentRow, AgentTally, BusyTally, Work};
+pub use agents::{AgentRow, AgentStateCounts, BusyAgentCounts, Work};
+
+/// Former name of [`BusyAgentCounts`].
+#[deprecated(since = "0.1.5", note = "renamed to `BusyAgentCounts`")]
+pub type BusyTally = BusyAgentCounts;
+
+/// Former name of [`AgentStateCounts`].
+#[deprecated(since = "0.1.5", note = "renamed to `AgentStateCounts`")]
+pub type AgentTally = AgentStateCounts;
+#[deprecated(since = "0.1.5", note = "renamed to `AgentActivity`")]
+pub use self::AgentActivity as Doing;
+pub use activity::AgentActivity;
 pub use configuration::{Configuration, Configured};
-pub use doing::Doing;
 pub use identities::Identities;
-pub use long::Pace;
-pub use past::PastSeen;
-pub use queues::{QueueLately, QueueRow};
+pub use thresholds::ActivityBaseline;
+
+/// Former name of [`ActivityBaseline`].
+#[deprecated(since = "0.1.5", note = "renamed to `ActivityBaseline`")]
+pub type Pace = ActivityBaseline;
+#[deprecated(since = "0.1.5", note = "renamed to `PastVisibility`")]
+pub use self::PastVisibility as PastSeen;
+#[deprecated(since = "0.1.5", note = "renamed to `RecentQueueStats`")]
+pub use self::RecentQueueStats as QueueLately;
+pub use history_visibility::PastVisibility;
+pub use queues::{QueueRow, RecentQueueStats};
 pub use sites::SiteRow;
 
 /// An immutable dashboard snapshot of the contact centre. It can be sent to and read on another
 /// thread.
+#[doc(alias = "DashboardSnapshot")]
 pub struct Board {
     now: LogTime,
     /// The feature level.
@@ -65,10 +84,11 @@ pub struct Board {
 
 impl Centre {
     /// Takes a dashboard snapshot between two entries.
+    #[doc(alias = "dashboard_snapshot")]
     pub fn board(&self) -> Board {
         Board {
             now: self.clocks.now,
-            rules: self.version,
+            rules: self.feature_level,
             settings: self.settings.clone(),
             numbers: self.settings_options.numbers.clone(),
             contacts: self.contacts.fork(),
@@ -160,6 +180,7 @@ impl Board {
     }
 
     /// Returns the site of an agent's session, or the home site if there is no session.
+    #[doc(alias = "current_site")]
     pub fn works_at<'a>(&'a self, agent: &'a Agent) -> &'a SiteId {
         agent.session.map_or(agent.home_site(), |session| self.site(session.site).id())
     }
@@ -171,9 +192,9 @@ impl Board {
     }
 
     /// Returns the agent that has the contact, if any.
-    pub fn with(&self, contact: &Contact) -> Option<With> {
+    pub fn with(&self, contact: &Contact) -> Option<AssignedAgent> {
         let with = contact.stage.engagement()?;
-        Some(With {
+        Some(AssignedAgent {
             agent: self.agent(with.agent).id().clone(),
             site: self.site(with.site).id().clone(),
             token: with.token,

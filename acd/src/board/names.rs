@@ -44,14 +44,14 @@ fn resolve_names<'a>(ids: &[String], all: &dyn Fn() -> IdNamePairs<'a>) -> Vec<S
         return Vec::new();
     }
     let wanted: BTreeSet<&str> = ids.iter().map(String::as_str).collect();
-    let known: BTreeMap<&str, &str> = all().filter(|(id, _)| wanted.contains(id)).collect();
-    let mut owners: BTreeMap<&str, usize> = known.values().map(|name| (*name, 0)).collect();
+    let names_by_id: BTreeMap<&str, &str> = all().filter(|(id, _)| wanted.contains(id)).collect();
+    let mut owners: BTreeMap<&str, usize> = names_by_id.values().map(|name| (*name, 0)).collect();
     for (_, name) in all() {
         if let Some(owners) = owners.get_mut(name) {
             *owners += 1;
         }
     }
-    let name = |id: &String| match known.get(id.as_str()) {
+    let name = |id: &String| match names_by_id.get(id.as_str()) {
         Some(name) if owners.get(name) == Some(&1) => (*name).to_owned(),
         Some(name) => format!("{name} ({id})"),
         None => id.clone(),

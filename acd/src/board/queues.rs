@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{AgentTally, Board};
+use super::{AgentStateCounts, Board};
 use crate::agent::Presence;
 use crate::contact::{Contact, QueuePosition, Stage};
 use crate::estimate::{ExpectedWait, estimate_by_queue_length};
@@ -35,7 +35,7 @@ pub struct QueueRow<'a> {
     /// The longest current wait.
     pub oldest_wait: Option<Millis>,
     /// The agents who serve the queue.
-    pub agents: AgentTally,
+    pub agents: AgentStateCounts,
     /// Current counters.
     pub metrics: Block<QueueCounters>,
     /// Current counters of outbound calls for this queue, or `None` if there have never been any.
@@ -46,7 +46,7 @@ pub struct QueueRow<'a> {
 
 /// A queue's recent service statistics.
 #[derive(Clone, Debug)]
-pub struct QueueLately<'a> {
+pub struct RecentQueueStats<'a> {
     /// The queue's state.
     pub queue: &'a Queue,
     /// Counters for the current and previous intervals.
@@ -70,8 +70,8 @@ struct QueueAccumulator {
     stranded: u32,
     oldest_wait: Option<Millis>,
     /// The position and wait of the contact at the head of the queue.
-    first: Option<(QueuePosition, Millis)>,
-    agents: AgentTally,
+    head: Option<(QueuePosition, Millis)>,
+    agents: AgentStateCounts,
     /// Ready agents at sites in service.
     ready: u64,
 }
@@ -83,8 +83,8 @@ impl QueueAccumulator {
             Stage::Queued => {
                 self.waiting += 1;
                 self.oldest_wait = self.oldest_wait.max(Some(waited));
-                if self.first.is_none_or(|(earliest, _)| contact.place() < earliest) {
-                    self.first = Some((contact.place(), waited));
+                if self.head.is_none_or(|(earliest, _)| contact.place() < earliest) {
+                    self.head = Some((contact.place(), waited));
                 }
             }
             Stage::Stranded { .. } => self.stranded += 1,
@@ -140,7 +140,8 @@ impl Board {
 
     /// Returns the recent service statistics of all queues, in arbitrary order. Scans all contacts
     /// twice.
-    pub fn queues_lately(&self) -> Vec<QueueLately<'_>> {
+    #[doc(alias = "recent_queue_stats")]
+    pub fn queues_lately(&self) -> Vec<RecentQueueStats<'_>> {
         let mut longest: Vec<Option<Millis>> = vec![None; self.queues.slots_max()];
         for contact in self.customers().filter(|contact| contact.stage == Stage::Queued) {
             let longest = &mut longest[contact.queue.index()];
@@ -154,13 +155,14 @@ impl Board {
             counted.merge(&metrics.interval);
             let (longest_wait, unserved) = (longest[slot.index()], unserved[slot.index()]);
             let now = QueueCounters::lately(&metrics.interval, &metrics.previous);
-            QueueLately { queue, counted, now, today: metrics.today, longest_wait, unserved }
+            RecentQueueStats { queue, counted, now, today: metrics.today, longest_wait, unserved }
         });
         lately.collect()
     }
 
     /// Returns the calendars in use that run out within `soon`, sorted by id. Their queues count as
     /// open after that.
+    #[doc(alias = "expiring_calendars")]
     pub fn calendars_that_end(&self, soon: Millis) -> Vec<&CalendarId> {
         let is_used = |id: &CalendarId| {
             self.queues.iter().any(|queue| queue.config.calendar.as_ref() == Some(id))
@@ -180,7 +182,7 @@ impl Board {
             connected,
             stranded,
             oldest_wait,
-            first,
+            head,
             agents,
             ready,
         } = count;
@@ -205,7 +207,7 @@ impl Board {
             metrics,
             outgoing: queue.outgoing.as_ref().map(|block| block.at(self.now, &self.settings)),
             expected: ExpectedWait {
-                head_of_line: first.map(|(_, waited)| waited),
+                head_of_line: head.map(|(_, waited)| waited),
                 queue_length: estimate_by_queue_length(&metrics.today, u64::from(waiting), ready),
             },
         }

@@ -5,7 +5,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::{AgentTally, Board, BusyTally};
+use super::{AgentStateCounts, Board, BusyAgentCounts};
 use crate::contact::Stage;
 use crate::ids::{NodeId, SiteId};
 use crate::metrics::{Block, QueueCounters};
@@ -22,9 +22,9 @@ pub struct SiteRow<'a> {
     /// The site's nodes, sorted by id.
     pub nodes: Vec<NodeId>,
     /// Agents working at the site. Offline agents count at their home site.
-    pub agents: AgentTally,
+    pub agents: AgentStateCounts,
     /// Busy agents by activity.
-    pub busy: BusyTally,
+    pub busy: BusyAgentCounts,
     /// Waiting or stranded contacts whose media is at the site.
     pub waiting: u32,
     /// Contacts with agents at the site.
@@ -42,8 +42,8 @@ pub struct SiteRow<'a> {
 
 #[derive(Clone, Copy, Default)]
 struct SiteAccumulator {
-    agents: AgentTally,
-    busy: BusyTally,
+    agents: AgentStateCounts,
+    busy: BusyAgentCounts,
     waiting: u32,
     engaged: u32,
     handling: u64,
@@ -68,7 +68,7 @@ impl Board {
                 *carried.entry(contact.site).or_default().entry(with.site).or_default() += 1;
             }
             let waits = matches!(contact.stage, Stage::Queued | Stage::Stranded { .. });
-            let counts_there = waits && contact.is_in_line(self.rules);
+            let counts_there = waits && contact.is_queued(self.rules);
             counts[contact.site.index()].waiting += u32::from(counts_there);
         }
         let mut slots: Vec<_> = self.sites.slots().collect();
@@ -84,7 +84,7 @@ impl Board {
             };
             let count = &mut counts[site.index()];
             count.agents.add(agent, agent.is_in_service(&self.sites));
-            count.busy.add(self.doing(agent).0);
+            count.busy.add(self.activity(agent).0);
             let mut metrics = agent.metrics;
             let (handling, available) = agent.spent(self.now);
             metrics.count(self.now, &self.settings, |c| c.add_agent_time(handling, available));

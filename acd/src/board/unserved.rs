@@ -17,7 +17,7 @@ use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{Board, Doing};
+use super::{AgentActivity, Board};
 use crate::agent::Agent;
 use crate::channel::{Channel, Media, Medium};
 use crate::config::{Overflow, SitePolicy};
@@ -25,7 +25,7 @@ use crate::contact::{Contact, PastOffer, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{AgentId, QueueId};
 use crate::limits::PAST_OFFERS_MAX;
-use crate::matching::fit::{Demand, DemandKey, Scope, SupplyKey};
+use crate::matching::fit::{Demand, DemandKey, SiteScope, SupplyKey};
 use crate::queue::Queue;
 use crate::table::{Find, Index, Slot};
 use crate::time::{LogTime, Millis};
@@ -54,16 +54,17 @@ impl Board {
     pub(super) fn unserved(&self, with: Option<&AgentId>) -> Vec<u32> {
         let mut unserved = vec![0; self.queues.slots_max()];
         let in_vain = self.missed_calls();
-        let mut duty = None;
+        let mut on_duty = None;
         for contact in self.customers().filter(|contact| self.needs_agent(contact, &in_vain)) {
-            let duty = duty.get_or_insert_with(|| OnDutyAgents::of(self, with, &in_vain));
-            unserved[contact.queue.index()] += u32::from(!duty.serves(contact));
+            let on_duty = on_duty.get_or_insert_with(|| OnDutyAgents::of(self, with, &in_vain));
+            unserved[contact.queue.index()] += u32::from(!on_duty.can_serve(contact));
         }
         unserved
     }
 
     /// Returns the queues with unserved customers that this agent could take if ready. Empty if the
     /// agent is on duty or disconnected.
+    #[doc(alias = "unserved_queues")]
     pub fn missed_by(&self, agent: &Agent) -> Vec<&QueueId> {
         if agent.live_session().is_none() || agent.media_on_duty() == agent.media_when_ready() {
             return Vec::new();
@@ -120,7 +121,10 @@ impl Board {
     /// Returns whether an agent is still ready after missing the last call.
     fn has_missed_last_call(&self, agent: &Agent, in_vain: &MissedCalls<'_>) -> bool {
         in_vain.contains(&(agent.id(), agent.idle_since))
-            && matches!(self.doing(agent).0, Doing::Connecting | Doing::Ringing | Doing::Ready)
+            && matches!(
+                self.activity(agent).0,
+                AgentActivity::Connecting | AgentActivity::Ringing | AgentActivity::Ready
+            )
     }
 }
 
@@ -129,7 +133,7 @@ impl<'a> OnDutyAgents<'a> {
         let (queues, skills) = (Index::of(&board.queues), Index::of(&board.skills));
         let mut classes: Vec<AgentClass> = Vec::new();
         // Most agents share a profile, so classify each profile once.
-        let mut known = BTreeMap::new();
+        let mut class_index = BTreeMap::new();
         for slot in board.agents.slots() {
             let agent = board.agent(slot);
             let session = agent.live_session();
@@ -154,9 +158,9 @@ impl<'a> OnDutyAgents<'a> {
             };
             let number = match agent.moved {
                 Some(_) => add(),
-                None => {
-                    *known.entry((Arc::as_ptr(&agent.config.profile), at.site)).or_insert_with(add)
-                }
+                None => *class_index
+                    .entry((Arc::as_ptr(&agent.config.profile), at.site))
+                    .or_insert_with(add),
             };
             classes[number].1.push((slot, media));
         }
@@ -165,7 +169,7 @@ impl<'a> OnDutyAgents<'a> {
 
     /// Returns whether an agent on duty can take the contact now or soon, in its queue or its
     /// overflow queue.
-    fn serves(&mut self, contact: &Contact) -> bool {
+    fn can_serve(&mut self, contact: &Contact) -> bool {
         let waited =
             Millis(self.board.now.since(contact.entered_queue).0.saturating_add(LOOKAHEAD.0));
         let demand = self.demand_after(contact, waited);
@@ -206,7 +210,7 @@ impl<'a> OnDutyAgents<'a> {
         }
         let slot = self.queues.slot_of(next.as_str())?;
         let queue = self.board.queue(slot);
-        let scope = Scope { own: contact.site, spilled: false }.in_queue(queue);
+        let scope = SiteScope { own_site: contact.site, spilled: false }.in_queue(queue);
         let demand = DemandKey { queue: slot, step: 0, scope, ..now.clone() };
         queue.config.channels.contains(channel).then_some(demand)
     }
@@ -221,9 +225,9 @@ impl<'a> OnDutyAgents<'a> {
             find_candidates(&Demand::compile(key, config, queues, &sites, &skills), medium, classes)
         });
         let soon = board.now.plus(LOOKAHEAD);
-        let takes =
+        let accepts =
             |agent: &Agent| !contact.excludes(agent.id(), soon) && !has_declined(agent, contact);
-        agents.iter().any(|agent| takes(board.agent(*agent)))
+        agents.iter().any(|agent| accepts(board.agent(*agent)))
     }
 }
 

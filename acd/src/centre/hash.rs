@@ -17,7 +17,7 @@ use crate::contact::{Contact, ContactNames};
 use crate::digest::Digest;
 use crate::members::Recovery;
 use crate::queue::Queue;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::site::Site;
 use crate::table::{Entity, Fork, PartialHashSum, Table};
 
@@ -29,7 +29,7 @@ pub struct StateToHash {
     agents: PartialHashSum<Agent>,
     queues: PartialHashSum<Queue>,
     sites: PartialHashSum<Site>,
-    tally: Arc<Tally>,
+    stats: Arc<IntervalStats>,
     /// Hash of everything else.
     rest: u128,
     // Resolve the ids that go into the hashes of contacts and agents.
@@ -49,7 +49,7 @@ impl StateToHash {
             self.agents.sum(all_sites, digest),
             self.queues.sum((), digest),
             self.sites.sum((), digest),
-            self.tally.hash(digest),
+            self.stats.hash(digest),
         ];
         parts.into_iter().fold(self.rest, u128::wrapping_add)
     }
@@ -96,7 +96,7 @@ impl Centre {
             agents: self.agents.unhashed(),
             queues: self.queues.unhashed(),
             sites: self.sites.unhashed(),
-            tally: self.tally.clone(),
+            stats: self.stats.clone(),
             rest: remembered
                 .into_iter()
                 .fold(self.cold_state_hash(HashMode::Cached), u128::wrapping_add),
@@ -114,7 +114,7 @@ impl Centre {
             self.agents.recompute_sum(&self.sites, digest),
             self.queues.recompute_sum((), digest),
             self.sites.recompute_sum((), digest),
-            self.tally.hash(digest),
+            self.stats.hash(digest),
             self.closed.recompute_sum(digest),
             self.requests.recompute_sum(digest),
         ];
@@ -128,11 +128,11 @@ impl Centre {
             sums.of(&self.skills, (), digest),
             sums.of(&self.calendars, (), digest),
             sums.of(&self.principals, (), digest),
-            sums.of(&self.holders, (), digest),
+            sums.of(&self.subjects, (), digest),
             sums.of(&self.sign_ins, (), digest),
             sums.of(&self.passwords, (), digest),
             sums.of(&self.invitations, (), digest),
-            sums.of(&self.vouchers, (), digest),
+            sums.of(&self.assertions, (), digest),
         ];
         tables.into_iter().fold(self.small_state_hash(), u128::wrapping_add)
     }
@@ -145,17 +145,17 @@ impl Centre {
         let mut digest = Digest::default();
         let timetables = self.timetables.values().map(|timetable| timetable.hash(&mut digest));
         let rest = timetables.fold(rest, u128::wrapping_add);
-        let choices = self.choices.values().map(|entry| entry.hash(&mut digest));
+        let choices = self.codes.values().map(|entry| entry.hash(&mut digest));
         let rest = choices.fold(rest, u128::wrapping_add);
         let webhooks = self.webhooks.values().map(|webhook| webhook.hash(&mut digest));
         let rest = webhooks.fold(rest, u128::wrapping_add);
         let provider = self.provider.as_ref().map_or(0, |provider| provider.hash(&mut digest));
         rest.wrapping_add(provider)
             .wrapping_add(self.customer_attributes_hash())
-            .wrapping_add(self.trail.hash())
+            .wrapping_add(self.audit_trail.hash())
             .wrapping_add(self.erasures.hash(&mut digest))
             .wrapping_add(self.ssh_keys.hash())
-            .wrapping_add(self.open_lines.hash(&mut digest))
+            .wrapping_add(self.call_leases.hash(&mut digest))
             .wrapping_add(self.islands_hash())
     }
 
@@ -163,8 +163,8 @@ impl Centre {
     fn islands_hash(&self) -> u128 {
         let mut digest = Digest::default();
         let own = self.island.as_ref().map_or(0, |own| own.hash(&mut digest));
-        let given_back = self.given_back.values().map(|known| known.hash(&mut digest));
-        given_back.fold(own, u128::wrapping_add)
+        let merges = self.merges.values().map(|entry| entry.hash(&mut digest));
+        merges.fold(own, u128::wrapping_add)
     }
 
     /// Returns 0 if there are no customer attributes, for hash compatibility.
@@ -189,7 +189,7 @@ impl Centre {
     /// Returns 0 if there are no elevations or alarms, for hash compatibility.
     fn operations_hash(&self) -> u128 {
         let mut digest = Digest::default();
-        let elevations = self.elevations.values().map(|known| known.hash(&mut digest));
+        let elevations = self.elevations.values().map(|entry| entry.hash(&mut digest));
         let sum = elevations.fold(0, u128::wrapping_add);
         self.alarms.values().map(|alarm| alarm.hash(&mut digest)).fold(sum, u128::wrapping_add)
     }
@@ -200,7 +200,7 @@ impl Centre {
         out.option(self.cluster.as_ref(), |out, name| {
             out.str(name.as_str());
         });
-        out.u32(self.version)
+        out.u32(self.feature_level)
             .u8(u8::from(self.replay))
             .u64(self.clocks.now.0)
             .u64(self.clocks.gaps.0);
@@ -224,19 +224,19 @@ impl Centre {
         out.u64(self.members_revision.0);
         out.list(self.tokens.values(), |out, token| token.digest(out));
         // Omitted in the first epoch, for hash compatibility.
-        if let Some(Recovery { epoch, at, known }) = self.recovery {
+        if let Some(Recovery { epoch, at, known: entry }) = self.recovery {
             out.u64(epoch).u64(at.0);
             // Omitted for recoveries at older feature levels.
-            if known.0 > 0 {
-                out.u64(known.0);
+            if entry.0 > 0 {
+                out.u64(entry.0);
             }
         }
         // Omitted for the default of unlimited retention.
         if self.retention != Retention::default() {
             let Retention { contacts, audit, counters } = self.retention;
-            for kept in [contacts, audit, counters] {
-                out.option(kept, |out, kept| {
-                    out.u64(kept.0);
+            for period in [contacts, audit, counters] {
+                out.option(period, |out, period| {
+                    out.u64(period.0);
                 });
             }
         }

@@ -11,9 +11,9 @@ use crate::command::AccessKind;
 use crate::command::CompletedNumber;
 use crate::command::{
     AgentCommand, BridgeFailure, CheckpointVote, ClusterCommand, Command, ConfigCommand,
-    ContactCommand, DrillCommand, DutyCommand, Enqueue, HeldContact, IdentityCommand, LeaderChoice,
-    ListenerPhone, NewSession, Overhearing, Put, Request, SiteCommand, Submission, TransferTarget,
-    WorkCommand,
+    ContactCommand, DrillCommand, Enqueue, HeldContact, IdentityCommand, LeaderChoice,
+    ListenerPhone, MonitorMode as Overhearing, NewSession, OperationsCommand as DutyCommand, Put,
+    Request, SiteCommand, Submission, TransferTarget, WorkCommand,
 };
 use crate::config::{
     AgentOptions, CalendarOptions, ChoiceOptions, Interval, Object, PhoneNumber, PrincipalOptions,
@@ -43,7 +43,7 @@ pub fn command_from_stored(stored: v1::AnyCommand) -> Result<Command, Rejection>
 }
 
 stored_messages! {
-    Submission { principal, session, request, reason, way, numbers => few_numbers, command; age as age_ms }
+    Submission { principal, session, request, reason, way, numbers => limited_numbers, command; age as age_ms }
     CompletedNumber { written, full }
     Request { id, elevation; issued_at as issued_at_ms }
 }
@@ -148,11 +148,11 @@ stored_commands! {
         TransferLeader { to, stays }
         Recovered { epoch, node, site, address, incarnation, new_authority }
         BackUp { node, with_authority }
-        ExtendCalendar { calendar, revision, open => few_intervals; covers_until as covers_until_ms }
-        ExtendDays { revision; day_starts as day_starts_ms => few_days }
+        ExtendCalendar { calendar, revision, open => limited_intervals; covers_until as covers_until_ms }
+        ExtendDays { revision; day_starts as day_starts_ms => limited_days }
         Erase {
-            key, customers => few_customers, recordings => few_recordings,
-            contacts => few_contacts
+            key, customers => limited_customers, recordings => limited_recordings,
+            contacts => limited_contact_ids
         }
         Isolated { epoch, node }
         EndIsland { site }
@@ -193,32 +193,32 @@ fn any_gap(time_without_leader: LogTime) -> Result<Millis, Rejection> {
     Ok(Millis(time_without_leader.0))
 }
 
-fn few_intervals(open: Vec<Interval>) -> Result<Vec<Interval>, Rejection> {
+fn limited_intervals(open: Vec<Interval>) -> Result<Vec<Interval>, Rejection> {
     limit("intervals of a calendar", open.len(), limits::CALENDAR_INTERVALS_MAX)?;
     Ok(open)
 }
 
-fn few_days(days: Vec<LogTime>) -> Result<Vec<LogTime>, Rejection> {
+fn limited_days(days: Vec<LogTime>) -> Result<Vec<LogTime>, Rejection> {
     limit("reporting days", days.len(), limits::REPORTING_DAYS_MAX)?;
     Ok(days)
 }
 
-fn few_numbers(numbers: Vec<CompletedNumber>) -> Result<Vec<CompletedNumber>, Rejection> {
+fn limited_numbers(numbers: Vec<CompletedNumber>) -> Result<Vec<CompletedNumber>, Rejection> {
     limit("completed telephone numbers", numbers.len(), limits::COMPLETED_NUMBERS_MAX)?;
     Ok(numbers)
 }
 
-fn few_customers(customers: Vec<u128>) -> Result<Vec<u128>, Rejection> {
+fn limited_customers(customers: Vec<u128>) -> Result<Vec<u128>, Rejection> {
     limit("customers who are erased at once", customers.len(), limits::ERASED_AT_ONCE_MAX)?;
     Ok(customers)
 }
 
-pub(crate) fn few_recordings(recordings: Vec<Label>) -> Result<Vec<Label>, Rejection> {
+pub(crate) fn limited_recordings(recordings: Vec<Label>) -> Result<Vec<Label>, Rejection> {
     limit("recordings of a customer", recordings.len(), limits::ERASED_RECORDINGS_MAX)?;
     Ok(recordings)
 }
 
-pub(crate) fn few_contacts(contacts: Vec<ContactId>) -> Result<Vec<ContactId>, Rejection> {
+pub(crate) fn limited_contact_ids(contacts: Vec<ContactId>) -> Result<Vec<ContactId>, Rejection> {
     limit("contacts of a customer", contacts.len(), limits::ERASED_CONTACTS_MAX)?;
     Ok(contacts)
 }
@@ -254,7 +254,7 @@ stored_commands! {
 
 stored_messages! {
     Enqueue {
-        contact, queue, channel => incoming, priority, site, requirements => normalised, preferred,
+        contact, queue, channel => inbound_channel, priority, site, requirements => normalised, preferred,
         attributes, asked_for;
         preferred_wait as preferred_wait_ms,
         not_before as not_before_ms,
@@ -271,8 +271,8 @@ stored_words! {
     ListenerPhone { Rings, Busy, Unreachable }
 }
 
-fn incoming(channel: Channel) -> Result<Channel, Rejection> {
-    super::stored::incoming(channel, "Enqueue.channel")
+fn inbound_channel(channel: Channel) -> Result<Channel, Rejection> {
+    super::stored::check_inbound_channel(channel, "Enqueue.channel")
 }
 
 fn normalised(list: Vec<Requirement>) -> Result<Requirements, Rejection> {
@@ -418,24 +418,24 @@ stored_objects! {
 
 impl Stored<v1::config_command::Put> for Put {
     fn to_stored(&self) -> v1::config_command::Put {
-        let Self { rules, object, expected } = self;
-        let (rules, expected, object) = (*rules, expected.to_stored(), Some(object.to_stored()));
-        v1::config_command::Put { rules, expected, object }
+        let Self { rules: level, object, expected } = self;
+        let (level, expected, object) = (*level, expected.to_stored(), Some(object.to_stored()));
+        v1::config_command::Put { rules: level, expected, object }
     }
 
     fn from_stored(stored: v1::config_command::Put, at: &'static str) -> Result<Self, Rejection> {
-        let v1::config_command::Put { rules, expected, object } = stored;
+        let v1::config_command::Put { rules: level, expected, object } = stored;
         // A lower level would silently ignore all newer fields.
-        if rules < Self::SINCE {
+        if level < Self::SINCE {
             return Err(malformed(format!(
-                "Put.rules is {rules}, must be at least {}",
+                "Put.rules is {level}, must be at least {}",
                 Self::SINCE
             )));
         }
         let mut object = object.ok_or_else(|| missing_oneof("Put.object"))?;
-        skip_later(&mut object, rules);
+        skip_later(&mut object, level);
         let object = Stored::from_stored(object, at)?;
-        Ok(Self { rules, object, expected: Stored::from_stored(expected, at)? })
+        Ok(Self { rules: level, object, expected: Stored::from_stored(expected, at)? })
     }
 }
 
@@ -508,7 +508,7 @@ stored_commands! {
         SignOut { session }
         SetPassword { invitation, password }
         Read { contact, customer; at as at_ms }
-        Access { kind, contact, filter => few_criteria, count, key; at as at_ms }
+        Access { kind, contact, filter => limited_criteria, count, key; at as at_ms }
     }
 }
 
@@ -516,7 +516,7 @@ stored_words! {
     AccessKind { Record, Customer, Search, Export }
 }
 
-fn few_criteria(filter: Vec<Label>) -> Result<Vec<Label>, Rejection> {
+fn limited_criteria(filter: Vec<Label>) -> Result<Vec<Label>, Rejection> {
     limit("criteria of a search", filter.len(), AccessKind::CRITERIA_MAX)?;
     Ok(filter)
 }

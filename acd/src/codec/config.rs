@@ -12,12 +12,13 @@ use super::stored::{
 };
 use crate::channel::{Media, Medium};
 use crate::config::{
-    AgentConfig, Assignment, Calendar, CallbackRules, Capacity, CardPage, CardRules, Choice,
-    ChoiceEntry, ChoiceList, Grade, GroupRoles, HeadStart, Interval, LookUp, NumberPlan, Overflow,
-    PastFor, Phone, Priority, Provider, QueueConfig, RecordingRules, Requirement, Requirements,
-    Retention, ReturnMode, ServiceTarget, Settings, SiteConfig, SitePolicy, SkillLevel, Step,
-    Strategy, Translation, WholeAgent, WholeCalendar, WholeChoice, WholePrincipal, WholeQueue,
-    WholeSettings, WholeSite, WholeSkill, in_range,
+    AgentConfig, Assignment, Calendar, CallbackRules, Capacity, CardPage, CodeConfig as Choice,
+    CodeEntry as ChoiceEntry, CodeList as ChoiceList, Grade, GroupRoles, HeadStart, Interval,
+    LookUp, NumberPlan, Overflow, PastFor, Phone, Priority, Provider, QueueConfig, RecordingRules,
+    Requirement, Requirements, Retention, ReturnMode, ScreenPopRules as CardRules, ServiceTarget,
+    Settings, SiteConfig, SitePolicy, SkillLevel, Step, Strategy, Translation, WholeAgent,
+    WholeCalendar, WholeChoice, WholePrincipal, WholeQueue, WholeSettings, WholeSite, WholeSkill,
+    in_range,
 };
 use crate::ids::{QueueId, SiteId, SkillId};
 use crate::limits;

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use prost::encoding::message;
 use proto::stored::v1;
 
-use super::quick_events;
+use super::fast_encode;
 use super::record::{any_duration, any_time, any_time_or_none};
 use super::stored::{Stored, malformed, missing_oneof, stored_words};
 use crate::config::in_range;
@@ -26,7 +26,7 @@ use crate::time::{LogTime, Millis};
 /// field `field`.
 pub fn encode_events(events: &[Event], field: u8, bytes: &mut Vec<u8>) {
     for event in events {
-        if quick_events::event(event, field, bytes).is_none() {
+        if fast_encode::event(event, field, bytes).is_none() {
             message::encode(u32::from(field), &event_to_stored(event), bytes);
         }
     }
@@ -356,14 +356,14 @@ stored_events! {
             WrapUpStarted { agent } as WrapUpStarted(wrap_up_started),
             Stranded { deadline } as StrandedUntilMs(stranded_until_ms),
             Orphaned { deadline } as OrphanedUntilMs(orphaned_until_ms),
-            ConsultStarted { consult } as ConsultStarted(consult_started),
+            ConsultStarted { consult } as ConsultStarted(on_consult_started),
             ResolvedSet { resolved } as ResolvedSet(resolved_set),
             SubjectSet { disposition } as SubjectSet(subject_set),
             RecordingSet { reference } as RecordingSet(recording_set),
             CsatReceived { score => score_in_range } as CsatReceived(csat_received),
             ConferenceStarted { consult } as ConferenceStarted(conference_started),
             Muted { muted } as Muted(muted),
-            RecordingAsked { on } as RecordingAsked(recording_asked),
+            RecordingAsked { on } as RecordingAsked(recording_request),
             NotesSet { notes } as NotesSet(notes_set),
         }
         message {

@@ -13,7 +13,7 @@ use super::samples::{
 use super::stored::variants;
 use super::*;
 use crate::channel::{Channel, Medium};
-use crate::command::{ListenerPhone, Overhearing};
+use crate::command::{ListenerPhone, MonitorMode};
 use crate::config::{Grade, Priority, Strategy};
 use crate::event::{
     AgentEvent, Alarm, ContactEvent, Event, NotReadyReason, ObjectKind, OfferEnd, OfferReason,
@@ -66,7 +66,7 @@ fn events() -> Vec<Event> {
     let of_agent = |what| Event::Agent { agent: agent(), what };
     let mut samples: Vec<Event> = contact_events().into_iter().map(of_contact).collect();
     samples.extend(agent_events().into_iter().map(of_agent));
-    samples.extend(central_events());
+    samples.extend(centre_events());
     samples.extend(samples::audit_records().into_iter().map(Box::new).map(Event::Audit));
     samples
 }
@@ -138,7 +138,7 @@ fn contact_events() -> Vec<ContactEvent> {
             phone: phone(),
             recording: label(),
         },
-        C::Overheard { principal: principal(), phone: phone(), how: Overhearing::Whisper },
+        C::Overheard { principal: principal(), phone: phone(), how: MonitorMode::Whisper },
         C::ListenerCalled { phone: phone(), outcome: ListenerPhone::Busy },
     ];
     for cause in [
@@ -187,7 +187,7 @@ fn agent_events() -> Vec<AgentEvent> {
 }
 
 /// Returns the centre and cluster events, excluding audit events.
-fn central_events() -> Vec<Event> {
+fn centre_events() -> Vec<Event> {
     let mut samples = vec![
         Event::DrainDeadline { site: site(), withdrawn: 1, live: u32::MAX, waiting: 3 },
         Event::DrillStarted {
@@ -383,8 +383,8 @@ fn a_missing_part_is_named() {
             missing("AgentEvent.medium_closed"),
         ),
     ];
-    for (said, expected) in refused {
-        assert_eq!(said, expected);
+    for (actual, expected) in refused {
+        assert_eq!(actual, expected);
     }
 }
 
@@ -430,15 +430,15 @@ fn invalid_ids_strings_enums_and_numbers_are_rejected() {
             "malformed: Overflowed.cause is 7, which is unknown to this version",
         ),
     ];
-    for (said, expected) in refused {
-        assert_eq!(said, expected);
+    for (actual, expected) in refused {
+        assert_eq!(actual, expected);
     }
 }
 
 // -- Arbitrary bytes ------------------------------------------------------------------------------
 
 /// Asserts that `bytes` are either rejected or decode to an event that round-trips.
-fn refused_or_sound(bytes: &[u8]) {
+fn assert_rejected_or_round_trips(bytes: &[u8]) {
     let Ok(stored) = v1::Event::decode(bytes) else { return };
     if let Ok(event) = event_from_stored(stored) {
         assert_eq!(event_from_stored(event_to_stored(&event)), Ok(event));
@@ -450,7 +450,7 @@ proptest! {
 
     #[test]
     fn random_bytes_are_refused_or_sound(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
-        refused_or_sound(&bytes);
+        assert_rejected_or_round_trips(&bytes);
     }
 
     #[test]
@@ -468,7 +468,7 @@ proptest! {
         let mut cut_short = bytes[..cut.index(bytes.len() + 1)].to_vec();
         cut_short.extend_from_slice(&tail);
         bytes.extend_from_slice(&tail);
-        refused_or_sound(&bytes);
-        refused_or_sound(&cut_short);
+        assert_rejected_or_round_trips(&bytes);
+        assert_rejected_or_round_trips(&cut_short);
     }
 }

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 use super::stored::Stored;
 
 /// A message under construction. Fields are written in field-number order.
-pub(super) struct Message<'a>(pub(super) &'a mut Vec<u8>);
+pub(super) struct MessageWriter<'a>(pub(super) &'a mut Vec<u8>);
 
-impl Message<'_> {
+impl MessageWriter<'_> {
     /// Writes a nested message. One byte is reserved for the length prefix, and the body is shifted
     /// if more are needed.
     pub(super) fn message<T>(&mut self, field: u8, write: impl FnOnce(&mut Self) -> T) -> T {
@@ -29,9 +29,9 @@ impl Message<'_> {
         if is_long {
             self.0.push(0);
         }
-        let begins = self.0.len();
+        let start = self.0.len();
         let written = write(self);
-        let length = self.0.len() - begins;
+        let length = self.0.len() - start;
         if !is_long {
             self.finish_length(at, length);
         } else if length >= 0x80 {

@@ -12,22 +12,22 @@
 pub(crate) mod command;
 mod config;
 mod event;
+pub(crate) mod fast_decode;
+mod fast_encode;
+mod history;
 mod message;
-mod quick_events;
-pub(crate) mod quick_read;
 mod record;
 mod reply;
-mod shown;
 pub(crate) mod stored;
 mod version;
-mod way;
+mod views;
 
 #[cfg(test)]
 mod event_tests;
 #[cfg(test)]
-mod quick_events_tests;
+mod fast_decode_tests;
 #[cfg(test)]
-mod quick_tests;
+mod fast_encode_tests;
 #[cfg(test)]
 mod record_tests;
 #[cfg(test)]
@@ -55,8 +55,8 @@ pub use self::record::{
     append_record, audit_link_from_stored, audit_record_from_stored, decode_record, encode_record,
 };
 pub use self::reply::{reply_from_stored, reply_to_stored};
-pub use self::shown::*;
 use self::version::VersionReaders;
+pub use self::views::*;
 
 /// The format version that this binary writes.
 ///
@@ -94,7 +94,7 @@ pub fn encode_submission(submission: &Submission) -> Vec<u8> {
 /// field, and [`Rejection::LimitReached`] if a list is too long. Also propagates the validation
 /// errors of ids, strings and numbers.
 pub fn decode_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
-    match quick_read::submission(bytes, None, |_| None) {
+    match fast_decode::submission(bytes, None, |_| None) {
         Some(quick) => Ok(quick.into()),
         None => decode_submission_general(bytes),
     }
@@ -108,13 +108,13 @@ pub(crate) fn decode_submission_general(bytes: &[u8]) -> Result<Submission, Reje
 
 /// Decodes a logged submission as every node does at feature level `rules`, ignoring newer fields.
 pub(crate) fn decode_submission_at_level(
-    rules: u32,
+    level: u32,
     bytes: &[u8],
 ) -> Result<Submission, Rejection> {
-    if rules >= limits::CLUSTER_VERSION_MAX {
+    if level >= limits::CLUSTER_VERSION_MAX {
         return decode_submission_general(bytes);
     }
-    decode_submission_general(&older::without_later(bytes, rules).map_err(|_| not_a_submission())?)
+    decode_submission_general(&older::without_later(bytes, level).map_err(|_| not_a_submission())?)
 }
 
 fn not_a_submission() -> Rejection {

@@ -9,7 +9,8 @@ use proto::stored::v1;
 
 use super::stored::{Stored, malformed, missing, missing_oneof, stored_messages, stored_words};
 use super::version::VersionReaders;
-use super::{FORMAT_VERSION, message, quick_events};
+use super::{FORMAT_VERSION, fast_encode, message};
+use crate::audit_log::{AuditLink, AuditTrail, ShortenedTrail};
 use crate::command::Command;
 use crate::config::{PhoneNumber, in_range, limit};
 use crate::ids::AgentId;
@@ -17,10 +18,9 @@ use crate::limits;
 use crate::metrics::OutgoingCounters;
 use crate::record::{AgentRecord, Amended, Amendment, AuditRecord, ContactRecord, Record};
 use crate::rejection::Rejection;
-use crate::report::{AgentTime, Subject, Sums, Tally, TallyKey};
+use crate::report::{AgentTime, IntervalStats, StatsKey, Subject, Sums};
 use crate::text::{Label, Notes};
 use crate::time::{LogTime, Millis};
-use crate::trail::{AuditLink, AuditTrail, ShortenedTrail};
 
 /// Record readers, one per supported version.
 pub(super) const RECORD_READERS: VersionReaders<Record> =
@@ -29,7 +29,7 @@ pub(super) const RECORD_READERS: VersionReaders<Record> =
 /// Encodes a record. A rejection keeps only its code and message.
 pub fn encode_record(record: &Record) -> Vec<u8> {
     match record {
-        Record::Contact(contact) if contact.passages.is_none() => quick_events::record(contact),
+        Record::Contact(contact) if contact.passages.is_none() => fast_encode::record(contact),
         _ => encode_record_general(record),
     }
 }
@@ -38,9 +38,9 @@ pub fn encode_record(record: &Record) -> Vec<u8> {
 pub fn append_record(record: &Record, field: u8, bytes: &mut Vec<u8>) {
     match record {
         Record::Contact(contact) if contact.passages.is_none() => {
-            quick_events::append_record(contact, field, bytes);
+            fast_encode::append_record(contact, field, bytes);
         }
-        _ => message::Message(bytes).bytes(field, &encode_record_general(record)),
+        _ => message::MessageWriter(bytes).bytes(field, &encode_record_general(record)),
     }
 }
 
@@ -52,7 +52,7 @@ pub(super) fn encode_record_general(record: &Record) -> Vec<u8> {
         Record::Audit(audit) => wire::Record::Audit(audit.to_stored()),
         Record::Amendment(amendment) => wire::Record::Amendment(amendment.to_stored()),
         Record::Agent(agent) => wire::Record::Agent(agent.to_stored()),
-        Record::Tally(tally) => wire::Record::Tally(tally.to_stored()),
+        Record::Tally(stats) => wire::Record::Tally(stats.to_stored()),
     };
     v1::Record { format_version: FORMAT_VERSION, record: Some(record) }.encode_to_vec()
 }
@@ -104,7 +104,7 @@ fn decode_record_1(bytes: Bytes) -> Result<Record, Rejection> {
             Record::Amendment(Stored::from_stored(amendment, "Record.amendment")?)
         }
         wire::Record::Agent(agent) => Record::Agent(Stored::from_stored(agent, "Record.agent")?),
-        wire::Record::Tally(tally) => Record::Tally(Stored::from_stored(tally, "Record.tally")?),
+        wire::Record::Tally(stats) => Record::Tally(Stored::from_stored(stats, "Record.tally")?),
     })
 }
 
@@ -126,7 +126,7 @@ stored_messages! {
         at as at_ms => any_time
     }
     AuditLink { number, hash }
-    AuditTrail { last, shortened => few_times }
+    AuditTrail { last, shortened => limited_truncations }
     ShortenedTrail {
         principal;
         at as at_ms => any_time,
@@ -141,7 +141,7 @@ stored_messages! {
     }
 }
 
-fn few_times(shortened: Vec<ShortenedTrail>) -> Result<Vec<ShortenedTrail>, Rejection> {
+fn limited_truncations(shortened: Vec<ShortenedTrail>) -> Result<Vec<ShortenedTrail>, Rejection> {
     limit(
         "times that the audit trail was shortened",
         shortened.len(),
@@ -150,10 +150,10 @@ fn few_times(shortened: Vec<ShortenedTrail>) -> Result<Vec<ShortenedTrail>, Reje
     Ok(shortened)
 }
 
-impl Stored<v1::Tally> for Tally {
+impl Stored<v1::Tally> for IntervalStats {
     fn to_stored(&self) -> v1::Tally {
         let Self { since, rows, states, times } = self;
-        let row = |(key, sums): (&TallyKey, &Sums)| v1::TallyRow {
+        let row = |(key, sums): (&StatsKey, &Sums)| v1::TallyRow {
             quarter: (key.quarter.0 / limits::INTERVAL.0) as u32,
             subject: key.subject.to_stored(),
             id: key.id.as_str().into(),
@@ -190,7 +190,7 @@ impl Stored<v1::Tally> for Tally {
             let outgoing = Option::<OutgoingCounters>::from_stored(outgoing, "TallyRow.outgoing")?
                 .unwrap_or_default();
             let sums = Sums { contacts, outgoing };
-            Ok((TallyKey { quarter, subject, id: id.into(), channel }, sums))
+            Ok((StatsKey { quarter, subject, id: id.into(), channel }, sums))
         };
         let rows = rows.into_iter().map(row).collect::<Result<_, _>>()?;
         let time = |time: v1::AgentTime| {
@@ -220,7 +220,7 @@ impl Stored<Option<v1::amendment::What>> for Amended {
             Self::PassedOut(number) => wire::What::PassedOut(number.to_stored()),
             Self::Recording(reference) => wire::What::Recording(reference.to_stored()),
             Self::Notes(notes) => wire::What::Notes(notes.to_stored()),
-            Self::Passage(passage) => wire::What::Passage(passage.to_stored()),
+            Self::Passage(chunk) => wire::What::Passage(chunk.to_stored()),
             Self::WrappedUp(agent) => wire::What::WrappedUp(agent.to_stored()),
         })
     }
@@ -239,8 +239,8 @@ impl Stored<Option<v1::amendment::What>> for Amended {
             wire::What::PassedOut(number) => Self::PassedOut(PhoneNumber::new(&number)?),
             wire::What::Recording(reference) => Self::Recording(Label::new(&reference)?),
             wire::What::Notes(notes) => Self::Notes(Notes::new(&notes)?),
-            wire::What::Passage(passage) => {
-                Self::Passage(Stored::from_stored(passage, "Amendment.passage")?)
+            wire::What::Passage(chunk) => {
+                Self::Passage(Stored::from_stored(chunk, "Amendment.passage")?)
             }
             wire::What::WrappedUp(agent) => Self::WrappedUp(AgentId::new(&agent)?),
         })

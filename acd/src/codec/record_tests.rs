@@ -12,7 +12,7 @@ use crate::channel::Channel;
 use crate::config::ServiceTarget;
 use crate::metrics::OutgoingCounters;
 use crate::record::{Amended, Amendment, AuditRecord, Outcome, Record};
-use crate::report::{AgentTime, Subject, Sums, Tally, TallyKey};
+use crate::report::{AgentTime, IntervalStats, StatsKey, Subject, Sums};
 use crate::time::{LogTime, Millis};
 
 #[test]
@@ -65,8 +65,8 @@ fn amendments_round_trip() {
         Amended::Notes(samples::notes()),
         Amended::WrappedUp(samples::agent()),
     ];
-    let passages = samples::passages().into_iter().map(Box::new);
-    for what in amended.into_iter().chain(passages.map(Amended::Passage)) {
+    let chunks = samples::history_chunks().into_iter().map(Box::new);
+    for what in amended.into_iter().chain(chunks.map(Amended::Passage)) {
         let contact = samples::contact();
         let record = Record::Amendment(Box::new(Amendment { contact, what }));
         assert_eq!(decode_record(encode_record(&record).into()), Ok(record));
@@ -83,18 +83,18 @@ fn agent_records_round_trip() {
 
 #[test]
 fn interval_statistics_round_trip() {
-    let mut tally = Tally::since(LogTime(900_000));
+    let mut stats = IntervalStats::since(LogTime(900_000));
     let target = ServiceTarget { percent: 80, within: Millis(1), short_abandon: Millis(1) };
-    samples::contact_records().iter().for_each(|record| tally.add_contact(record, |_| target));
-    samples::agent_records().iter().for_each(|record| tally.add_state(record));
+    samples::contact_records().iter().for_each(|record| stats.add_contact(record, |_| target));
+    samples::agent_records().iter().for_each(|record| stats.add_state(record));
     let time = AgentTime { handling: Millis(1), available: Millis(2) };
-    tally.times.insert((LogTime(900_000), samples::agent_records()[0].agent.clone()), time);
-    assert!(!tally.rows.is_empty() && !tally.states.is_empty());
+    stats.times.insert((LogTime(900_000), samples::agent_records()[0].agent.clone()), time);
+    assert!(!stats.rows.is_empty() && !stats.states.is_empty());
     let (quarter, id) = (LogTime(900_000), "anna".into());
-    let called = TallyKey { quarter, subject: Subject::Agent, id, channel: Channel::Outgoing };
+    let called = StatsKey { quarter, subject: Subject::Agent, id, channel: Channel::Outgoing };
     let outgoing = OutgoingCounters { calls: 3, reached: 2, handling_ms: 9, talk_ms: 5 };
-    tally.rows.insert(called, Sums { outgoing, ..Sums::default() });
-    let record = Record::Tally(Box::new(tally));
+    stats.rows.insert(called, Sums { outgoing, ..Sums::default() });
+    let record = Record::Tally(Box::new(stats));
     assert_eq!(decode_record(encode_record(&record).into()), Ok(record));
 }
 
@@ -171,8 +171,8 @@ fn missing_record_field_is_rejected_by_name() {
             "malformed: AnyCommand.command is missing or unknown to this version",
         ),
     ];
-    for (said, expected) in refused {
-        assert_eq!(said.unwrap_err().to_string(), expected);
+    for (actual, expected) in refused {
+        assert_eq!(actual.unwrap_err().to_string(), expected);
     }
 }
 
@@ -243,11 +243,11 @@ proptest! {
         let contacts = contacts.map(|contact| Record::Contact(Box::new(contact)));
         let audits = samples::audit_records().into_iter();
         let audits = audits.map(|audit| Record::Audit(Box::new(audit)));
-        let passages = samples::passages().into_iter().map(|passage| {
-            let (contact, what) = (samples::contact(), Amended::Passage(Box::new(passage)));
+        let chunks = samples::history_chunks().into_iter().map(|chunk| {
+            let (contact, what) = (samples::contact(), Amended::Passage(Box::new(chunk)));
             Record::Amendment(Box::new(Amendment { contact, what }))
         });
-        let records: Vec<Record> = contacts.chain(audits).chain(passages).collect();
+        let records: Vec<Record> = contacts.chain(audits).chain(chunks).collect();
         let mut bytes = encode_record(sample.get(&records));
         for (at, byte) in flips {
             let at = at.index(bytes.len());

@@ -6,7 +6,7 @@ use proto::stored::v1::reply as wire;
 
 use super::stored::{Stored, malformed, missing_oneof};
 use crate::ids::{ContactId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
-use crate::record::TurnedAway;
+use crate::record::RejectReason;
 use crate::rejection::Rejection;
 use crate::reply::{Reply, Verdict, WorkItem, WorkState};
 use crate::time::{AttendedTime, LogTime};
@@ -20,8 +20,8 @@ pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
         }
         Reply::TurnedAway { why } => {
             let why = match why {
-                TurnedAway::Closed => wire::Why::Closed,
-                TurnedAway::Full => wire::Why::Full,
+                RejectReason::Closed => wire::Why::Closed,
+                RejectReason::Full => wire::Why::Full,
             };
             wire::Reply::TurnedAway(wire::TurnedAway { why: why.into() })
         }
@@ -70,8 +70,8 @@ pub fn reply_from_stored(stored: v1::Reply) -> Result<Reply, Rejection> {
         }
         wire::Reply::TurnedAway(turned_away) => Reply::TurnedAway {
             why: match turned_away.why() {
-                wire::Why::Closed => TurnedAway::Closed,
-                wire::Why::Full => TurnedAway::Full,
+                wire::Why::Closed => RejectReason::Closed,
+                wire::Why::Full => RejectReason::Full,
                 wire::Why::Unspecified => return Err(missing_oneof("TurnedAway.why")),
             },
         },
@@ -178,8 +178,8 @@ mod tests {
         let replies = [
             Reply::Done,
             Reply::Enqueued { seq: Seq(7), arrived: LogTime(8) },
-            Reply::TurnedAway { why: TurnedAway::Closed },
-            Reply::TurnedAway { why: TurnedAway::Full },
+            Reply::TurnedAway { why: RejectReason::Closed },
+            Reply::TurnedAway { why: RejectReason::Full },
             Reply::Accepted { bridging: true },
             Reply::LoggedIn { epoch: SessionEpoch(3), work: states.map(item).into() },
             Reply::Revised { revision: Revision(2) },

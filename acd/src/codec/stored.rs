@@ -402,14 +402,14 @@ impl Stored<Vec<i32>> for Channels {
 
     fn from_stored(stored: Vec<i32>, at: &'static str) -> Result<Self, Rejection> {
         stored.into_iter().try_fold(Self::NONE, |set, word| {
-            Ok(set.with(incoming(Channel::from_stored(word, at)?, at)?))
+            Ok(set.with(check_inbound_channel(Channel::from_stored(word, at)?, at)?))
         })
     }
 }
 
 /// Rejects a channel that queues cannot take, with the same error as a binary that does not know
 /// the channel.
-pub(crate) fn incoming(channel: Channel, at: &str) -> Result<Channel, Rejection> {
+pub(crate) fn check_inbound_channel(channel: Channel, at: &str) -> Result<Channel, Rejection> {
     match Channel::ALL.contains(&channel) {
         true => Ok(channel),
         false => Err(unknown_enum_value(at, channel.to_stored())),

@@ -70,12 +70,12 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
 fn newer_field_is_skipped_regardless_of_content() {
     // Invalid values of `way`: an empty label, invalid UTF-8, a varint, and a group containing a
     // varint.
-    let ways: [&[u8]; 4] = [&[0x72, 0], &[0x72, 1, 0xff], &[0x70, 1], &[0x73, 0x08, 1, 0x74]];
+    let origins: [&[u8]; 4] = [&[0x72, 0], &[0x72, 1, 0xff], &[0x70, 1], &[0x73, 0x08, 1, 0x74]];
     let plain = Submission { way: None, ..samples::enqueue() };
-    let with = |way: &[u8]| [&encode_submission(&plain)[..], way].concat();
-    for way in ways {
-        assert_eq!(decode_submission_at_level(3, &with(way)).as_ref(), Ok(&plain), "{way:?}");
-        assert!(decode_submission_at_level(4, &with(way)).is_err(), "{way:?}");
+    let with = |origin: &[u8]| [&encode_submission(&plain)[..], origin].concat();
+    for origin in origins {
+        assert_eq!(decode_submission_at_level(3, &with(origin)).as_ref(), Ok(&plain), "{origin:?}");
+        assert!(decode_submission_at_level(4, &with(origin)).is_err(), "{origin:?}");
     }
     assert!(
         decode_submission_at_level(3, &with(&[0x73])).is_err(),
@@ -236,8 +236,8 @@ fn a_missing_part_is_named() {
             "malformed: OpenMedium.medium is missing",
         ),
     ];
-    for (said, expected) in missing {
-        assert_eq!(said, expected);
+    for (message, expected) in missing {
+        assert_eq!(message, expected);
     }
 }
 
@@ -280,8 +280,8 @@ fn invalid_ids_strings_and_enums_are_rejected() {
             "malformed: CheckpointVote.hash has 0 bytes, must have 16",
         ),
     ];
-    for (said, expected) in refused {
-        assert_eq!(said, expected);
+    for (message, expected) in refused {
+        assert_eq!(message, expected);
     }
 }
 
@@ -318,8 +318,8 @@ fn out_of_range_numbers_are_rejected() {
             "capacity is 21, must be 0 to 20",
         ),
     ];
-    for (said, expected) in refused {
-        assert_eq!(said, expected);
+    for (message, expected) in refused {
+        assert_eq!(message, expected);
     }
 }
 
@@ -343,8 +343,8 @@ fn oversized_lists_and_duplicates_are_rejected() {
             "no more than 16 votes in a checkpoint",
         ),
     ];
-    for (said, expected) in refused {
-        assert_eq!(said, expected);
+    for (message, expected) in refused {
+        assert_eq!(message, expected);
     }
 }
 
@@ -377,31 +377,34 @@ fn entry_of_unsupported_version_is_rejected() {
         let bytes = v1::Entry { format_version, stamp_ms, submissions }.encode_to_vec();
         decode_entry(bytes.into())
     };
-    let said = |result: Result<StoredEntry, Rejection>| result.unwrap_err().to_string();
+    let message = |result: Result<StoredEntry, Rejection>| result.unwrap_err().to_string();
     let version = "malformed: the entry is of format version";
-    assert_eq!(said(entry(2, 1, 1)), format!("{version} 2; this program knows version 1"));
-    assert_eq!(said(entry(0, 1, 1)), format!("{version} 0; this program knows version 1"));
-    assert_eq!(said(entry(300, 1, 1)), format!("{version} 300; this program knows version 1"));
+    assert_eq!(message(entry(2, 1, 1)), format!("{version} 2; this program knows version 1"));
+    assert_eq!(message(entry(0, 1, 1)), format!("{version} 0; this program knows version 1"));
+    assert_eq!(message(entry(300, 1, 1)), format!("{version} 300; this program knows version 1"));
     // A later version in which field 2 is text.
     let later = Bytes::from_static(&[0x08, 0x02, 0x12, 0x01, b'x']);
-    assert_eq!(said(decode_entry(later)), format!("{version} 2; this program knows version 1"));
+    assert_eq!(message(decode_entry(later)), format!("{version} 2; this program knows version 1"));
 
-    assert_eq!(said(decode_entry(Bytes::from_static(&[0xff]))), "malformed: not an Entry message");
     assert_eq!(
-        said(entry(1, limits::STAMP_MAX + 1, 0)),
+        message(decode_entry(Bytes::from_static(&[0xff]))),
+        "malformed: not an Entry message"
+    );
+    assert_eq!(
+        message(entry(1, limits::STAMP_MAX + 1, 0)),
         "Entry.stamp_ms is 32472144000001, must be 0 to 32472144000000"
     );
     assert!(entry(1, 1, limits::COMMANDS_PER_ENTRY_MAX).is_ok());
     assert_eq!(
-        said(entry(1, 1, limits::COMMANDS_PER_ENTRY_MAX + 1)),
+        message(entry(1, 1, limits::COMMANDS_PER_ENTRY_MAX + 1)),
         "no more than 10000 commands in an entry"
     );
 }
 
 #[test]
 fn corrupt_submission_leaves_others_readable() {
-    let good = encode_submission(&samples::enqueue());
-    let entry = encode_entry(LogTime(1), [vec![0xff], good]);
+    let valid = encode_submission(&samples::enqueue());
+    let entry = encode_entry(LogTime(1), [vec![0xff], valid]);
     let entry = decode_entry(entry.into()).unwrap();
     let not_a_submission = Rejection::Malformed { what: "not a Submission message".into() };
     assert_eq!(decode_submission(&entry.submissions[0]), Err(not_a_submission));
@@ -411,7 +414,7 @@ fn corrupt_submission_leaves_others_readable() {
 // -- Arbitrary bytes ------------------------------------------------------------------------------
 
 /// Asserts that `bytes` are either rejected or decode to a submission that round-trips.
-fn refused_or_sound(bytes: &[u8]) {
+fn assert_rejected_or_round_trips(bytes: &[u8]) {
     if let Ok(submission) = decode_submission(bytes) {
         let again = decode_submission(&encode_submission(&submission));
         assert_eq!(again, Ok(submission));
@@ -427,7 +430,7 @@ proptest! {
 
     #[test]
     fn random_bytes_are_refused_or_sound(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
-        refused_or_sound(&bytes);
+        assert_rejected_or_round_trips(&bytes);
     }
 
     #[test]
@@ -447,8 +450,8 @@ proptest! {
         cut_short.extend_from_slice(&tail);
         bytes.extend_from_slice(&tail);
         for damaged in [bytes, cut_short] {
-            refused_or_sound(&damaged);
-            refused_or_sound(&encode_entry(LogTime(1), [damaged]));
+            assert_rejected_or_round_trips(&damaged);
+            assert_rejected_or_round_trips(&encode_entry(LogTime(1), [damaged]));
         }
     }
 }

@@ -22,7 +22,7 @@ pub(super) type Reader<T> = fn(Bytes) -> Result<T, Rejection>;
 impl<T> VersionReaders<T> {
     /// Decodes `bytes` as `version`, or rejects an unsupported version.
     pub fn read(&self, version: u32, bytes: Bytes) -> Result<T, Rejection> {
-        match self.readers.iter().find(|(known, _)| *known == version) {
+        match self.readers.iter().find(|(supported, _)| *supported == version) {
             Some((_, reader)) => reader(bytes),
             None => Err(self.unknown_version(version)),
         }
@@ -30,11 +30,13 @@ impl<T> VersionReaders<T> {
 
     fn unknown_version(&self, version: u32) -> Rejection {
         let what = self.what;
-        let known = match self.readers {
+        let supported = match self.readers {
             [(first, _), .., (last, _)] => format!("versions {first} to {last}"),
             [(only, _)] => format!("version {only}"),
             [] => "no version".into(),
         };
-        malformed(format!("the {what} is of format version {version}; this program knows {known}"))
+        malformed(format!(
+            "the {what} is of format version {version}; this program knows {supported}"
+        ))
     }
 }

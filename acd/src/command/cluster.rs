@@ -22,6 +22,7 @@ pub struct CheckpointVote {
 
 /// The target of a leadership transfer.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "LeaderTarget")]
 pub enum LeaderChoice {
     /// Exactly this node.
     Node(NodeId),
@@ -193,7 +194,7 @@ pub enum ClusterCommand {
         /// The island's site.
         site: SiteId,
     },
-    /// Merges one part of an island's data ([`HandBack`](crate::island::HandBack)) into the
+    /// Merges one part of an island's data ([`MergeBuilder`](crate::island::MergeBuilder)) into the
     /// cluster. Parts are applied in order, each exactly once.
     Adopt {
         /// The island.

@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 
 use super::Put;
 use crate::config::{
-    AgentConfig, Assignment, Calendar, CallbackRules, CardRules, Choice, ChoiceList, Phone,
-    Provider, QueueConfig, RecordingRules, Retention, Settings,
+    AgentConfig, Assignment, Calendar, CallbackRules, CodeConfig, CodeList, Phone, Provider,
+    QueueConfig, RecordingRules, Retention, ScreenPopRules, Settings,
 };
 use crate::ids::{
     AgentId, CalendarId, ChoiceId, PrincipalId, QueueId, Revision, SiteId, SkillId, TeamId,
@@ -218,14 +218,14 @@ pub enum ConfigCommand {
     /// Creates or updates a reason or disposition code.
     PutChoice {
         /// The code, including its list and id.
-        config: Choice,
+        config: CodeConfig,
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes a reason or disposition code. Records that use its id are unchanged.
     DeleteChoice {
         /// The list that contains the code.
-        list: ChoiceList,
+        list: CodeList,
         /// The code to delete.
         choice: ChoiceId,
         /// Expected revision, or `None` to skip the check.
@@ -245,7 +245,7 @@ pub enum ConfigCommand {
         /// The queue.
         queue: QueueId,
         /// The new rules.
-        rules: CardRules,
+        rules: ScreenPopRules,
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },

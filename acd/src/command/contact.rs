@@ -165,7 +165,7 @@ pub enum ContactCommand {
         /// The supervisor's phone.
         phone: Phone,
         /// How the supervisor takes part.
-        how: Overhearing,
+        how: MonitorMode,
     },
     /// Plays a contact's recording on a phone. Requires a reason.
     PlayRecording {
@@ -200,6 +200,7 @@ pub enum ContactCommand {
 
 /// The result of dialling a listener's phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(alias = "MonitorDialResult")]
 pub enum ListenerPhone {
     /// The phone is ringing.
     Rings,
@@ -211,7 +212,7 @@ pub enum ListenerPhone {
 
 /// How a supervisor takes part in a conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Overhearing {
+pub enum MonitorMode {
     /// Silent monitoring: neither party hears the supervisor.
     Listen,
     /// Only the agent hears the supervisor.
@@ -241,11 +242,13 @@ pub enum BridgeFailure {
 
 impl BridgeFailure {
     /// Returns whether the customer was dialled and not reached.
+    #[doc(alias = "is_customer_failure")]
     pub fn is_of_customer(self) -> bool {
         matches!(self, Self::CustomerNoAnswer | Self::CustomerBusy | Self::CustomerWrongNumber)
     }
 
     /// Returns whether the agent could not be reached, in which case the customer was not dialled.
+    #[doc(alias = "is_agent_failure")]
     pub fn is_of_agent(self) -> bool {
         matches!(self, Self::AgentNoAnswer | Self::AgentPhoneOff | Self::AgentSiteUnreachable)
     }

@@ -6,28 +6,36 @@ mod completion;
 mod config;
 mod contact;
 mod drill;
-mod duty;
 mod identity;
+mod metadata;
+mod operations;
 mod put;
 mod site;
 mod subject;
-mod terms;
 mod work;
 
+#[deprecated(since = "0.1.5", note = "renamed to `CommandMetadata`")]
+pub use self::CommandMetadata as Terms;
+#[deprecated(since = "0.1.5", note = "renamed to `MonitorMode`")]
+pub use self::MonitorMode as Overhearing;
+#[deprecated(since = "0.1.5", note = "renamed to `OperationsCommand`")]
+pub use self::OperationsCommand as DutyCommand;
+#[deprecated(since = "0.1.5", note = "renamed to `ScopeHandling`")]
+pub use self::ScopeHandling as Limit;
 pub use agent::AgentCommand;
 pub use cluster::{CheckpointVote, ClusterCommand, LeaderChoice};
 pub use completion::CompletedNumber;
 pub use config::ConfigCommand;
 pub use contact::{
-    BridgeFailure, ContactCommand, Enqueue, HeldContact, ListenerPhone, Overhearing,
+    BridgeFailure, ContactCommand, Enqueue, HeldContact, ListenerPhone, MonitorMode,
 };
 pub use drill::DrillCommand;
-pub use duty::{AccessKind, DutyCommand, NewSession};
 pub use identity::IdentityCommand;
+pub use metadata::{CommandMetadata, ScopeHandling, SentBy};
+pub use operations::{AccessKind, NewSession, OperationsCommand};
 pub use put::Put;
 pub use site::SiteCommand;
 pub use subject::Subject;
-pub use terms::{Limit, SentBy, Terms};
 pub use work::{TransferTarget, WorkCommand};
 
 use alloc::vec::Vec;
@@ -56,7 +64,7 @@ pub enum Command {
     /// Failure drills. Sent by operators and the leader.
     Drill(DrillCommand),
     /// Elevations and alarms. Sent by operations staff and the leader.
-    Duty(DutyCommand),
+    Duty(OperationsCommand),
 }
 
 /// The idempotency key of an administrative request. A retry gets the original reply.
@@ -129,5 +137,5 @@ macro_rules! into_command {
 into_command!(
     ClusterCommand => Cluster, ContactCommand => Contact, WorkCommand => Work,
     AgentCommand => Agent, SiteCommand => Site, ConfigCommand => Config,
-    IdentityCommand => Identity, DrillCommand => Drill, DutyCommand => Duty
+    IdentityCommand => Identity, DrillCommand => Drill, OperationsCommand => Duty
 );

@@ -1,7 +1,7 @@
 //! The command that creates or updates a whole object.
 
 use super::{Command, ConfigCommand, SiteCommand};
-use crate::config::{Choice, Object};
+use crate::config::{CodeConfig, Object};
 use crate::ids::Revision;
 
 /// Creates or updates an object with all its fields.
@@ -25,15 +25,16 @@ impl Put {
 
     /// The latest feature level that added a field to an object. Naming a later one would make clusters at this level reject
     /// commands that they can apply.
-    const NEWEST_FIELDS: u32 = 4;
+    const NEWEST_FIELDS_LEVEL: u32 = 4;
 
     /// Creates a command that sets all fields known to this binary, without a revision check.
     pub fn new(object: impl Into<Object>) -> Self {
-        Self { rules: Self::NEWEST_FIELDS, object: object.into(), expected: None }
+        Self { rules: Self::NEWEST_FIELDS_LEVEL, object: object.into(), expected: None }
     }
 
     /// Adapts the command to a cluster at feature level `version`. If the object sets a newer
     /// field, the cluster rejects the command instead of silently dropping the field.
+    #[doc(alias = "for_feature_level")]
     pub fn for_rules(self, version: u32) -> Self {
         Self { rules: self.rules.min(version).max(self.object.since()), ..self }
     }
@@ -57,7 +58,7 @@ impl Object {
             }
             Self::Agent(agent) => C::DeleteAgent { agent: agent.config.id.clone(), expected },
             Self::Choice(choice) => {
-                let Choice { list, id, .. } = &choice.config;
+                let CodeConfig { list, id, .. } = &choice.config;
                 C::DeleteChoice { list: *list, choice: id.clone(), expected }
             }
             Self::Principal(principal) => {

@@ -30,6 +30,7 @@ pub struct Grade(u8);
 
 impl Grade {
     /// The grade of a preferred agent who does not serve the queue.
+    #[doc(alias = "PREFERRED")]
     pub const NAMED: Self = Self(11);
 
     /// Creates a grade. Returns [`Rejection::OutOfRange`] unless it is from 1 to 10.
@@ -145,8 +146,8 @@ impl AgentConfig {
         self.queues.shrink_to_fit();
         limit("skills of an agent", self.skills.len(), limits::SKILLS_PER_AGENT_MAX)?;
         limit("queues of an agent", self.queues.len(), limits::QUEUES_PER_AGENT_MAX)?;
-        unique("skill", self.skills.iter().map(|(id, _)| id.as_str()))?;
-        unique("queue", self.queues.iter().map(|a| a.queue.as_str()))?;
+        check_unique("skill", self.skills.iter().map(|(id, _)| id.as_str()))?;
+        check_unique("queue", self.queues.iter().map(|a| a.queue.as_str()))?;
         for max in self.capacity.max {
             let most = u32::from(limits::CAPACITY_PER_CHANNEL_MAX);
             in_range("capacity", u32::from(max), 0, most)?;
@@ -163,7 +164,7 @@ impl AgentConfig {
 pub fn normalise_teams(mut teams: Vec<TeamId>) -> Result<Vec<TeamId>, Rejection> {
     limit("teams of an agent", teams.len(), limits::TEAMS_PER_AGENT_MAX)?;
     teams.sort();
-    unique("team", teams.iter().map(TeamId::as_str))?;
+    check_unique("team", teams.iter().map(TeamId::as_str))?;
     teams.shrink_to_fit();
     Ok(teams)
 }
@@ -174,7 +175,7 @@ pub(crate) fn limit(what: &'static str, count: usize, max: usize) -> Result<(), 
 }
 
 /// Rejects duplicates in a sorted list.
-pub(crate) fn unique<'a>(
+pub(crate) fn check_unique<'a>(
     what: &'static str,
     sorted: impl Iterator<Item = &'a str>,
 ) -> Result<(), Rejection> {

@@ -4,14 +4,14 @@
 
 pub(crate) mod agent;
 mod calendar;
-mod card;
-mod choice;
+mod code_lists;
 mod numbers;
 mod options;
 mod phone;
 mod provider;
 pub(crate) mod queue;
 mod retention;
+mod screen_pop;
 mod settings;
 mod site;
 mod whole;
@@ -19,8 +19,22 @@ mod whole;
 pub use agent::{AgentConfig, Assignment, Capacity, Grade, SkillLevel, normalise_teams};
 pub(crate) use agent::{in_range, limit};
 pub use calendar::{Calendar, Interval};
-pub use card::{CardPage, CardRules, CardUrl, LookUp, PastFor, WebUrl};
-pub use choice::{Choice, ChoiceEntry, ChoiceKey, ChoiceList, Language, Translation};
+pub use screen_pop::{CardPage, CardUrl, LookUp, PastFor, ScreenPopRules, WebUrl};
+
+/// Former name of [`ScreenPopRules`].
+#[deprecated(since = "0.1.5", note = "renamed to `ScreenPopRules`")]
+pub type CardRules = ScreenPopRules;
+#[deprecated(since = "0.1.5", note = "renamed to `CodeList`")]
+pub use self::CodeList as ChoiceList;
+pub use code_lists::{ChoiceKey, CodeConfig, CodeEntry, CodeList, Language, Translation};
+
+/// Former name of [`CodeEntry`].
+#[deprecated(since = "0.1.5", note = "renamed to `CodeEntry`")]
+pub type ChoiceEntry = CodeEntry;
+
+/// Former name of [`CodeConfig`].
+#[deprecated(since = "0.1.5", note = "renamed to `CodeConfig`")]
+pub type Choice = CodeConfig;
 pub(crate) use numbers::recorded_names;
 pub use numbers::{NumberPlan, NumberSource};
 pub use options::{

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use core::net::Ipv4Addr;
 
 use super::in_range;
-use crate::naming::{Dialling, canonical, is_withheld, plain};
+use crate::customer_id::{Dialling, canonical, is_withheld, plain};
 use crate::record::deduplicated;
 use crate::rejection::Rejection;
 
@@ -83,6 +83,7 @@ impl NumberPlan {
     ///
     /// Returns `None` if `written` is already in full form, lacks a code that the plan cannot
     /// supply, or is not a number.
+    #[doc(alias = "to_e164")]
     pub fn in_full(&self, written: &str) -> Option<String> {
         if written.parse::<Ipv4Addr>().is_ok() {
             // A chat visitor's IP address, whose digits could pass for a North American number.

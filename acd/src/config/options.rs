@@ -12,8 +12,8 @@ use alloc::vec::Vec;
 use prost::Message;
 use proto::stored::v1;
 
-use super::card::PastFor;
 use super::numbers::NumberPlan;
+use super::screen_pop::PastFor;
 use crate::codec::stored::Stored;
 use crate::rejection::Rejection;
 use crate::time::Millis;
@@ -175,18 +175,18 @@ mod tests {
 
     #[test]
     fn fields_above_senders_level_are_preserved() {
-        let there = Sample { share: 1, within: Millis(8), short: Millis(9) };
-        let put = |rules| sample().with_newer_fields(there.clone(), rules);
-        assert_eq!(put(3), there);
-        assert_eq!(put(4), Sample { share: 3, ..there.clone() });
+        let existing = Sample { share: 1, within: Millis(8), short: Millis(9) };
+        let put = |level| sample().with_newer_fields(existing.clone(), level);
+        assert_eq!(put(3), existing);
+        assert_eq!(put(4), Sample { share: 3, ..existing.clone() });
         assert_eq!(put(5), Sample { short: Millis(9), ..sample() });
         assert_eq!(put(6), sample());
     }
 
     #[test]
     fn newer_fields_are_skipped_regardless_of_content() {
-        let wrong = u64::MAX;
-        let mut stored = v1::ServiceTarget { percent: 3, within_ms: 2, short_abandon_ms: wrong };
+        let invalid = u64::MAX;
+        let mut stored = v1::ServiceTarget { percent: 3, within_ms: 2, short_abandon_ms: invalid };
         assert!(Sample::from_stored(stored, "").is_err());
         Sample::skip_later(&mut stored, 5);
         assert_eq!(Sample::from_stored(stored, ""), Ok(sample()));
@@ -213,9 +213,9 @@ mod tests {
     fn invalid_country_codes_are_rejected() {
         let plan = |country: &str| SettingsOptions { numbers: Some(NumberPlan::new(country)) };
         assert_eq!(plan("380").normalise(), Ok(plan("380")));
-        for wrong in ["", "+380", "0380", "3800"] {
-            let refused = plan(wrong).normalise();
-            assert!(matches!(refused, Err(Rejection::InvalidConfig { .. })), "{wrong}");
+        for invalid in ["", "+380", "0380", "3800"] {
+            let refused = plan(invalid).normalise();
+            assert!(matches!(refused, Err(Rejection::InvalidConfig { .. })), "{invalid}");
         }
     }
 

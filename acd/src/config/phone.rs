@@ -70,7 +70,7 @@ pub struct Phone {
 
 impl Phone {
     /// Returns whether this is a public network number rather than a PBX extension.
-    pub(crate) fn is_outside(&self) -> bool {
+    pub(crate) fn is_external(&self) -> bool {
         self.name.as_str().starts_with('+')
     }
 }
@@ -81,8 +81,8 @@ mod tests {
 
     #[test]
     fn number_allows_only_digits() {
-        for good in ["112", "+380441234567", "0441234567", &"7".repeat(32)] {
-            assert_eq!(PhoneNumber::new(good).map(|number| number.as_str() == good), Ok(true));
+        for valid in ["112", "+380441234567", "0441234567", &"7".repeat(32)] {
+            assert_eq!(PhoneNumber::new(valid).map(|number| number.as_str() == valid), Ok(true));
         }
         for bad in ["", "+", "1", "*72", "201#", "+38 044", "anna", "++38", &"7".repeat(33)] {
             assert!(PhoneNumber::new(bad).is_err(), "{bad}");
@@ -91,8 +91,12 @@ mod tests {
 
     #[test]
     fn phone_name_must_be_dialable() {
-        for good in ["201", "+380441234567", "Anna.Desk_1-a", "*45#", &"7".repeat(64)] {
-            assert_eq!(PhoneName::new(good).map(|name| name.as_str() == good), Ok(true), "{good}");
+        for valid in ["201", "+380441234567", "Anna.Desk_1-a", "*45#", &"7".repeat(64)] {
+            assert_eq!(
+                PhoneName::new(valid).map(|name| name.as_str() == valid),
+                Ok(true),
+                "{valid}"
+            );
         }
         for bad in ["", "2 01", "anna@kyiv", "PJSIP/201", "201&202", "анна", &"7".repeat(65)] {
             assert_eq!(

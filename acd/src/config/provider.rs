@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::agent::{limit, unique};
+use super::agent::{check_unique, limit};
 use crate::digest::Digest;
 use crate::limits;
 use crate::rejection::Rejection;
@@ -68,7 +68,7 @@ impl Provider {
             });
         }
         self.roles.sort_by(|a, b| a.group.cmp(&b.group));
-        unique("group", self.roles.iter().map(|of| of.group.as_str()))?;
+        check_unique("group", self.roles.iter().map(|of| of.group.as_str()))?;
         let mut names = 0;
         for of in &mut self.roles {
             let Some(scope) = of.scope.take() else { continue };
@@ -81,7 +81,7 @@ impl Provider {
                     what: "admins and gateways have no limits",
                 });
             }
-            names += scope.names();
+            names += scope.entry_count();
             of.scope = Some(scope);
         }
         limit("names in the limits of groups", names, limits::GROUP_NAMES_MAX)?;
@@ -101,10 +101,11 @@ impl Provider {
 
     /// Returns the per-group scopes of a member of `groups`. A role that any of the groups grants
     /// without a scope is unrestricted.
+    #[doc(alias = "scopes_of")]
     pub fn limits_of(&self, groups: &[&str]) -> Vec<RoleLimit> {
         let is_theirs = |of: &&GroupRoles| groups.contains(&of.group.as_str());
-        let theirs: Vec<_> = self.roles.iter().filter(is_theirs).collect();
-        let free = theirs.iter().filter(|of| of.scope.is_none()).flat_map(|of| of.roles.iter());
+        let matching: Vec<_> = self.roles.iter().filter(is_theirs).collect();
+        let free = matching.iter().filter(|of| of.scope.is_none()).flat_map(|of| of.roles.iter());
         let free = free.fold(Roles::NONE, Roles::with);
         let limit_of = |of: &GroupRoles| {
             let limited = of.roles.iter().filter(|role| !free.contains(*role));
@@ -112,7 +113,7 @@ impl Provider {
             let scope = of.scope.clone().filter(|_| !roles.is_empty())?;
             Some(RoleLimit { roles, scope })
         };
-        theirs.into_iter().filter_map(limit_of).collect()
+        matching.into_iter().filter_map(limit_of).collect()
     }
 
     /// Returns the provider's contribution to the state hash.
@@ -169,12 +170,12 @@ mod tests {
 
     #[test]
     fn user_has_roles_of_all_groups() {
-        let known = provider(&[("noc", &[Role::Operator]), ("leads", &[Role::Supervisor])]);
-        let known = known.normalise().unwrap();
-        assert_eq!(known.roles[0].group, label("leads"), "roles are sorted by group");
+        let configured = provider(&[("noc", &[Role::Operator]), ("leads", &[Role::Supervisor])]);
+        let configured = configured.normalise().unwrap();
+        assert_eq!(configured.roles[0].group, label("leads"), "roles are sorted by group");
         let both = Roles::of(&[Role::Supervisor, Role::Operator]);
-        assert_eq!(known.roles_of(["noc", "canteen", "leads"]), both);
-        assert_eq!(known.roles_of(["Leads"]), Roles::NONE);
+        assert_eq!(configured.roles_of(["noc", "canteen", "leads"]), both);
+        assert_eq!(configured.roles_of(["Leads"]), Roles::NONE);
     }
 
     fn sites(ids: &[&str]) -> Scope {
@@ -183,7 +184,7 @@ mod tests {
     }
 
     /// Returns a provider with scopes for some of its groups.
-    fn limited(roles: &[(&str, &[Role])], limits: &[Option<Scope>]) -> Provider {
+    fn scoped_provider(roles: &[(&str, &[Role])], limits: &[Option<Scope>]) -> Provider {
         let mut provider = provider(roles);
         for (of, scope) in provider.roles.iter_mut().zip(limits) {
             of.scope = scope.clone();
@@ -199,30 +200,33 @@ mod tests {
             ("staff", &[Role::Viewer]),
         ];
         let limits = [Some(sites(&["kyiv"])), Some(sites(&["lviv"])), Some(Scope::default())];
-        let known = limited(&groups, &limits).normalise().unwrap();
+        let configured = scoped_provider(&groups, &limits).normalise().unwrap();
         let of =
             |roles: &[Role], site| RoleLimit { roles: Roles::of(roles), scope: sites(&[site]) };
-        assert_eq!(known.limits_of(&["kyiv"]), [of(&[Role::Viewer, Role::Supervisor], "kyiv")]);
+        assert_eq!(
+            configured.limits_of(&["kyiv"]),
+            [of(&[Role::Viewer, Role::Supervisor], "kyiv")]
+        );
         let both = [of(&[Role::Viewer, Role::Supervisor], "kyiv"), of(&[Role::Supervisor], "lviv")];
-        assert_eq!(known.limits_of(&["lviv", "canteen", "kyiv"]), both);
-        assert_eq!(known.limits_of(&["kyiv", "staff"]), [of(&[Role::Supervisor], "kyiv")]);
-        assert!(known.limits_of(&["staff"]).is_empty());
+        assert_eq!(configured.limits_of(&["lviv", "canteen", "kyiv"]), both);
+        assert_eq!(configured.limits_of(&["kyiv", "staff"]), [of(&[Role::Supervisor], "kyiv")]);
+        assert!(configured.limits_of(&["staff"]).is_empty());
     }
 
     #[test]
     fn group_scopes_are_validated_and_bounded() {
         const VIEWER: &[Role] = &[Role::Viewer];
-        let admins = limited(&[("x", &[Role::Admin])], &[Some(sites(&["kyiv"]))]);
+        let admins = scoped_provider(&[("x", &[Role::Admin])], &[Some(sites(&["kyiv"]))]);
         assert_eq!(admins.normalise().unwrap_err().code(), "invalid-config");
-        let twice = limited(&[("x", VIEWER)], &[Some(sites(&["kyiv", "kyiv"]))]);
+        let twice = scoped_provider(&[("x", VIEWER)], &[Some(sites(&["kyiv", "kyiv"]))]);
         assert_eq!(twice.normalise().unwrap_err().code(), "named-twice");
         let ids: Vec<_> = (0..limits::SCOPE_NAMES_MAX).map(|n| format!("site-{n}")).collect();
         let all = sites(&ids.iter().map(String::as_str).collect::<Vec<_>>());
         let names: Vec<_> = (0..8).map(|n| format!("group-{n}")).collect();
         let groups: Vec<_> = names.iter().map(|name| (name.as_str(), VIEWER)).collect();
         let scopes = vec![Some(all); groups.len()];
-        assert!(limited(&groups[1..], &scopes).normalise().is_ok());
-        let refused = limited(&groups, &scopes).normalise().unwrap_err();
+        assert!(scoped_provider(&groups[1..], &scopes).normalise().is_ok());
+        let refused = scoped_provider(&groups, &scopes).normalise().unwrap_err();
         assert_eq!(refused.code(), "limit-reached");
     }
 

@@ -2,7 +2,7 @@
 
 use alloc::{sync::Arc, vec::Vec};
 
-use super::agent::{SkillLevel, in_range, limit, unique};
+use super::agent::{SkillLevel, check_unique, in_range, limit};
 use crate::channel::Channels;
 use crate::ids::{CalendarId, QueueId, SiteId, SkillId};
 use crate::limits;
@@ -343,8 +343,8 @@ impl QueueConfig {
             step.extra_queues.sort();
             limit("sites of a step", step.sites.len(), limits::STEP_LIST_MAX)?;
             limit("extra queues of a step", step.extra_queues.len(), limits::STEP_LIST_MAX)?;
-            unique("site", step.sites.iter().map(SiteId::as_str))?;
-            unique("queue", step.extra_queues.iter().map(QueueId::as_str))?;
+            check_unique("site", step.sites.iter().map(SiteId::as_str))?;
+            check_unique("queue", step.extra_queues.iter().map(QueueId::as_str))?;
         }
         Ok(())
     }
@@ -356,7 +356,7 @@ impl QueueConfig {
             SitePolicy::Shares(shares) => {
                 shares.sort();
                 limit("site shares", shares.len(), limits::SITES_MAX)?;
-                unique("site", shares.iter().map(|(id, _)| id.as_str()))?;
+                check_unique("site", shares.iter().map(|(id, _)| id.as_str()))?;
                 if shares.is_empty() || shares.iter().any(|(_, s)| *s == 0 || *s > 1_000) {
                     return Err(Rejection::InvalidConfig {
                         what: "a site's share is 1 to 1,000, and there is at least one",
@@ -382,7 +382,7 @@ pub(crate) fn normalise_requirements(list: Requirements) -> Result<Requirements,
     }
     let mut sorted = list.to_vec();
     sorted.sort();
-    unique("skill", sorted.iter().map(|r| r.skill.as_str()))?;
+    check_unique("skill", sorted.iter().map(|r| r.skill.as_str()))?;
     Ok(Requirements::from(sorted))
 }
 

@@ -20,10 +20,15 @@ impl Retention {
     /// Checks limits.
     pub fn normalise(self) -> Result<Self, Rejection> {
         let (min, max) = (Millis::days(1), limits::RECORDS_KEPT_MAX);
-        for kept in [self.contacts, self.audit, self.counters].into_iter().flatten() {
-            if !(min..=max).contains(&kept) {
+        for period in [self.contacts, self.audit, self.counters].into_iter().flatten() {
+            if !(min..=max).contains(&period) {
                 let what = "ms to keep records";
-                return Err(Rejection::OutOfRange { what, value: kept.0, min: min.0, max: max.0 });
+                return Err(Rejection::OutOfRange {
+                    what,
+                    value: period.0,
+                    min: min.0,
+                    max: max.0,
+                });
             }
         }
         // Missing interval statistics would be recomputed from contact records.

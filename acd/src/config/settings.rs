@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::agent::{limit, unique};
+use super::agent::{check_unique, limit};
 use super::queue::check_deadline;
 use crate::limits;
 use crate::rejection::Rejection;
@@ -69,8 +69,8 @@ impl Settings {
             return self.day_starts.is_empty() && other.day_starts.is_empty();
         };
         let until = last.min(other_last);
-        let is_told = |start: &&LogTime| now < **start && *start <= until;
-        self.day_starts.iter().filter(is_told).eq(other.day_starts.iter().filter(is_told))
+        let is_included = |start: &&LogTime| now < **start && *start <= until;
+        self.day_starts.iter().filter(is_included).eq(other.day_starts.iter().filter(is_included))
     }
 
     /// Returns the end of the listed days if later, 24-hour days would drift because the time zone
@@ -121,7 +121,7 @@ pub fn normalise_customer_attributes(attributes: Vec<Label>) -> Result<Vec<Label
         return Err(Rejection::InvalidConfig { what });
     }
     names.sort_unstable();
-    unique("attribute", names.into_iter())?;
+    check_unique("attribute", names.into_iter())?;
     Ok(attributes)
 }
 

@@ -4,9 +4,9 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::{
-    AgentConfig, AgentOptions, Calendar, CalendarOptions, CallbackRules, CardRules, Choice,
-    ChoiceOptions, Phone, PrincipalOptions, Provider, QueueConfig, QueueOptions, RecordingRules,
-    Retention, Settings, SettingsOptions, SiteConfig, SiteOptions, SkillOptions,
+    AgentConfig, AgentOptions, Calendar, CalendarOptions, CallbackRules, ChoiceOptions, CodeConfig,
+    Phone, PrincipalOptions, Provider, QueueConfig, QueueOptions, RecordingRules, Retention,
+    ScreenPopRules, Settings, SettingsOptions, SiteConfig, SiteOptions, SkillOptions,
 };
 use crate::ids::{PrincipalId, SiteId, SkillId, TeamId};
 use crate::roles::Roles;
@@ -62,6 +62,7 @@ objects! {
 
 /// A site with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "SiteSpec")]
 pub struct WholeSite {
     /// The base configuration.
     pub config: SiteConfig,
@@ -71,6 +72,7 @@ pub struct WholeSite {
 
 /// A skill with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "SkillSpec")]
 pub struct WholeSkill {
     /// Id that agents and queues refer to.
     pub id: SkillId,
@@ -82,15 +84,17 @@ pub struct WholeSkill {
 
 /// A reason or disposition code with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "CodeSpec")]
 pub struct WholeChoice {
     /// The base configuration.
-    pub config: Choice,
+    pub config: CodeConfig,
     /// Fields added since feature level 4.
     pub options: ChoiceOptions,
 }
 
 /// A calendar with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "CalendarSpec")]
 pub struct WholeCalendar {
     /// The opening hours.
     pub config: Calendar,
@@ -102,6 +106,7 @@ pub struct WholeCalendar {
 
 /// A queue with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "QueueSpec")]
 pub struct WholeQueue {
     /// The base configuration.
     pub config: QueueConfig,
@@ -110,13 +115,14 @@ pub struct WholeQueue {
     /// The recording rules, or `None` to disable recording.
     pub recording: Option<RecordingRules>,
     /// The screen pop and CRM lookup. Only admins may set a different CRM.
-    pub card: CardRules,
+    pub card: ScreenPopRules,
     /// Fields added since feature level 4.
     pub options: QueueOptions,
 }
 
 /// A roster entry with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "AgentSpec")]
 pub struct WholeAgent {
     /// The base configuration.
     pub config: AgentConfig,
@@ -130,6 +136,7 @@ pub struct WholeAgent {
 
 /// A principal with all its manually assigned fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "PrincipalSpec")]
 pub struct WholePrincipal {
     /// The user or machine.
     pub id: PrincipalId,
@@ -145,6 +152,7 @@ pub struct WholePrincipal {
 
 /// The settings of the centre with all their fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[doc(alias = "SettingsSpec")]
 pub struct WholeSettings {
     /// The base settings.
     pub config: Settings,
@@ -167,9 +175,9 @@ impl From<SiteConfig> for WholeSite {
     }
 }
 
-impl From<Choice> for WholeChoice {
+impl From<CodeConfig> for WholeChoice {
     /// Uses the defaults for all other fields.
-    fn from(config: Choice) -> Self {
+    fn from(config: CodeConfig) -> Self {
         Self { config, options: ChoiceOptions::default() }
     }
 }
@@ -177,8 +185,14 @@ impl From<Choice> for WholeChoice {
 impl From<QueueConfig> for WholeQueue {
     /// Uses the defaults for all other fields.
     fn from(config: QueueConfig) -> Self {
-        let (callbacks, card) = (CallbackRules::default(), CardRules::default());
-        Self { config, callbacks, recording: None, card, options: QueueOptions::default() }
+        let (callbacks, screen_pop) = (CallbackRules::default(), ScreenPopRules::default());
+        Self {
+            config,
+            callbacks,
+            recording: None,
+            card: screen_pop,
+            options: QueueOptions::default(),
+        }
     }
 }
 

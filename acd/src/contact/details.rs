@@ -26,7 +26,7 @@ pub struct Details {
     pub callback: Option<Callback>,
     /// The parts of agents who transferred the contact, in order. At most
     /// [`limits::TRANSFERS_PER_CONTACT_MAX`].
-    pub earlier: Vec<Earlier>,
+    pub earlier: Vec<ContactSegment>,
     /// Whether the agent is muted.
     pub muted: bool,
     /// For a consultation, whether the colleague is in conference with the customer.
@@ -55,7 +55,7 @@ impl Details {
     }
 
     /// Returns a transferring agent's part in the contact, creating it if needed.
-    pub(crate) fn earlier_mut(&mut self, token: OfferToken) -> &mut Earlier {
+    pub(crate) fn segment_mut(&mut self, token: OfferToken) -> &mut ContactSegment {
         // Tokens increase monotonically.
         let mut at = self.earlier.partition_point(|earlier| earlier.token < token);
         if self.earlier.get(at).is_none_or(|earlier| earlier.token != token) {
@@ -65,14 +65,16 @@ impl Details {
             }
             let (disposition, resolved, notes) = (None, None, None);
             let wrap_up = Millis::ZERO;
-            self.earlier.insert(at, Earlier { token, disposition, resolved, wrap_up, notes });
+            self.earlier
+                .insert(at, ContactSegment { token, disposition, resolved, wrap_up, notes });
         }
         &mut self.earlier[at]
     }
 
     /// Merges the first two agents' parts to make room for another.
     fn merge_oldest_parts(&mut self) {
-        let Earlier { token: _, disposition, resolved, wrap_up, notes } = self.earlier.remove(0);
+        let ContactSegment { token: _, disposition, resolved, wrap_up, notes } =
+            self.earlier.remove(0);
         if let Some(notes) = notes {
             self.notes = Some(self.notes.take().unwrap_or_default().and(&notes));
         }
@@ -122,7 +124,7 @@ impl Details {
             out.u8(u8::from(*had_called)).u8(u8::from(*held)).u8(*attempts);
             out.u8(u8::from(*on_the_line)).u8(u8::from(*hung_up)).u64(called_until.0);
         }
-        for Earlier { token, disposition, resolved, wrap_up, notes } in earlier {
+        for ContactSegment { token, disposition, resolved, wrap_up, notes } in earlier {
             out.u64(token.0).u64(wrap_up.0);
             out.option(notes.as_ref(), |out, notes| {
                 out.str(notes.as_str());
@@ -157,7 +159,7 @@ impl Details {
 
 /// The part that a transferring agent had in a contact.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Earlier {
+pub struct ContactSegment {
     /// The token of this agent's offer.
     pub token: OfferToken,
     /// The disposition code set by this agent.

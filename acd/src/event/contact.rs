@@ -3,7 +3,7 @@
 use alloc::boxed::Box;
 
 use crate::channel::Channel;
-use crate::command::{ListenerPhone, Overhearing};
+use crate::command::{ListenerPhone, MonitorMode};
 use crate::config::{Grade, Phone, PhoneNumber, Priority, Strategy};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, SiteId};
 use crate::record::ContactRecord;
@@ -13,6 +13,7 @@ use crate::time::{AttendedTime, LogTime, Millis};
 /// Why an offer went to a particular site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
+#[doc(alias = "SiteSelectionReason")]
 pub enum SiteChoice {
     /// All sites were equal.
     Any = 0,
@@ -277,7 +278,7 @@ pub enum ContactEvent {
         /// The supervisor's phone.
         phone: Phone,
         /// How the supervisor takes part.
-        how: Overhearing,
+        how: MonitorMode,
     },
     /// A conference of the customer, the agent and a colleague started.
     ConferenceStarted {

@@ -3,9 +3,9 @@
 use alloc::{collections::BTreeMap, vec::Vec};
 
 use super::fit::{Demand, DemandKey, Fit};
-use super::numbered::ClassSlab;
+use super::slab::ClassSlab;
 use super::supply::Lane;
-use crate::bits::{DenseBits, Members, Tiers};
+use crate::bits::{DenseBits, TierMembers, TieredBits};
 use crate::channel::{Media, Medium};
 use crate::config::Grade;
 use crate::contact::{Contact, QueuePosition};
@@ -22,7 +22,7 @@ pub(super) struct DemandClass {
     /// The waiting contacts, in queue order.
     pub(super) waiting: BTreeMap<QueuePosition, Slot<Contact>>,
     /// The eligible supply classes, best fit first.
-    pub(super) tiers: Tiers<Fit>,
+    pub(super) tiers: TieredBits<Fit>,
 }
 
 impl DemandClass {
@@ -32,7 +32,7 @@ impl DemandClass {
 }
 
 /// Sentinel position for an empty class. Sorts after every real position.
-const NOBODY: QueuePosition = QueuePosition { effective: i64::MAX, seq: Seq(u64::MAX) };
+const EMPTY_HEAD: QueuePosition = QueuePosition { effective: i64::MAX, seq: Seq(u64::MAX) };
 
 /// All demand classes.
 #[derive(Clone, Default)]
@@ -41,7 +41,7 @@ pub(super) struct DemandClasses {
     /// The class of each contact, by slot.
     at: Vec<Option<u32>>,
     heads: Vec<QueuePosition>,
-    filled: [DenseBits; Medium::COUNT],
+    non_empty: [DenseBits; Medium::COUNT],
     /// Number of non-empty classes.
     pub(super) occupied: usize,
 }
@@ -58,11 +58,11 @@ impl DemandClasses {
     /// Adds a class. The caller must link it to supply classes.
     pub(super) fn add(&mut self, key: DemandKey, demand: Demand) -> u32 {
         let lane = Lane::new(key.channel.medium(), demand.strategy);
-        let (waiting, tiers) = (BTreeMap::new(), Tiers::default());
+        let (waiting, tiers) = (BTreeMap::new(), TieredBits::default());
         let class = DemandClass { key, demand, lane, waiting, tiers };
         let (number, is_new) = self.classes.add(class);
         if is_new {
-            self.heads.push(NOBODY);
+            self.heads.push(EMPTY_HEAD);
         }
         number
     }
@@ -115,30 +115,30 @@ impl DemandClasses {
         let class = self.class(number);
         let medium = class.medium();
         let head = class.waiting.first_key_value().map(|(place, _)| *place);
-        self.heads[number as usize] = head.unwrap_or(NOBODY);
-        self.filled[medium.index()].set(number, head.is_some());
+        self.heads[number as usize] = head.unwrap_or(EMPTY_HEAD);
+        self.non_empty[medium.index()].set(number, head.is_some());
     }
 
     /// Returns the class among `classes` with the earliest waiting contact in `media`, and that
     /// contact's position.
     pub(super) fn first(
         &self,
-        classes: Members<'_, Grade>,
+        classes: TierMembers<'_, Grade>,
         media: Media,
     ) -> Option<(u32, QueuePosition)> {
-        let of_medium = |m: Medium| classes.least(&self.filled[m.index()], &self.heads);
+        let of_medium = |m: Medium| classes.min_common(&self.non_empty[m.index()], &self.heads);
         media.iter().filter_map(of_medium).min_by_key(|(_, place)| *place)
     }
 
     /// Iterates over the non-empty `classes` in `media`, each with its first position.
     pub(super) fn heads<'a>(
         &'a self,
-        classes: Members<'a, Grade>,
+        classes: TierMembers<'a, Grade>,
         media: Media,
     ) -> impl Iterator<Item = (u32, QueuePosition)> + 'a {
         media.iter().flat_map(move |medium| {
-            let filled = &self.filled[medium.index()];
-            classes.and(filled).map(|number| (number, self.heads[number as usize]))
+            let filled = &self.non_empty[medium.index()];
+            classes.intersection(filled).map(|number| (number, self.heads[number as usize]))
         })
     }
 }

@@ -42,9 +42,9 @@ impl SupplyKey {
     ) -> Self {
         let served = agent.queues().iter();
         let served = served.filter_map(|a| Some((queues.slot_of(a.queue.as_str())?, a.grade)));
-        let has = agent.skills().iter();
-        let has = has.filter_map(|(id, level)| Some((skills.slot_of(id.as_str())?, *level)));
-        let (mut queues, mut skills): (Vec<_>, Vec<_>) = (served.collect(), has.collect());
+        let held = agent.skills().iter();
+        let held = held.filter_map(|(id, level)| Some((skills.slot_of(id.as_str())?, *level)));
+        let (mut queues, mut skills): (Vec<_>, Vec<_>) = (served.collect(), held.collect());
         queues.sort_unstable();
         skills.sort_unstable();
         Self { site, local_only, queues, skills, capacity: *agent.capacity() }
@@ -53,14 +53,14 @@ impl SupplyKey {
 
 /// The sites to which a contact in a local-first queue may go.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Scope {
+pub(crate) struct SiteScope {
     /// The contact's own site.
-    pub(crate) own: Slot<Site>,
+    pub(crate) own_site: Slot<Site>,
     /// Whether the contact may go to other sites.
     pub(crate) spilled: bool,
 }
 
-impl Scope {
+impl SiteScope {
     /// Returns the scope if `queue` is local-first. Other queues ignore the contact's site.
     pub(crate) fn in_queue(self, queue: &Queue) -> Option<Self> {
         matches!(queue.config.site_policy, SitePolicy::LocalFirst { .. }).then_some(self)
@@ -77,9 +77,9 @@ pub(crate) struct DemandKey {
     /// Skills that the contacts themselves require.
     pub(crate) requirements: Requirements,
     /// The site scope, in a local-first queue.
-    pub(crate) scope: Option<Scope>,
+    pub(crate) scope: Option<SiteScope>,
     /// Sites whose phones are unreachable from the contacts' own site.
-    pub(crate) cut_off: Vec<SiteId>,
+    pub(crate) unreachable_sites: Vec<SiteId>,
     /// The contacts' own site, if its agents are restricted to local contacts.
     pub(crate) returning: Option<Slot<Site>>,
 }
@@ -88,17 +88,17 @@ impl DemandKey {
     /// Builds the key of a contact's current demand. `own` is the site of its media.
     pub(crate) fn of(contact: &Contact, queue: &Queue, own: &Site, level: u32) -> Self {
         let Contact { queue: slot, channel, step, site, spilled, .. } = *contact;
-        let scope = Scope { own: site, spilled }.in_queue(queue);
+        let scope = SiteScope { own_site: site, spilled }.in_queue(queue);
         let requirements = contact.requirements.clone();
-        let cut_off = own.unreachable_sites();
+        let unreachable_sites = own.unreachable_sites();
         let returning = own.is_local_only(level).then_some(site);
-        Self { queue: slot, channel, step, requirements, scope, cut_off, returning }
+        Self { queue: slot, channel, step, requirements, scope, unreachable_sites, returning }
     }
 }
 
 /// A routing step with its ids resolved to slots.
 #[derive(Clone)]
-struct Ring {
+struct ResolvedStep {
     skills: Vec<(Slot<Skill>, SkillLevel)>,
     /// The eligible sites. Empty means all.
     sites: Vec<Slot<Site>>,
@@ -110,11 +110,11 @@ struct Ring {
 pub(crate) struct Demand {
     queue: Slot<Queue>,
     /// The steps up to and including the current one.
-    rings: Vec<Ring>,
+    steps: Vec<ResolvedStep>,
     /// Requirements of the contacts themselves.
     own_skills: Vec<(Slot<Skill>, SkillLevel)>,
-    scope: Option<Scope>,
-    cut_off: Vec<Slot<Site>>,
+    scope: Option<SiteScope>,
+    unreachable_sites: Vec<Slot<Site>>,
     returning: Option<Slot<Site>>,
     pub(crate) strategy: Strategy,
     /// Whether the site is chosen at offer time (shares or free capacity).
@@ -167,10 +167,10 @@ impl Demand {
         let resolve = |list: &Requirements| -> Option<Vec<_>> {
             list.iter().map(|r| Some((skills.slot_of(r.skill.as_str())?, r.level))).collect()
         };
-        let ring = |step: &crate::config::Step| -> Option<Ring> {
+        let ring = |step: &crate::config::Step| -> Option<ResolvedStep> {
             let found = step.sites.iter().map(|id| sites.slot_of(id.as_str()));
             let extra = step.extra_queues.iter().map(|id| queues.slot_of(id.as_str()));
-            Some(Ring {
+            Some(ResolvedStep {
                 skills: resolve(&step.skills)?,
                 sites: found.collect::<Option<_>>()?,
                 extra_queues: extra.collect::<Option<_>>()?,
@@ -178,17 +178,21 @@ impl Demand {
         };
         let reached = &config.steps[..=usize::from(key.step)];
         let own_skills = resolve(&key.requirements);
-        let rings = reached.iter().map(ring).collect::<Option<Vec<_>>>();
-        let (own_skills, rings) = match (own_skills, rings) {
-            (Some(own), Some(rings)) => (own, rings),
+        let steps = reached.iter().map(ring).collect::<Option<Vec<_>>>();
+        let (own_skills, steps) = match (own_skills, steps) {
+            (Some(own), Some(steps)) => (own, steps),
             _ => (Vec::new(), Vec::new()),
         };
         Self {
             queue: key.queue,
-            rings,
+            steps,
             own_skills,
             scope: key.scope,
-            cut_off: key.cut_off.iter().filter_map(|id| sites.slot_of(id.as_str())).collect(),
+            unreachable_sites: key
+                .unreachable_sites
+                .iter()
+                .filter_map(|id| sites.slot_of(id.as_str()))
+                .collect(),
             returning: key.returning,
             strategy: config.strategy,
             chooses_site: matches!(
@@ -202,33 +206,33 @@ impl Demand {
     pub(crate) fn fit(&self, supply: &SupplyKey) -> Option<Fit> {
         let remote = self.remote(supply)?;
         let own_sum = match_skills(&self.own_skills, supply).ok()?;
-        let fits = |(step, ring): (usize, &Ring)| {
-            let (grade, sum) = self.fits_ring(ring, supply).ok()?;
+        let fits = |(step, ring): (usize, &ResolvedStep)| {
+            let (grade, sum) = self.fit_step(ring, supply).ok()?;
             let skill_deficit = match self.strategy {
                 Strategy::MostSkilled => SKILL_SUM_MAX.saturating_sub(own_sum + sum),
                 _ => 0,
             };
             Some(Fit { step: step as u8, grade, remote, skill_deficit })
         };
-        self.rings.iter().enumerate().find_map(fits)
+        self.steps.iter().enumerate().find_map(fits)
     }
 
     /// Returns why a supply class is ineligible at the latest step, or `None` if it fits.
-    pub(crate) fn misfit(&self, supply: &SupplyKey) -> Option<Ineligibility> {
+    pub(crate) fn ineligibility(&self, supply: &SupplyKey) -> Option<Ineligibility> {
         if self.fit(supply).is_some() {
             return None;
         }
         if self.is_foreign_to(supply) {
             return Some(Ineligibility::LocalOnly);
         }
-        if self.cut_off.contains(&supply.site) {
+        if self.unreachable_sites.contains(&supply.site) {
             return Some(Ineligibility::Unreachable(supply.site));
         }
         if self.remote(supply).is_none() {
             return Some(Ineligibility::Site);
         }
         let own = match_skills(&self.own_skills, supply);
-        let ring = self.rings.last().map(|ring| self.fits_ring(ring, supply));
+        let ring = self.steps.last().map(|ring| self.fit_step(ring, supply));
         match (ring, own) {
             (Some(Err(misfit @ (Ineligibility::Site | Ineligibility::Queue))), _) => Some(misfit),
             (_, Err(skill)) => Some(Ineligibility::Skill(skill)),
@@ -246,17 +250,21 @@ impl Demand {
     /// Returns 1 if the agents are remote to a local-first contact, 0 otherwise, or `None` if their
     /// site is not allowed now.
     fn remote(&self, supply: &SupplyKey) -> Option<u8> {
-        if self.is_foreign_to(supply) || self.cut_off.contains(&supply.site) {
+        if self.is_foreign_to(supply) || self.unreachable_sites.contains(&supply.site) {
             return None;
         }
         match self.scope {
-            Some(scope) if scope.own != supply.site => scope.spilled.then_some(1),
+            Some(scope) if scope.own_site != supply.site => scope.spilled.then_some(1),
             _ => Some(0),
         }
     }
 
     /// Evaluates one step, returning the grade and the sum of levels in the required skills.
-    fn fits_ring(&self, ring: &Ring, supply: &SupplyKey) -> Result<(Grade, u16), Ineligibility> {
+    fn fit_step(
+        &self,
+        ring: &ResolvedStep,
+        supply: &SupplyKey,
+    ) -> Result<(Grade, u16), Ineligibility> {
         if !ring.sites.is_empty() && !ring.sites.contains(&supply.site) {
             return Err(Ineligibility::Site);
         }
@@ -278,7 +286,7 @@ fn match_skills(
 ) -> Result<u16, Slot<Skill>> {
     needed.iter().try_fold(0u16, |sum, (skill, least)| {
         let at = supply.skills.binary_search_by_key(skill, |(s, _)| *s).map_err(|_| *skill)?;
-        let has = supply.skills[at].1;
-        if has >= *least { Ok(sum + u16::from(has.get())) } else { Err(*skill) }
+        let held = supply.skills[at].1;
+        if held >= *least { Ok(sum + u16::from(held.get())) } else { Err(*skill) }
     })
 }

@@ -20,8 +20,8 @@
 
 mod demand;
 pub(crate) mod fit;
-mod numbered;
 mod select;
+mod slab;
 mod supply;
 
 use alloc::collections::{BTreeMap, VecDeque};
@@ -42,8 +42,8 @@ use crate::table::{Slot, Table};
 use crate::time::LogTime;
 use demand::DemandClasses;
 use fit::{Demand, DemandKey, Fit, SupplyKey};
-pub(crate) use select::{Choice, SiteSelectionState, named};
-pub(crate) use supply::Standing;
+pub(crate) use select::{AgentSelection, SiteSelectionState, named};
+pub(crate) use supply::Availability;
 use supply::SupplyClasses;
 
 /// The part of the state that matching reads in addition to its classes.
@@ -88,7 +88,7 @@ struct EmptyClasses {
 impl EmptyClasses {
     /// Records an empty class. If there are too many, returns the oldest as a candidate for
     /// retirement.
-    fn note(&mut self, number: u32) -> Option<u32> {
+    fn record(&mut self, number: u32) -> Option<u32> {
         let index = number as usize;
         if self.listed.len() <= index {
             self.listed.resize(index + 1, false);
@@ -148,17 +148,21 @@ impl Matcher {
     pub(crate) fn declassify(&mut self, agent: Slot<Agent>) {
         if let Some(left) = self.supply.leave(agent)
             && self.supply.class(left).members.is_empty()
-            && let Some(candidate) = self.empty_supply.note(left)
+            && let Some(candidate) = self.empty_supply.record(left)
         {
             self.retire_supply(candidate);
         }
     }
 
     /// Updates an agent's open media and rank. Returns whether any medium is newly open.
-    pub(crate) fn stand(&mut self, agent: Slot<Agent>, standing: Standing) -> bool {
-        let before = self.supply.standing(agent).media;
-        self.supply.stand(agent, standing);
-        standing.media.0 & !before.0 != 0
+    pub(crate) fn set_availability(
+        &mut self,
+        agent: Slot<Agent>,
+        availability: Availability,
+    ) -> bool {
+        let before = self.supply.availability(agent).media;
+        self.supply.set_availability(agent, availability);
+        availability.media.0 & !before.0 != 0
     }
 
     fn add_supply(&mut self, key: SupplyKey) -> u32 {
@@ -187,7 +191,7 @@ impl Matcher {
         let class = self.demands.class_mut(demand);
         class.tiers.insert(fit, supply);
         let (lane, chooses_site) = (class.lane, class.demand.chooses_site);
-        self.supply.need(supply, lane);
+        self.supply.require_lane(supply, lane);
         if chooses_site {
             self.supply.ensure_counts(supply);
         }
@@ -228,7 +232,7 @@ impl Matcher {
     pub(crate) fn leave(&mut self, contact: Slot<Contact>, place: QueuePosition) {
         if let Some(left) = self.demands.leave(contact, place) {
             if self.demands.class(left).waiting.is_empty()
-                && let Some(candidate) = self.empty_demands.note(left)
+                && let Some(candidate) = self.empty_demands.record(left)
             {
                 self.retire_demand(candidate);
             }
@@ -244,8 +248,8 @@ impl Matcher {
 
     /// Looks up the class for `key`.
     fn demand_number(&self, key: &DemandKey) -> Option<u32> {
-        let is_it = |number: &u32| self.demands.class(*number).key == *key;
-        self.demand_numbers.find(hash_of(key), is_it).copied()
+        let is_match = |number: &u32| self.demands.class(*number).key == *key;
+        self.demand_numbers.find(hash_of(key), is_match).copied()
     }
 
     /// Returns whether any contact waits for this agent only.
@@ -334,8 +338,8 @@ impl Matcher {
     // -- Invariant checks -------------------------------------------------------------------------
 
     /// Returns an agent's last recorded availability and rank.
-    pub(crate) fn standing_of(&self, agent: Slot<Agent>) -> Standing {
-        self.supply.standing(agent)
+    pub(crate) fn availability_of(&self, agent: Slot<Agent>) -> Availability {
+        self.supply.availability(agent)
     }
 
     /// Returns the key of the agent's class, if any.

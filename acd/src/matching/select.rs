@@ -18,11 +18,11 @@ use crate::table::Slot;
 
 /// The agent selected for a contact, and the reasons.
 #[derive(Clone, Debug)]
-pub(crate) struct Choice {
+pub(crate) struct AgentSelection {
     pub(crate) agent: Slot<Agent>,
     pub(crate) reason: OfferReason,
     /// The site selection state to store in the queue.
-    pub(crate) site_memory: Option<SiteSelectionState>,
+    pub(crate) site_state: Option<SiteSelectionState>,
 }
 
 /// The state that a queue keeps between site selections.
@@ -34,9 +34,13 @@ pub(crate) enum SiteSelectionState {
 
 impl Matcher {
     /// Returns the best available agent for a waiting contact.
-    pub(crate) fn best_agent(&self, contact: Slot<Contact>, view: MatchView<'_>) -> Option<Choice> {
+    pub(crate) fn best_agent(
+        &self,
+        contact: Slot<Contact>,
+        view: MatchView<'_>,
+    ) -> Option<AgentSelection> {
         if let Some(agent) = self.waits_for(contact) {
-            return self.preferred_choice(agent, contact, view);
+            return self.select_preferred(agent, contact, view);
         }
         self.best_in_class(self.demands.class(self.demands.class_of(contact)?), contact, view)
     }
@@ -57,13 +61,17 @@ impl Matcher {
         class: &DemandClass,
         contact: Slot<Contact>,
         view: MatchView<'_>,
-    ) -> Option<Choice> {
+    ) -> Option<AgentSelection> {
         if class.demand.chooses_site {
             return self.choose_site_and_agent(class, contact, view);
         }
         let (fit, agent, key) = self.best_in_tiers(class, contact, view, None)?;
         let site = site_choice(class, fit);
-        Some(Choice { agent, reason: reason(&class.demand, fit, site, key), site_memory: None })
+        Some(AgentSelection {
+            agent,
+            reason: reason(&class.demand, fit, site, key),
+            site_state: None,
+        })
     }
 
     /// Returns the best contact for an available agent. The agent is not necessarily the best for
@@ -73,7 +81,7 @@ impl Matcher {
         agent: Slot<Agent>,
         view: MatchView<'_>,
     ) -> Option<Slot<Contact>> {
-        self.best_contact_in_media(agent, self.supply.standing(agent).media, view)
+        self.best_contact_in_media(agent, self.supply.availability(agent).media, view)
     }
 
     /// Returns the best contact in `media` for an agent.
@@ -129,16 +137,16 @@ impl Matcher {
     }
 
     /// Selects the contact's preferred agent if that agent is available now.
-    fn preferred_choice(
+    fn select_preferred(
         &self,
         agent: Slot<Agent>,
         contact: Slot<Contact>,
         view: MatchView<'_>,
-    ) -> Option<Choice> {
+    ) -> Option<AgentSelection> {
         let medium = view.contacts.get(contact).channel.medium();
-        let free = self.supply.standing(agent).media.contains(medium);
+        let free = self.supply.availability(agent).media.contains(medium);
         let reason = named(agent, contact, view);
-        free.then_some(Choice { agent, reason, site_memory: None })
+        free.then_some(AgentSelection { agent, reason, site_state: None })
     }
 
     fn excludes(&self, contact: Slot<Contact>, agent: Slot<Agent>, view: MatchView<'_>) -> bool {
@@ -162,9 +170,9 @@ impl Matcher {
         }
         for (fit, supplies) in class.tiers.iter() {
             let heads = self.supply.heads(supplies, class.lane);
-            let here =
+            let at_site =
                 heads.filter(|(n, _)| site.is_none_or(|s| self.supply.class(*n).key.site == s));
-            let allowed = here.filter_map(|(n, _)| {
+            let allowed = at_site.filter_map(|(n, _)| {
                 let mut free = self.supply.class(n).in_order(class.lane);
                 free.find(|(_, agent)| !picky || !self.excludes(contact, *agent, view))
             });
@@ -182,7 +190,7 @@ impl Matcher {
         class: &DemandClass,
         contact: Slot<Contact>,
         view: MatchView<'_>,
-    ) -> Option<Choice> {
+    ) -> Option<AgentSelection> {
         let (first, ..) = self.best_in_tiers(class, contact, view, None)?;
         let rank = (first.step, first.grade);
         let picky = view.contacts.get(contact).has_excluded_agents(view.now);
@@ -195,7 +203,7 @@ impl Matcher {
         for (_, supplies) in class.tiers.iter().filter(|(f, _)| (f.step, f.grade) == rank) {
             for (number, head) in self.supply.heads(supplies, class.lane) {
                 let supply = self.supply.class(number);
-                let (has, count) = if picky {
+                let (has_agents, count) = if picky {
                     let in_order = supply.in_order(class.lane);
                     let mut allowed =
                         in_order.filter(|(_, agent)| !self.excludes(contact, *agent, view));
@@ -207,13 +215,13 @@ impl Matcher {
                 };
                 // Free capacity counts only the least loaded agents overall, so that a loaded agent
                 // never precedes an equal, idle one.
-                if most_room && has > least {
+                if most_room && has_agents > least {
                     continue;
                 }
-                if most_room && has < least {
+                if most_room && has_agents < least {
                     free.clear();
                 }
-                least = least.min(has);
+                least = least.min(has_agents);
                 match free.iter_mut().find(|(site, _)| *site == supply.key.site) {
                     Some((_, sum)) => *sum += count,
                     None => free.push((supply.key.site, count)),
@@ -227,7 +235,7 @@ impl Matcher {
         let (at, memory, choice) = choose_site(queue, &candidates)?;
         let (fit, agent, key) = self.best_in_tiers(class, contact, view, Some(candidates[at].2))?;
         let reason = reason(&class.demand, fit, choice, key);
-        Some(Choice { agent, reason, site_memory: memory })
+        Some(AgentSelection { agent, reason, site_state: memory })
     }
 }
 
@@ -282,11 +290,11 @@ fn choose_site(
             let most = candidates.iter().map(|(_, free, _)| *free).max()?;
             let first_best = candidates.iter().position(|(_, free, _)| *free == most)?;
             let current = queue.current_site.as_ref();
-            let kept = candidates
+            let retained = candidates
                 .iter()
                 .position(|(site, ..)| current == Some(*site))
                 .filter(|at| most < candidates[*at].1.saturating_add((*hysteresis).max(1)));
-            let at = kept.unwrap_or(first_best);
+            let at = retained.unwrap_or(first_best);
             let memory = SiteSelectionState::Current(candidates[at].0.clone());
             Some((at, Some(memory), SiteChoice::FreeCapacity))
         }

@@ -7,9 +7,9 @@
 use alloc::{boxed::Box, collections::BTreeMap, vec::Vec};
 
 use super::fit::{Fit, SupplyKey};
-use super::numbered::ClassSlab;
+use super::slab::ClassSlab;
 use crate::agent::Agent;
-use crate::bits::{DenseBits, Members, Tiers};
+use crate::bits::{DenseBits, TierMembers, TieredBits};
 use crate::channel::{Media, Medium};
 use crate::config::{Grade, Strategy};
 use crate::table::Slot;
@@ -74,11 +74,11 @@ pub(super) fn load(key: LaneKey) -> u8 {
 type FreeAgents = BTreeMap<LaneKey, Slot<Agent>>;
 
 /// Sentinel key for an empty class. Larger than every real key.
-const NOBODY: LaneKey = LaneKey::MAX;
+const EMPTY_KEY: LaneKey = LaneKey::MAX;
 
 /// An agent's availability and rank, as known to the matcher.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Standing {
+pub(crate) struct Availability {
     /// Media in which the agent can take another contact now.
     pub(crate) media: Media,
     /// Number of current contacts and wrap-ups, or 0 if load is not considered.
@@ -91,7 +91,7 @@ pub(crate) struct Standing {
     pub(crate) last_offer: u64,
 }
 
-impl Standing {
+impl Availability {
     fn key(&self, lane: Lane) -> LaneKey {
         let (value, then) = match lane.index() % ORDERS {
             0 => (self.idle, 0),
@@ -111,7 +111,7 @@ pub(super) struct SupplyClass {
     /// All agents of the class, available or not, in no particular order.
     pub(super) members: Vec<Slot<Agent>>,
     /// One bit for each lane that a demand needs.
-    needed: u16,
+    needed_lanes: u16,
     /// Available agents by lane.
     free: [Option<Box<FreeAgents>>; LANES],
     /// Whether any demand needs `free_count`.
@@ -119,7 +119,7 @@ pub(super) struct SupplyClass {
     /// For each medium, the number of available agents by load.
     free_count: [Vec<u32>; Medium::COUNT],
     /// The demands that the class may take, best grade first.
-    pub(super) demands: Tiers<Grade>,
+    pub(super) demands: TieredBits<Grade>,
 }
 
 impl SupplyClass {
@@ -127,11 +127,11 @@ impl SupplyClass {
         Self {
             key,
             members: Vec::new(),
-            needed: 0,
+            needed_lanes: 0,
             free: [const { None }; LANES],
             is_counted: false,
             free_count: [const { Vec::new() }; Medium::COUNT],
-            demands: Tiers::default(),
+            demands: TieredBits::default(),
         }
     }
 
@@ -166,14 +166,14 @@ struct ClassMembership {
     class: u32,
     /// Index in the class's `members`.
     position: u32,
-    standing: Standing,
+    availability: Availability,
 }
 
 /// The heads of one lane, by class.
 #[derive(Clone, Default)]
 struct LaneHeads {
     keys: Vec<LaneKey>,
-    filled: DenseBits,
+    non_empty: DenseBits,
 }
 
 /// All supply classes.
@@ -199,7 +199,7 @@ impl SupplyClasses {
         let (number, is_new) = self.classes.add(SupplyClass::new(key));
         if is_new {
             for heads in &mut self.heads {
-                heads.keys.push(NOBODY);
+                heads.keys.push(EMPTY_KEY);
             }
         }
         number
@@ -223,8 +223,12 @@ impl SupplyClasses {
     }
 
     /// Returns an agent's last recorded availability and rank.
-    pub(super) fn standing(&self, agent: Slot<Agent>) -> Standing {
-        self.at.get(agent.index()).copied().flatten().map_or(Standing::default(), |m| m.standing)
+    pub(super) fn availability(&self, agent: Slot<Agent>) -> Availability {
+        self.at
+            .get(agent.index())
+            .copied()
+            .flatten()
+            .map_or(Availability::default(), |m| m.availability)
     }
 
     /// Adds an unclassified agent to `class`, with no open media yet.
@@ -237,12 +241,12 @@ impl SupplyClasses {
         members.push(agent);
         let position = members.len() as u32 - 1;
         self.at[agent.index()] =
-            Some(ClassMembership { class, position, standing: Standing::default() });
+            Some(ClassMembership { class, position, availability: Availability::default() });
     }
 
     /// Removes an agent and returns the class that it left.
     pub(super) fn leave(&mut self, agent: Slot<Agent>) -> Option<u32> {
-        self.stand(agent, Standing::default());
+        self.set_availability(agent, Availability::default());
         let membership = self.at.get_mut(agent.index())?.take()?;
         let members = &mut self.class_mut(membership.class).members;
         members.swap_remove(membership.position as usize);
@@ -255,30 +259,30 @@ impl SupplyClasses {
     }
 
     /// Updates an agent's availability and rank.
-    pub(super) fn stand(&mut self, agent: Slot<Agent>, standing: Standing) {
+    pub(super) fn set_availability(&mut self, agent: Slot<Agent>, availability: Availability) {
         let Some(Some(membership)) = self.at.get_mut(agent.index()) else {
             return;
         };
-        let before = membership.standing;
-        if before == standing {
+        let before = membership.availability;
+        if before == availability {
             return;
         }
-        membership.standing = standing;
+        membership.availability = availability;
         let number = membership.class;
         let class = self.class_mut(number);
         if class.is_counted {
             for medium in before.media.iter() {
                 *class.free_count_mut(medium, before.load) -= 1;
             }
-            for medium in standing.media.iter() {
-                *class.free_count_mut(medium, standing.load) += 1;
+            for medium in availability.media.iter() {
+                *class.free_count_mut(medium, availability.load) += 1;
             }
         }
-        let needed = class.needed;
+        let needed = class.needed_lanes;
         for lane in lanes(needed) {
             let medium = lane.medium();
             let was = before.media.contains(medium).then(|| before.key(lane));
-            let is = standing.media.contains(medium).then(|| standing.key(lane));
+            let is = availability.media.contains(medium).then(|| availability.key(lane));
             if was != is {
                 self.move_in_lane(number, lane, agent, was, is);
             }
@@ -303,21 +307,21 @@ impl SupplyClasses {
         }
         let head = tree.first_key_value().map(|(key, _)| *key);
         let heads = &mut self.heads[lane.index()];
-        heads.keys[number as usize] = head.unwrap_or(NOBODY);
-        heads.filled.set(number, head.is_some());
+        heads.keys[number as usize] = head.unwrap_or(EMPTY_KEY);
+        heads.non_empty.set(number, head.is_some());
     }
 
     /// Ensures that a class maintains `lane`.
-    pub(super) fn need(&mut self, number: u32, lane: Lane) {
+    pub(super) fn require_lane(&mut self, number: u32, lane: Lane) {
         let class = self.class_mut(number);
-        if class.needed & (1 << lane.0) != 0 {
+        if class.needed_lanes & (1 << lane.0) != 0 {
             return;
         }
-        class.needed |= 1 << lane.0;
+        class.needed_lanes |= 1 << lane.0;
         for agent in class.members.clone() {
-            let standing = self.standing(agent);
-            if standing.media.contains(lane.medium()) {
-                self.move_in_lane(number, lane, agent, None, Some(standing.key(lane)));
+            let availability = self.availability(agent);
+            if availability.media.contains(lane.medium()) {
+                self.move_in_lane(number, lane, agent, None, Some(availability.key(lane)));
             }
         }
     }
@@ -328,30 +332,30 @@ impl SupplyClasses {
             return;
         }
         for agent in self.class(number).members.clone() {
-            let standing = self.standing(agent);
-            for medium in standing.media.iter() {
-                *self.class_mut(number).free_count_mut(medium, standing.load) += 1;
+            let availability = self.availability(agent);
+            for medium in availability.media.iter() {
+                *self.class_mut(number).free_count_mut(medium, availability.load) += 1;
             }
         }
     }
 
     /// Returns the class with the best available agent in the first of `tiers` that has one in
     /// `lane`.
-    pub(super) fn best(&self, tiers: &Tiers<Fit>, lane: Lane) -> Option<(Fit, u32, LaneKey)> {
+    pub(super) fn best(&self, tiers: &TieredBits<Fit>, lane: Lane) -> Option<(Fit, u32, LaneKey)> {
         let heads = &self.heads[lane.index()];
-        let (fit, classes) = tiers.first_intersecting(&heads.filled)?;
-        let (number, key) = classes.least(&heads.filled, &heads.keys)?;
+        let (fit, classes) = tiers.first_intersecting(&heads.non_empty)?;
+        let (number, key) = classes.min_common(&heads.non_empty, &heads.keys)?;
         Some((fit, number, key))
     }
 
     /// Iterates over the `classes` with an available agent in `lane`, each with its best key.
     pub(super) fn heads<'a>(
         &'a self,
-        classes: Members<'a, Fit>,
+        classes: TierMembers<'a, Fit>,
         lane: Lane,
     ) -> impl Iterator<Item = (u32, LaneKey)> + 'a {
         let heads = &self.heads[lane.index()];
-        classes.and(&heads.filled).map(|number| (number, heads.keys[number as usize]))
+        classes.intersection(&heads.non_empty).map(|number| (number, heads.keys[number as usize]))
     }
 }
 

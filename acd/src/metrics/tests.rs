@@ -3,10 +3,10 @@ use super::*;
 fn interval(answered_in: u32, abandoned_in: u32, late: u32, late_abandons: u32) -> QueueCounters {
     let (target, short) = (Millis::seconds(20), Millis::ZERO);
     let mut c = QueueCounters::default();
-    (0..answered_in).for_each(|_| c.answer(Millis::seconds(20), target));
-    (0..abandoned_in).for_each(|_| c.abandon(Millis::seconds(20), target, short));
-    (0..late).for_each(|_| c.answer(Millis(20_001), target));
-    (0..late_abandons).for_each(|_| c.abandon(Millis(20_001), target, short));
+    (0..answered_in).for_each(|_| c.count_answered(Millis::seconds(20), target));
+    (0..abandoned_in).for_each(|_| c.count_abandoned(Millis::seconds(20), target, short));
+    (0..late).for_each(|_| c.count_answered(Millis(20_001), target));
+    (0..late_abandons).for_each(|_| c.count_abandoned(Millis(20_001), target, short));
     c
 }
 
@@ -38,8 +38,8 @@ fn block_rolls_over_with_interval_and_day() {
     let settings = Settings::default();
     let mut block = Block::<AgentCounters>::default();
     let day = 86_400_000;
-    block.count(LogTime(day - 1), &settings, AgentCounters::answer);
-    block.count(LogTime(day), &settings, AgentCounters::answer);
+    block.count(LogTime(day - 1), &settings, AgentCounters::count_answered);
+    block.count(LogTime(day), &settings, AgentCounters::count_answered);
     assert_eq!((block.interval.answered, block.previous.answered), (1, 1));
     assert_eq!(block.today.answered, 1, "counters reset on a new day");
     let later = block.at(LogTime(day + 3 * limits::INTERVAL.0), &settings);

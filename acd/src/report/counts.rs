@@ -1,12 +1,12 @@
 //! Attributes the events in a contact record to a time, queue, site and agent.
 
-use super::course::HistoryReplay;
+use super::replay::HistoryReplay;
 use crate::config::ServiceTarget;
+use crate::event_history::{CarryOver, HistoryChunk};
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
-use crate::way::{CarryOver, Passage};
 
 /// The time, queue, site and agent to which an event is attributed.
 #[derive(Clone, Copy)]
@@ -19,7 +19,7 @@ pub(crate) struct Attribution<'a> {
 
 /// An agent at a site.
 #[derive(Clone, Copy)]
-pub(crate) struct With<'a> {
+pub(crate) struct AgentAtSite<'a> {
     pub agent: &'a AgentId,
     pub site: &'a SiteId,
 }
@@ -49,7 +49,7 @@ pub(crate) trait StatsAccumulator: Sized {
         &mut self,
         at: LogTime,
         queue: &QueueId,
-        with: With<'_>,
+        with: AgentAtSite<'_>,
         add: impl Fn(&mut QueueCounters),
     ) {
         self.count(Attribution { at, queue, site: Some(with.site), agent: Some(with.agent) }, add);
@@ -59,7 +59,7 @@ pub(crate) trait StatsAccumulator: Sized {
         &mut self,
         at: LogTime,
         queue: &QueueId,
-        with: With<'_>,
+        with: AgentAtSite<'_>,
         add: impl Fn(&mut OutgoingCounters),
     ) {
         let attribution = Attribution { at, queue, site: Some(with.site), agent: Some(with.agent) };
@@ -72,56 +72,57 @@ pub(crate) trait StatsAccumulator: Sized {
             return;
         }
         let last = record.agent.as_ref().zip(record.agent_site.as_ref());
-        let last = last.map(|(agent, site)| With { agent, site });
-        let mut course = HistoryReplay::of(record, last);
-        for moment in &record.way {
-            course.note(moment, self);
+        let last = last.map(|(agent, site)| AgentAtSite { agent, site });
+        let mut replay = HistoryReplay::of(record, last);
+        for event in &record.way {
+            replay.note(event, self);
         }
-        let HistoryReplay { is_whole, is_customers, queue, entered, with, talk, .. } = course;
+        let HistoryReplay { is_complete, is_inbound, queue, entered, with, conversation, .. } =
+            replay;
         // An agent still wrapping up after a transfer is counted when the wrap-up ends.
-        if !is_customers && record.transfers == 0 {
+        if !is_inbound && record.transfers == 0 {
             if let Some(with) = last {
                 let add = |c: &mut OutgoingCounters| {
-                    c.handle(record.talk, record.hold, record.wrap_up);
+                    c.count_handled(record.talk, record.hold, record.wrap_up);
                 };
                 self.count_outgoing_with(record.closed, queue, with, add);
             }
             return;
         }
-        if !is_whole {
+        if !is_complete {
             return self.count_brief(record, last);
         }
         let now = record.closed;
-        match (with, talk) {
-            (Some(with), Some(talk)) => {
-                let (spoken, hold) = talk.spent(now);
-                let wrap_up = talk.over.map_or(Millis::ZERO, |over| now.since(over));
-                self.count_with(now, queue, with, |c| c.handle(spoken, hold, wrap_up));
+        match (with, conversation) {
+            (Some(with), Some(conversation)) => {
+                let (spoken, hold) = conversation.spent(now);
+                let wrap_up = conversation.ended.map_or(Millis::ZERO, |over| now.since(over));
+                self.count_with(now, queue, with, |c| c.count_handled(spoken, hold, wrap_up));
             }
             _ => self.count_unanswered(record, now.since(entered)),
         }
     }
 
     /// Counts a history chunk. Consultations are skipped.
-    fn count_passage(&mut self, passage: &Passage) {
-        if !passage.is_question {
-            let mut course = HistoryReplay::before(passage);
-            passage.moments.iter().for_each(|moment| course.note(moment, self));
+    fn count_passage(&mut self, chunk: &HistoryChunk) {
+        if !chunk.is_question {
+            let mut replay = HistoryReplay::before(chunk);
+            chunk.moments.iter().for_each(|event| replay.note(event, self));
         }
     }
 
     /// Counts a contact from the record's totals alone, attributing it to the last queue and agent.
-    fn count_brief(&mut self, record: &ContactRecord, last: Option<With<'_>>) {
+    fn count_brief(&mut self, record: &ContactRecord, last: Option<AgentAtSite<'_>>) {
         let (Some(answered), Some(with)) = (record.answered, last) else {
             return self.count_unanswered(record, record.closed.since(record.entered_queue));
         };
         let queue = &record.queue;
         let waited = answered.since(record.entered_queue);
         let target = self.target_of(record, queue).within;
-        self.count_with(answered, queue, with, |c| c.answer(waited, target));
+        self.count_with(answered, queue, with, |c| c.count_answered(waited, target));
         self.count_with(record.closed, queue, with, |c| {
-            c.handle(record.talk, record.hold, record.wrap_up);
-            (0..record.transfers).for_each(|_| c.transfer());
+            c.count_handled(record.talk, record.hold, record.wrap_up);
+            (0..record.transfers).for_each(|_| c.count_transferred());
         });
     }
 
@@ -146,19 +147,19 @@ pub(crate) trait StatsAccumulator: Sized {
     }
 }
 
-impl Passage {
+impl HistoryChunk {
     /// Returns the state carried over to the next chunk.
-    pub(crate) fn leaves(&self) -> CarryOver {
-        let mut course = HistoryReplay::before(self);
-        self.moments.iter().for_each(|moment| course.note(moment, &mut Nobody));
-        course.carries_over()
+    pub(crate) fn carry_over(&self) -> CarryOver {
+        let mut replay = HistoryReplay::before(self);
+        self.moments.iter().for_each(|event| replay.note(event, &mut NullAccumulator));
+        replay.carries_over()
     }
 }
 
 /// An accumulator that discards everything, for replaying a history without counting it.
-struct Nobody;
+struct NullAccumulator;
 
-impl StatsAccumulator for Nobody {
+impl StatsAccumulator for NullAccumulator {
     fn target(&self, _: &QueueId) -> ServiceTarget {
         ServiceTarget::NONE
     }

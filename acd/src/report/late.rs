@@ -6,14 +6,15 @@
 
 use super::counts::{Attribution, StatsAccumulator};
 use crate::config::ServiceTarget;
+use crate::event_history::HistoryChunk;
 use crate::ids::QueueId;
 use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
-use crate::way::Passage;
 
 /// A record is late if it contains an event older than this. Calls and chats end well within this
 /// time.
+#[doc(alias = "LATE_THRESHOLD")]
 pub const LATE_AFTER: Millis = Millis::days(1);
 
 pub(super) fn is_late(happened: LogTime, written: LogTime) -> bool {
@@ -21,9 +22,9 @@ pub(super) fn is_late(happened: LogTime, written: LogTime) -> bool {
 }
 
 /// Finds the earliest time to which any event of a contact is attributed.
-struct First(LogTime);
+struct EarliestTime(LogTime);
 
-impl StatsAccumulator for First {
+impl StatsAccumulator for EarliestTime {
     fn target(&self, _: &QueueId) -> ServiceTarget {
         ServiceTarget::NONE
     }
@@ -48,16 +49,16 @@ impl ContactRecord {
         if self.passages.is_some() {
             return true;
         }
-        let mut first = First(written);
+        let mut first = EarliestTime(written);
         first.count_contact(self);
         is_late(first.0, written)
     }
 }
 
-impl Passage {
+impl HistoryChunk {
     /// Returns whether the chunk is late if written at `written`.
     pub fn is_late(&self, written: LogTime) -> bool {
-        let mut first = First(written);
+        let mut first = EarliestTime(written);
         first.count_passage(self);
         is_late(first.0, written)
     }

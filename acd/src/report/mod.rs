@@ -3,18 +3,18 @@
 //! A record contains its contact's whole history, so each queue visit and each conversation is
 //! counted where and when it ended, by the rules of [`metrics`](crate::metrics). A daily report
 //! therefore matches the dashboards at the end of that day. Live contacts appear in no report,
-//! except for the [history chunks](Passage) already recorded.
+//! except for the [history chunks](HistoryChunk) already recorded.
 //!
-//! The same figures are also accumulated live as 15-minute [interval statistics](Tally), which are
+//! The same figures are also accumulated live as 15-minute [interval statistics](IntervalStats), which are
 //! fast to read and are retained longer than records with personal data.
 
-mod counted;
 mod counts;
-mod course;
+mod interval_stats;
+mod keyed_counters;
 mod late;
 mod number;
 mod repeats;
-mod tally;
+mod replay;
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -22,22 +22,38 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-pub use self::counted::{Counted, Hashed};
 pub(crate) use self::counts::Attribution;
 use self::counts::StatsAccumulator;
+pub use self::keyed_counters::{Counted, Hashed};
 pub use self::late::LATE_AFTER;
-pub use self::number::{Counter, Number};
-pub use self::repeats::{RepeatCounters, Repeats, Visit};
-pub use self::tally::{Tally, TallyKey};
+pub use self::number::{Counter, ReportFigure};
+
+/// Former name of [`ReportFigure`].
+#[deprecated(since = "0.1.5", note = "renamed to `ReportFigure`")]
+pub type Number = ReportFigure;
+pub use self::repeats::{QueueVisit, RepeatCounters, Repeats};
+
+/// Former name of [`QueueVisit`].
+#[deprecated(since = "0.1.5", note = "renamed to `QueueVisit`")]
+pub type Visit = QueueVisit;
+pub use self::interval_stats::{IntervalStats, StatsKey};
+
+/// Former name of [`StatsKey`].
+#[deprecated(since = "0.1.5", note = "renamed to `StatsKey`")]
+pub type TallyKey = StatsKey;
+
+/// Former name of [`IntervalStats`].
+#[deprecated(since = "0.1.5", note = "renamed to `IntervalStats`")]
+pub type Tally = IntervalStats;
 use crate::channel::Channel;
 use crate::config::{ServiceTarget, Settings};
 use crate::event::NotReadyReason;
+use crate::event_history::HistoryChunk;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::limits;
 use crate::metrics::{OutgoingCounters, QueueCounters, Ratio};
 use crate::record::{AgentRecord, AgentState, ContactRecord, Record};
 use crate::time::{LogTime, Millis};
-use crate::way::Passage;
 
 /// The dimension by which a report is grouped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,7 +69,7 @@ pub enum Subject {
 
 /// The intervals, service level targets and filters of a report.
 #[derive(Clone, Debug, Default)]
-pub struct Scale {
+pub struct ReportSpec {
     /// Interval length, which must divide 24 hours, or `None` for a single interval. A length of 24
     /// hours selects reporting days, whatever their actual length. On a 25-hour day, the last
     /// interval absorbs a remainder shorter than one interval.
@@ -72,7 +88,11 @@ pub struct Scale {
     pub channel: Option<Channel>,
 }
 
-impl Scale {
+/// Former name of [`ReportSpec`].
+#[deprecated(since = "0.1.5", note = "renamed to `ReportSpec`")]
+pub type Scale = ReportSpec;
+
+impl ReportSpec {
     /// Returns the interval that contains `time`.
     fn interval(&self, time: LogTime) -> Range<LogTime> {
         for starts in [&self.weeks, &self.parts] {
@@ -101,6 +121,7 @@ impl Scale {
 
 /// Aggregated counters for a set of contacts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(alias = "ReportCounters")]
 pub struct Sums {
     /// Inbound contacts and callbacks.
     pub contacts: QueueCounters,
@@ -117,9 +138,10 @@ impl Sums {
     }
 
     /// Returns the counters of one history chunk, summed over all subjects and intervals.
-    pub fn of_passage(passage: &Passage) -> Self {
+    #[doc(alias = "from_history_chunk")]
+    pub fn of_passage(chunk: &HistoryChunk) -> Self {
         let mut all = Self::default();
-        all.count_passage(passage);
+        all.count_passage(chunk);
         all
     }
 }
@@ -209,20 +231,20 @@ impl Row {
 pub struct Report {
     subject: Subject,
     time: Range<LogTime>,
-    scale: Scale,
+    scale: ReportSpec,
     rows: BTreeMap<(LogTime, String), Row>,
-    has_too_many: bool,
+    is_over_limit: bool,
 }
 
 impl Report {
     /// Creates an empty report for the half-open period `time`.
-    pub fn new(subject: Subject, time: Range<LogTime>, scale: Scale) -> Self {
-        Self { subject, time, scale, rows: BTreeMap::new(), has_too_many: false }
+    pub fn new(subject: Subject, time: Range<LogTime>, scale: ReportSpec) -> Self {
+        Self { subject, time, scale, rows: BTreeMap::new(), is_over_limit: false }
     }
 
     /// Returns whether the row limit was exceeded, after which adding more records is pointless.
     pub fn has_too_many_rows(&self) -> bool {
-        self.has_too_many
+        self.is_over_limit
     }
 
     /// Returns the rows, keyed by interval start and subject id.
@@ -240,12 +262,12 @@ impl Report {
     /// `later` maps a time in `earlier` to the corresponding time in this report. Across a
     /// daylight-saving change, two intervals may map to one.
     pub fn compare(&mut self, earlier: Self, later: impl Fn(LogTime) -> LogTime) {
-        self.has_too_many |= earlier.has_too_many;
+        self.is_over_limit |= earlier.is_over_limit;
         let last = LogTime(self.time.end.0.saturating_sub(1));
         for ((from, id), row) in earlier.rows {
             let at = later(from).min(last).max(self.time.start);
-            if let Some(beside) = self.row(at, &id) {
-                beside.earlier.get_or_insert_default().merge(row);
+            if let Some(extra) = self.row(at, &id) {
+                extra.earlier.get_or_insert_default().merge(row);
             }
         }
     }
@@ -256,21 +278,22 @@ impl Report {
         match record {
             Record::Contact(contact) if counts(contact.channel) => self.count_contact(contact),
             Record::Amendment(_) => {
-                if let Some((_, passage)) = record.passage()
-                    && counts(passage.channel)
+                if let Some((_, chunk)) = record.history_chunk()
+                    && counts(chunk.channel)
                 {
-                    self.count_passage(passage);
+                    self.count_passage(chunk);
                 }
             }
             Record::Agent(state) => self.add_state(state),
-            Record::Tally(tally) => self.add_tally(tally),
+            Record::Tally(stats) => self.add_tally(stats),
             Record::Contact(_) | Record::Audit(_) => {}
         }
     }
 
     /// Adds interval statistics. The report's period must be aligned to quarter hours.
-    pub fn add_tally(&mut self, tally: &Tally) {
-        for (key, counted) in tally.rows.iter() {
+    #[doc(alias = "add_stats")]
+    pub fn add_tally(&mut self, stats: &IntervalStats) {
+        for (key, counted) in stats.rows.iter() {
             let counts = self.scale.channel.is_none_or(|channel| channel == key.channel);
             if counts
                 && key.subject == self.subject
@@ -280,8 +303,8 @@ impl Report {
                 row.outgoing.merge(&counted.outgoing);
             }
         }
-        tally.states.iter().for_each(|state| self.add_state(state));
-        for ((quarter, agent), time) in tally.times.iter() {
+        stats.states.iter().for_each(|state| self.add_state(state));
+        for ((quarter, agent), time) in stats.times.iter() {
             self.add_time(agent, *quarter, *time);
         }
     }
@@ -299,7 +322,7 @@ impl Report {
         let interval = self.time.contains(&at).then(|| self.scale.interval(at).start)?;
         let key = (interval.max(self.time.start), String::from(id));
         if self.rows.len() >= limits::REPORT_ROWS_MAX && !self.rows.contains_key(&key) {
-            self.has_too_many = true;
+            self.is_over_limit = true;
             return None;
         }
         Some(self.rows.entry(key).or_default())
@@ -322,7 +345,7 @@ impl Report {
         }
         let end = record.ended.min(self.time.end);
         let mut from = record.began.max(self.time.start);
-        while from < end && !self.has_too_many {
+        while from < end && !self.is_over_limit {
             let until = self.scale.interval(from).end.min(end);
             let spent = until.since(from).0;
             if let Some(row) = self.row(from, record.agent.as_str()) {
@@ -330,7 +353,7 @@ impl Report {
                     AgentState::Ready => &mut row.ready,
                     AgentState::Unreachable => &mut row.unreachable,
                     AgentState::NotReady(reason) => {
-                        row.not_ready.entry(String::from(words(reason))).or_default()
+                        row.not_ready.entry(String::from(reason_name(reason))).or_default()
                     }
                 };
                 add(time, Millis(spent));
@@ -363,7 +386,7 @@ impl StatsAccumulator for Report {
 }
 
 /// Returns the reason code as given, or the CLI name of a built-in reason.
-fn words(reason: &NotReadyReason) -> &str {
+fn reason_name(reason: &NotReadyReason) -> &str {
     match reason {
         NotReadyReason::LoggedIn => "logged-in",
         NotReadyReason::Rona => "rona",

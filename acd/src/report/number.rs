@@ -8,17 +8,17 @@ use core::ops::Range;
 use super::Sums;
 use super::counts::{Attribution, StatsAccumulator};
 use crate::config::ServiceTarget;
+use crate::event_history::HistoryChunk;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::LogTime;
-use crate::way::Passage;
 
 /// Selects one counter.
 pub type Counter = fn(&Sums) -> u32;
 
 /// Identifies one figure in a report.
-pub struct Number {
+pub struct ReportFigure {
     /// The counter.
     pub counter: Counter,
     /// The queue to filter by, or `None` for any.
@@ -34,7 +34,7 @@ pub struct Number {
     pub targets: BTreeMap<QueueId, ServiceTarget>,
 }
 
-impl Number {
+impl ReportFigure {
     /// Returns whether a contact's own record contributes to this figure.
     pub fn counts(&self, record: &ContactRecord) -> bool {
         let mut counting = DrillDownCounter { number: self, is_counted: false };
@@ -43,21 +43,22 @@ impl Number {
     }
 
     /// Returns whether a history chunk contributes to this figure.
-    pub fn counts_passage(&self, passage: &Passage) -> bool {
+    #[doc(alias = "counts_history_chunk")]
+    pub fn counts_passage(&self, chunk: &HistoryChunk) -> bool {
         let mut counting = DrillDownCounter { number: self, is_counted: false };
-        counting.count_passage(passage);
+        counting.count_passage(chunk);
         counting.is_counted
     }
 }
 
 struct DrillDownCounter<'a> {
-    number: &'a Number,
+    number: &'a ReportFigure,
     is_counted: bool,
 }
 
 impl DrillDownCounter<'_> {
     fn mark_if_matching(&mut self, attribution: Attribution<'_>, sums: &Sums) {
-        let Number { counter, queue, agent, site, time, targets: _ } = self.number;
+        let ReportFigure { counter, queue, agent, site, time, targets: _ } = self.number;
         let is_its = time.contains(&attribution.at)
             && queue.as_ref().is_none_or(|queue| queue == attribution.queue)
             && agent.as_ref().is_none_or(|agent| Some(agent) == attribution.agent)

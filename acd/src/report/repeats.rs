@@ -66,7 +66,7 @@ impl RepeatCounters {
 
 /// A customer's visit to a queue: the part of a contact needed to detect repeats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Visit {
+pub struct QueueVisit {
     /// Time at which the contact closed.
     pub at: LogTime,
     /// The customer hash, the channel and the answered flag, packed.
@@ -78,7 +78,7 @@ const CUSTOMER_BITS: u32 = 48;
 /// Width of the channel.
 const CHANNEL_BITS: u32 = 6;
 
-impl Visit {
+impl QueueVisit {
     /// Returns the visit that a contact represents in each of its queues, or `None` for a
     /// consultation or an outbound call.
     pub fn of(record: &ContactRecord) -> Option<Self> {
@@ -117,7 +117,7 @@ impl Visit {
         self.bits & 1 == 1
     }
 
-    fn is_of(self, channel: Channel) -> bool {
+    fn has_channel(self, channel: Channel) -> bool {
         self.bits >> 1 & ((1 << CHANNEL_BITS) - 1) == channel as u64
     }
 
@@ -145,10 +145,10 @@ pub struct Repeats {
     now: LogTime,
     channel: Option<Channel>,
     answered: BTreeMap<u64, AnsweredCustomer>,
-    forget_at: usize,
-    has_too_many: bool,
+    prune_at: usize,
+    is_over_limit: bool,
     /// Counters by quarter hour.
-    counted: BTreeMap<LogTime, RepeatCounters>,
+    counters: BTreeMap<LogTime, RepeatCounters>,
 }
 
 impl Repeats {
@@ -160,32 +160,32 @@ impl Repeats {
             now,
             channel: report.scale.channel,
             answered: BTreeMap::new(),
-            forget_at: PRUNE_THRESHOLD,
-            has_too_many: false,
-            counted: BTreeMap::new(),
+            prune_at: PRUNE_THRESHOLD,
+            is_over_limit: false,
+            counters: BTreeMap::new(),
         }
     }
 
     /// Returns whether the limit on tracked customers was exceeded, in which case the counts are
     /// too low.
     pub fn has_too_many_customers(&self) -> bool {
-        self.has_too_many
+        self.is_over_limit
     }
 
     /// Counts a visit. Callers should add visits from one window before the report's period until
     /// one window after it.
-    pub fn add(&mut self, visit: Visit) {
-        if self.has_too_many || self.channel.is_some_and(|channel| !visit.is_of(channel)) {
+    pub fn add(&mut self, visit: QueueVisit) {
+        if self.is_over_limit || self.channel.is_some_and(|channel| !visit.has_channel(channel)) {
             return;
         }
         let (at, is_answered) = (visit.at, visit.is_answered());
         let Some(customer) = visit.customer() else {
-            self.count(at).unknown += u32::from(is_answered);
+            self.counters_at(at).unknown += u32::from(is_answered);
             return;
         };
         self.prune_expired_customers(at);
         if self.answered.len() >= limits::REPEAT_CUSTOMERS_MAX {
-            self.has_too_many = true;
+            self.is_over_limit = true;
             return;
         }
         let is_over = at.plus(self.within) <= self.now;
@@ -195,13 +195,13 @@ impl Repeats {
                     before.last = at;
                 }
                 let first = before.resolved.take();
-                self.count(at).repeats += 1;
+                self.counters_at(at).repeats += 1;
                 if let Some(first) = first {
-                    self.count(first).resolved -= 1;
+                    self.counters_at(first).resolved -= 1;
                 }
             }
             _ if is_answered => {
-                let row = self.count(at);
+                let row = self.counters_at(at);
                 if is_over {
                     row.first_contacts += 1;
                     row.resolved += 1;
@@ -217,7 +217,7 @@ impl Repeats {
 
     /// Merges the counters into a report by queue.
     pub fn finish(self, queue: &QueueId, report: &mut Report) {
-        for (quarter, counted) in self.counted {
+        for (quarter, counted) in self.counters {
             if counted != RepeatCounters::default()
                 && let Some(row) = report.row(quarter, queue.as_str())
             {
@@ -228,16 +228,16 @@ impl Repeats {
 
     /// Returns the counters for the quarter hour containing `at`. Reports and their intervals are
     /// aligned to quarter hours.
-    fn count(&mut self, at: LogTime) -> &mut RepeatCounters {
-        self.counted.entry(interval_start(at)).or_default()
+    fn counters_at(&mut self, at: LogTime) -> &mut RepeatCounters {
+        self.counters.entry(interval_start(at)).or_default()
     }
 
     /// Prunes customers whose window has elapsed, once the map has doubled since the last pruning.
     fn prune_expired_customers(&mut self, now: LogTime) {
-        if self.answered.len() >= self.forget_at.min(limits::REPEAT_CUSTOMERS_MAX) {
+        if self.answered.len() >= self.prune_at.min(limits::REPEAT_CUSTOMERS_MAX) {
             let within = self.within;
             self.answered.retain(|_, answered| now.since(answered.last) <= within);
-            self.forget_at = (2 * self.answered.len()).max(PRUNE_THRESHOLD);
+            self.prune_at = (2 * self.answered.len()).max(PRUNE_THRESHOLD);
         }
     }
 }

@@ -6,13 +6,13 @@ use proto::stored::v1;
 
 use super::{any_time, bad};
 use crate::agent::{
-    Agent, PassedOn, Presence, RosterEntry, Session, SessionPhone, Stretch, TemporaryMove,
-    config_hash,
+    Agent, Presence, RosterEntry, Session, SessionPhone, StatePeriod as Stretch, TemporaryMove,
+    TransferWrapUp as PassedOn, config_hash,
 };
 use crate::catalogue::Skill;
 use crate::channel::Medium;
 use crate::codec::stored::{Stored, missing_oneof, required, stored_messages};
-use crate::config::agent::{normalise_teams, unique};
+use crate::config::agent::{check_unique, normalise_teams};
 use crate::config::{AgentConfig, Assignment, Phone, limit};
 use crate::event::NotReadyReason;
 use crate::ids::{NodeId, Revision, Seq, SessionEpoch};
@@ -37,7 +37,7 @@ pub(super) struct Tables<'a> {
 impl Tables<'_> {
     /// Replaces the ids in `config` with the tables' copies, so that they share storage as on the
     /// roster.
-    fn share(self, config: &mut AgentConfig) {
+    fn intern_ids(self, config: &mut AgentConfig) {
         if let Some(site) = self.sites.by_key(config.home_site.as_str()) {
             config.home_site = site.id().clone();
         }
@@ -84,7 +84,7 @@ pub(super) fn write(agent: &Agent, sites: &Fork<Site>) -> v1::Agent {
         work: _,
         load: _,
         phone_taken: _,
-        tallied: _,
+        stats_row: _,
     } = agent;
     v1::Agent {
         config: config.to_config().to_stored(),
@@ -147,15 +147,15 @@ pub(super) fn read(
     let moved: Option<TemporaryMove> = Stored::from_stored(moved, "Agent.moved")?;
     let session = session.map(|session| read_session(session, tables.sites)).transpose()?;
     let mut config = config.normalise()?;
-    tables.share(&mut config);
+    tables.intern_ids(&mut config);
     let mut phone: Option<Box<Phone>> = Stored::from_stored(phone, "Agent.phone")?;
     let mut session_phone: Option<Box<SessionPhone>> = Stored::from_stored(at, "Agent.at")?;
     let mut left_phone: Option<Box<Phone>> = Stored::from_stored(left_phone, "Agent.left_phone")?;
     let of_session = session_phone.as_deref_mut().and_then(|at| at.phone.as_mut());
     let named = phone.as_deref_mut().into_iter().chain(of_session);
     for Phone { site, .. } in named.chain(left_phone.as_deref_mut()) {
-        let known = tables.sites.by_key(site.as_str());
-        *site = known.ok_or_else(|| bad("a phone at a site that is not there"))?.id().clone();
+        let existing = tables.sites.by_key(site.as_str());
+        *site = existing.ok_or_else(|| bad("a phone at a site that is not there"))?.id().clone();
     }
     Ok(Agent {
         config_hash: config_hash(&config),
@@ -185,7 +185,7 @@ pub(super) fn read(
         work: Vec::new(),
         load: [0; Medium::COUNT],
         phone_taken: false,
-        tallied: 0,
+        stats_row: 0,
     })
 }
 
@@ -217,7 +217,7 @@ stored_messages! {
 
 fn limited_queues(queues: Vec<Assignment>) -> Result<Vec<Assignment>, Rejection> {
     limit("queues of an agent", queues.len(), limits::QUEUES_PER_AGENT_MAX)?;
-    unique("queue", queues.iter().map(|a| a.queue.as_str()))?;
+    check_unique("queue", queues.iter().map(|a| a.queue.as_str()))?;
     Ok(queues)
 }
 

@@ -9,9 +9,11 @@ use crate::agent::Agent;
 use crate::codec::stored::{Stored, missing, missing_oneof, stored_messages, stored_words};
 use crate::config::{Grade, Requirements, limit, normalise_requirements};
 use crate::contact::{
-    Callback, Contact, Details, Earlier, Engagement, Origin, PastOffer, Preferred, Stage,
+    Callback, Contact, ContactSegment as Earlier, Details, Engagement, Origin, PastOffer,
+    Preferred, Stage,
 };
 use crate::event::{OfferEnd, OfferReason, SiteChoice};
+use crate::event_history::ContactHistory;
 use crate::ids::{ContactId, OfferToken, PrincipalId, Seq};
 use crate::limits;
 use crate::queue::Queue;
@@ -20,7 +22,6 @@ use crate::roles::Principal;
 use crate::site::Site;
 use crate::table::{Fork, Table};
 use crate::time::{AttendedTime, LogTime, Millis};
-use crate::way::Way;
 
 /// The tables used to resolve a contact's references when writing.
 #[derive(Clone, Copy)]
@@ -103,8 +104,8 @@ pub(super) fn write(contact: &Contact, names: Names<'_>) -> v1::Contact {
         talk_here_ms: talk_here.0,
         transfers: transfers.to_stored(),
         details: details.as_deref().map(Stored::to_stored),
-        way: way.moments().iter().map(Stored::to_stored).collect(),
-        passages: way.passages().map(Stored::to_stored),
+        way: way.entries().iter().map(Stored::to_stored).collect(),
+        passages: way.chunk_summary().map(Stored::to_stored),
     }
 }
 
@@ -152,8 +153,8 @@ pub(super) fn read(stored: v1::Contact, tables: Tables<'_>) -> Result<Contact, R
     }
     let ingress = PrincipalId::new(&ingress)?;
     // Share the id's storage with the table, as on arrival.
-    let known = tables.principals.by_key(ingress.as_str());
-    let ingress = known.map_or(ingress, |principal| principal.id.clone());
+    let existing = tables.principals.by_key(ingress.as_str());
+    let ingress = existing.map_or(ingress, |principal| principal.id.clone());
     let requirements: Requirements = Stored::from_stored(requirements, "Contact.requirements")?;
     limit("past offers of a contact", past_offers.len(), limits::PAST_OFFERS_MAX)?;
     let preferred: Option<Preferred> = Stored::from_stored(preferred, "Contact.preferred")?;
@@ -189,7 +190,7 @@ pub(super) fn read(stored: v1::Contact, tables: Tables<'_>) -> Result<Contact, R
         talk_here: Millis(talk_here_ms),
         transfers: Stored::from_stored(transfers, "Contact.transfers")?,
         details: details.map(Box::new),
-        way: Way::of(
+        way: ContactHistory::of(
             Stored::from_stored(passages, "Contact.passages")?,
             Stored::from_stored(way, "Contact.way")?,
         ),
@@ -307,7 +308,7 @@ stored_messages! {
     }
     Details {
         disposition, resolved, recording, consult_of, consults => limited_consults, callback,
-        earlier => limited_earlier, muted, in_conference, passed_out, notes, origin, about, erased,
+        earlier => limited_segments, muted, in_conference, passed_out, notes, origin, about, erased,
     }
     Earlier { token, disposition, resolved, notes; wrap_up as wrap_up_ms => any_duration }
     Callback {
@@ -330,7 +331,7 @@ fn any_grade(grade: u32) -> Result<Grade, Rejection> {
     if grade == u32::from(Grade::NAMED.get()) { Ok(Grade::NAMED) } else { Grade::new(grade) }
 }
 
-fn limited_earlier(earlier: Vec<Earlier>) -> Result<Vec<Earlier>, Rejection> {
+fn limited_segments(earlier: Vec<Earlier>) -> Result<Vec<Earlier>, Rejection> {
     let max = usize::from(limits::TRANSFERS_PER_CONTACT_MAX);
     limit("transfers of a contact", earlier.len(), max)?;
     Ok(earlier)

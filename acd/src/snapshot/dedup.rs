@@ -33,7 +33,7 @@ stored_words! {
 impl Stored<v1::FirstAnswer> for AnsweredRequest {
     fn to_stored(&self) -> v1::FirstAnswer {
         use v1::first_answer as wire;
-        let Self { first: FirstAnswer { request, fingerprint, answer }, charge } = self;
+        let Self { first_answer: FirstAnswer { request, fingerprint, answer }, charge } = self;
         let answer = match answer {
             Ok(Reply::Done) => wire::Answer::Done(wire::Done {}),
             Ok(Reply::Revised { revision }) => wire::Answer::Revised(revision.0),
@@ -109,6 +109,6 @@ impl Stored<v1::FirstAnswer> for AnsweredRequest {
             None => None,
         };
         let request = Stored::from_stored(request, "FirstAnswer.request")?;
-        Ok(Self { first: FirstAnswer { request, fingerprint, answer }, charge })
+        Ok(Self { first_answer: FirstAnswer { request, fingerprint, answer }, charge })
     }
 }

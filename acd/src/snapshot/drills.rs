@@ -8,7 +8,7 @@ use super::{any_time, any_time_or_none, bad};
 use crate::codec::command::limited_logs;
 use crate::codec::stored::Stored;
 use crate::config::limit;
-use crate::drill::{Aborted, Drill, Facts, NewLeader};
+use crate::drill::{Aborted, Drill, DrillMeasurements, NewLeader};
 use crate::ids::{ContactId, DrillId, NodeId};
 use crate::limits;
 use crate::metrics::QueueCounters;
@@ -36,7 +36,7 @@ impl Stored<v1::Drill> for Drill {
             after,
             island,
         } = self;
-        let Facts {
+        let DrillMeasurements {
             suspect,
             lost,
             returning,
@@ -131,7 +131,7 @@ impl Stored<v1::Drill> for Drill {
                 Some((ContactId::new(&contact)?, any_time(at_ms)?))
             }
         };
-        let facts = Facts {
+        let facts = DrillMeasurements {
             suspect: any_time_or_none(stored.suspect_ms)?,
             lost: any_time_or_none(stored.lost_ms)?,
             returning: any_time_or_none(stored.returning_ms)?,

@@ -5,23 +5,23 @@ use alloc::vec::Vec;
 use super::any_time;
 use crate::codec::stored::stored_messages;
 use crate::config::limit;
-use crate::identity::{Certificate, Holder, Unlisted};
+use crate::identity::{Certificate, CertificateSubject as Holder, Unlisted};
 use crate::limits;
 use crate::rejection::Rejection;
 
 stored_messages! {
-    Holder { id, certificates => few_certificates, unlisted, revision; since as since_ms => any_time }
+    Holder { id, certificates => limited_certificates, unlisted, revision; since as since_ms => any_time }
     Certificate { serial; issued as issued_ms => any_time, expires as expires_ms => any_time }
-    Unlisted { revoked => few_serials, barred }
+    Unlisted { revoked => limited_serials, barred }
 }
 
-fn few_certificates(certificates: Vec<Certificate>) -> Result<Vec<Certificate>, Rejection> {
+fn limited_certificates(certificates: Vec<Certificate>) -> Result<Vec<Certificate>, Rejection> {
     let max = limits::CERTIFICATES_PER_HOLDER_MAX;
     limit("certificates of one principal", certificates.len(), max)?;
     Ok(certificates)
 }
 
-fn few_serials(revoked: Vec<u128>) -> Result<Vec<u128>, Rejection> {
+fn limited_serials(revoked: Vec<u128>) -> Result<Vec<u128>, Rejection> {
     let max = limits::REVOKED_PER_HOLDER_MAX;
     limit("revoked certificates of one principal", revoked.len(), max)?;
     Ok(revoked)

@@ -12,14 +12,14 @@ use proto::stored::v1;
 use v1::island_item::Item;
 
 use super::{agent, any_time, any_time_or_none, contact, tally};
-use crate::agent::{Agent, PassedOn, Presence, SessionPhone};
+use crate::agent::{Agent, Presence, SessionPhone, TransferWrapUp};
 use crate::centre::Centre;
 use crate::codec::FORMAT_VERSION;
 use crate::codec::stored::{Stored, stored_messages};
 use crate::contact::{Contact, Stage};
-use crate::island::{GivenBack, Island, OwnIsland};
+use crate::island::{Island, IslandMerge as GivenBack, OwnIsland};
 use crate::rejection::Rejection;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::site::Site;
 use crate::table::{Entity, Fork};
 use crate::time::{AttendedTime, Clocks, LogTime, Millis};
@@ -34,8 +34,8 @@ impl Centre {
     /// Returns the items to merge, other than records, for an island that ended at `over`.
     pub(crate) fn items_to_merge(&self, island: &Island, over: LogTime) -> Vec<Item> {
         let end = Clocks { now: over, ..self.clocks }.attended();
-        let times = self.tally.times.clone();
-        let times = Tally { since: island.began, times, ..Tally::default() };
+        let times = self.stats.times.clone();
+        let times = IntervalStats { since: island.began, times, ..IntervalStats::default() };
         let times = tally::write(&times).into_iter().map(|part| {
             let record = Some(v1::record::Record::Tally(part));
             let record = v1::Record { format_version: FORMAT_VERSION, record };
@@ -64,11 +64,11 @@ impl Centre {
         workers.sort_by_key(|agent| agent.seq);
         let workers = workers.into_iter().map(|agent| Item::Agent(write_agent(agent, &sites, end)));
 
-        let mut people: Vec<_> = self.sign_ins.iter().collect();
-        people.retain(|session| session.began >= island.began);
-        people.sort_by_key(|session| session.key());
-        let people = people.into_iter().map(|session| Item::SignInSession(session.to_stored()));
-        times.chain(closed).chain(live).chain(workers).chain(people).collect()
+        let mut sessions: Vec<_> = self.sign_ins.iter().collect();
+        sessions.retain(|session| session.began >= island.began);
+        sessions.sort_by_key(|session| session.key());
+        let sessions = sessions.into_iter().map(|session| Item::SignInSession(session.to_stored()));
+        times.chain(closed).chain(live).chain(workers).chain(sessions).collect()
     }
 
     /// Decodes a live contact from an island. The objects that it refers to may have been deleted
@@ -77,9 +77,9 @@ impl Centre {
         &self,
         mut stored: v1::Contact,
     ) -> Result<Contact, Rejection> {
-        let is_there = |id: &str| self.agents.find(id).is_some();
-        stored.preferred = stored.preferred.filter(|preferred| is_there(&preferred.agent));
-        if agent_of(&stored).is_some_and(|id| !is_there(id)) {
+        let exists = |id: &str| self.agents.find(id).is_some();
+        stored.preferred = stored.preferred.filter(|preferred| exists(&preferred.agent));
+        if agent_of(&stored).is_some_and(|id| !exists(id)) {
             let waits = v1::stage::Stranded { deadline_ms: self.settings.stranded_for.0 };
             stored.stage = Some(v1::Stage { stage: Some(v1::stage::Stage::Stranded(waits)) });
         }
@@ -109,10 +109,10 @@ impl Centre {
         if let Presence::Unreachable { deadline, .. } = &mut presence {
             *deadline = now.plus(Millis(deadline.0));
         }
-        let mut passed_on: Vec<PassedOn> =
+        let mut transferred: Vec<TransferWrapUp> =
             Stored::from_stored(stored.passed_on, "IslandAgent.passed_on")?;
-        for passed_on in &mut passed_on {
-            passed_on.deadline = now.plus(Millis(passed_on.deadline.0));
+        for transferred in &mut transferred {
+            transferred.deadline = now.plus(Millis(transferred.deadline.0));
         }
         let at: Option<SessionPhone> = Stored::from_stored(stored.at, "IslandAgent.at")?;
         let at = at.filter(|at| {
@@ -124,7 +124,7 @@ impl Centre {
             presence,
             pending: Stored::from_stored(stored.pending, "IslandAgent.pending")?,
             closed_media: Stored::from_stored(stored.closed_media, "IslandAgent.closed_media")?,
-            passed_on,
+            passed_on: transferred,
             session_phone: at.map(Box::new),
             stretch: Stored::from_stored(stored.stretch, "IslandAgent.stretch")?,
             phone_in_use: stored.phone_in_use,
@@ -165,9 +165,9 @@ fn write_agent(agent: &Agent, sites: &Fork<Site>, now: AttendedTime) -> v1::Isla
         }
         presence => presence.clone(),
     };
-    let passed_on = agent.passed_on.iter().map(|passed_on| {
-        let deadline = left(passed_on.deadline, now);
-        PassedOn { deadline, ..passed_on.clone() }.to_stored()
+    let transferred = agent.passed_on.iter().map(|transferred| {
+        let deadline = left(transferred.deadline, now);
+        TransferWrapUp { deadline, ..transferred.clone() }.to_stored()
     });
     v1::IslandAgent {
         id: agent.id().to_stored(),
@@ -175,7 +175,7 @@ fn write_agent(agent: &Agent, sites: &Fork<Site>, now: AttendedTime) -> v1::Isla
         presence: presence.to_stored(),
         pending: agent.pending.to_stored(),
         closed_media: agent.closed_media.to_stored(),
-        passed_on: passed_on.collect(),
+        passed_on: transferred.collect(),
         at: agent.session_phone.to_stored(),
         stretch: agent.stretch.to_stored(),
         phone_in_use: agent.phone_in_use,

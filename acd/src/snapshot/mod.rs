@@ -29,12 +29,12 @@ mod agent;
 mod contact;
 mod dedup;
 mod drills;
-mod duty;
 mod holders;
 mod island;
 mod members;
 mod metrics;
 mod objects;
+mod operations;
 mod read;
 mod rebuild;
 mod tally;
@@ -48,24 +48,26 @@ use alloc::vec::Vec;
 
 use crate::agent::Agent;
 use crate::alarm::Alarm;
+use crate::assertion::IdpAssertion;
+use crate::audit_log::AuditTrail;
+use crate::call_leases::CallLeases;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::{Centre, StateToHash};
 use crate::chunks::Chunks;
-use crate::config::{ChoiceEntry, ChoiceList, Provider, Retention, Settings, SettingsOptions};
+use crate::config::{CodeEntry, CodeList, Provider, Retention, Settings, SettingsOptions};
 use crate::contact::Contact;
-use crate::dedup::{AnsweredRequest, Remembered};
+use crate::dedup::{AnsweredRequest, ClosedEntry};
 use crate::drill::Drill;
 use crate::elevation::Elevation;
 use crate::erasure::Erasures;
-use crate::identity::Holder;
+use crate::identity::CertificateSubject;
 use crate::ids::{AlarmId, CalendarId, ChoiceId, NodeId, PrincipalId, Revision, Seq, WebhookId};
-use crate::island::{GivenBack, OwnIsland};
+use crate::island::{IslandMerge, OwnIsland};
 use crate::members::{IssuedToken, Recovery};
-use crate::open_lines::CallLeases;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::rejection::Rejection;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::roles::Principal;
 use crate::sign_in::SignInSession;
 use crate::site::{Node, Site};
@@ -74,8 +76,6 @@ use crate::table::Fork;
 use crate::text::Label;
 use crate::time::{Clocks, LogTime, Millis};
 use crate::timetable::Timetable;
-use crate::trail::AuditTrail;
-use crate::voucher::Voucher;
 use crate::webhook::Webhook;
 
 pub use read::Restorer;
@@ -95,32 +95,32 @@ pub struct Snapshot {
     agents: Fork<Agent>,
     principals: Fork<Principal>,
     ingresses: BTreeMap<PrincipalId, Vec<NodeId>>,
-    holders: Fork<Holder>,
+    subjects: Fork<CertificateSubject>,
     contacts: Fork<Contact>,
-    closed: Chunks<Remembered>,
+    closed: Chunks<ClosedEntry>,
     requests: Vec<Arc<AnsweredRequest>>,
     drills: Vec<Drill>,
     elevations: BTreeMap<Seq, Elevation>,
     alarms: BTreeMap<AlarmId, Alarm>,
     timetables: BTreeMap<Option<CalendarId>, Timetable>,
-    choices: BTreeMap<(ChoiceList, ChoiceId), ChoiceEntry>,
-    tally: Arc<Tally>,
+    codes: BTreeMap<(CodeList, ChoiceId), CodeEntry>,
+    stats: Arc<IntervalStats>,
     erasures: Arc<Erasures>,
     ssh_keys: Arc<SshKeys>,
     sign_ins: Fork<SignInSession>,
     passwords: Fork<Password>,
     invitations: Fork<Invitation>,
     webhooks: BTreeMap<WebhookId, Webhook>,
-    vouchers: Fork<Voucher>,
-    given_back: BTreeMap<u64, GivenBack>,
-    open_lines: CallLeases,
+    assertions: Fork<IdpAssertion>,
+    merges: BTreeMap<u64, IslandMerge>,
+    call_leases: CallLeases,
     state_to_hash: StateToHash,
 }
 
 /// The singleton parts of the state.
 struct Globals {
     cluster: Option<Label>,
-    version: u32,
+    feature_level: u32,
     replay: bool,
     clocks: Clocks,
     last_seq: Seq,
@@ -134,7 +134,7 @@ struct Globals {
     provider: Option<Provider>,
     customer_attributes: Vec<Label>,
     settings_options: SettingsOptions,
-    trail: AuditTrail,
+    audit_trail: AuditTrail,
     erasure_key: Option<u128>,
     checkpoint: Option<(u64, u128)>,
     island: Option<OwnIsland>,
@@ -156,7 +156,7 @@ impl Centre {
         // No `..`, so that a new field must be explicitly stored or rebuilt.
         let Self {
             cluster,
-            version,
+            feature_level,
             replay,
             clocks,
             last_seq,
@@ -170,7 +170,7 @@ impl Centre {
             provider,
             customer_attributes,
             settings_options,
-            trail,
+            audit_trail,
             contacts,
             agents,
             queues,
@@ -180,49 +180,52 @@ impl Centre {
             principals,
             nodes,
             ingresses,
-            holders,
+            subjects,
             closed,
             requests,
             drills,
             elevations,
             alarms,
             timetables,
-            choices,
-            tally,
+            codes,
+            stats,
             erasures,
             ssh_keys,
             sign_ins,
             passwords,
             invitations,
             webhooks,
-            vouchers,
+            assertions,
             island,
-            given_back,
-            open_lines,
+            merges,
+            call_leases,
             checkpoint,
             timers: _,
             matcher: _,
             profiles: _,
-            passed_on: _,
+            transfer_wrap_ups: _,
             calls: _,
             phones: _,
             entry: _,
             events: _,
-            tallied: _,
-            passages: _,
+            completed_stats: _,
+            history_chunks: _,
             digest: _,
-            asker: _,
-            subject: _,
+            last_sender: _,
+            last_contact: _,
             touched,
             gained: _,
             to_match,
-            to_finish,
-            forget_classes,
+            drains_to_check,
+            prune_classes,
             #[cfg(any(debug_assertions, feature = "mutations"))]
                 mutation: _,
         } = self;
         debug_assert!(
-            touched.is_empty() && to_match.is_empty() && to_finish.is_empty() && !forget_classes,
+            touched.is_empty()
+                && to_match.is_empty()
+                && drains_to_check.is_empty()
+                && !prune_classes,
             "a snapshot must be taken between log entries"
         );
         let (closed, requests) = if mutated!(self, MemoryNotInSnapshot) {
@@ -233,7 +236,7 @@ impl Centre {
         Snapshot {
             globals: Globals {
                 cluster: cluster.clone(),
-                version: *version,
+                feature_level: *feature_level,
                 replay: *replay,
                 clocks: *clocks,
                 last_seq: *last_seq,
@@ -247,7 +250,7 @@ impl Centre {
                 provider: provider.clone(),
                 customer_attributes: customer_attributes.clone(),
                 settings_options: settings_options.clone(),
-                trail: trail.clone(),
+                audit_trail: audit_trail.clone(),
                 erasure_key: erasures.key(),
                 checkpoint: *checkpoint,
                 island: island.clone(),
@@ -260,7 +263,7 @@ impl Centre {
             agents: agents.fork(),
             principals: principals.fork(),
             ingresses: ingresses.clone(),
-            holders: holders.fork(),
+            subjects: subjects.fork(),
             contacts: contacts.fork(),
             closed,
             requests,
@@ -268,17 +271,17 @@ impl Centre {
             elevations: elevations.clone(),
             alarms: alarms.clone(),
             timetables: timetables.clone(),
-            choices: choices.clone(),
-            tally: tally.clone(),
+            codes: codes.clone(),
+            stats: stats.clone(),
             erasures: erasures.clone(),
             ssh_keys: ssh_keys.clone(),
             sign_ins: sign_ins.fork(),
             passwords: passwords.fork(),
             invitations: invitations.fork(),
             webhooks: webhooks.clone(),
-            vouchers: vouchers.fork(),
-            given_back: given_back.clone(),
-            open_lines: open_lines.clone(),
+            assertions: assertions.fork(),
+            merges: merges.clone(),
+            call_leases: call_leases.clone(),
             state_to_hash: self.state_to_hash(),
         }
     }

@@ -7,12 +7,14 @@ use alloc::vec::Vec;
 use proto::stored::v1;
 
 use super::{Globals, any_time, any_time_or_none, members};
+use crate::assertion::{IdpAssertion as Voucher, normalise_limits};
+use crate::audit_log::AuditTrail;
 use crate::catalogue::{CalendarEntry, Skill};
-use crate::codec::command::{few_contacts, few_recordings};
+use crate::codec::command::{limited_contact_ids, limited_recordings};
 use crate::codec::stored::{Stored, malformed, missing_oneof, required, stored_messages};
 use crate::config::{
-    Calendar, CallbackRules, CardRules, Provider, QueueConfig, RecordingRules, Retention, Settings,
-    SiteConfig, limit, normalise_customer_attributes,
+    Calendar, CallbackRules, Provider, QueueConfig, RecordingRules, Retention, ScreenPopRules,
+    Settings, SiteConfig, limit, normalise_customer_attributes,
 };
 use crate::erasure::Erasure;
 use crate::event::SiteState;
@@ -28,8 +30,6 @@ use crate::site::{CutOff, Drain, Site};
 use crate::ssh_key::SshKey;
 use crate::text::Label;
 use crate::time::{Clocks, LogTime, Millis};
-use crate::trail::AuditTrail;
-use crate::voucher::{Voucher, limits_in_order};
 use crate::webhook::{Webhook, WebhookConfig};
 
 // -- Globals --------------------------------------------------------------------------------------
@@ -38,7 +38,7 @@ impl Stored<v1::Centre> for Globals {
     fn to_stored(&self) -> v1::Centre {
         let Self {
             cluster,
-            version,
+            feature_level,
             replay,
             clocks: Clocks { now, gaps },
             last_seq,
@@ -52,14 +52,14 @@ impl Stored<v1::Centre> for Globals {
             provider,
             customer_attributes,
             settings_options,
-            trail,
+            audit_trail,
             erasure_key,
             checkpoint,
             island,
         } = self;
         v1::Centre {
             cluster: cluster.to_stored(),
-            version: *version,
+            version: *feature_level,
             replay: *replay,
             now_ms: now.0,
             gaps_ms: gaps.0,
@@ -77,7 +77,7 @@ impl Stored<v1::Centre> for Globals {
             provider: provider.to_stored(),
             customer_attributes: customer_attributes.to_stored(),
             settings_options: settings_options.to_stored(),
-            trail: (*trail != AuditTrail::default()).then(|| trail.to_stored()),
+            trail: (*audit_trail != AuditTrail::default()).then(|| audit_trail.to_stored()),
             island: island.to_stored(),
         }
     }
@@ -85,7 +85,7 @@ impl Stored<v1::Centre> for Globals {
     fn from_stored(stored: v1::Centre, at: &'static str) -> Result<Self, Rejection> {
         let v1::Centre {
             cluster,
-            version,
+            version: feature_level,
             replay,
             now_ms,
             gaps_ms,
@@ -102,7 +102,7 @@ impl Stored<v1::Centre> for Globals {
             provider,
             customer_attributes,
             settings_options,
-            trail,
+            trail: audit_trail,
             island,
         } = stored;
         let checkpoint = match checkpoint {
@@ -111,19 +111,19 @@ impl Stored<v1::Centre> for Globals {
                 Some((index, u128::from_stored(hash, "Checkpoint.hash")?))
             }
         };
-        if version > limits::CLUSTER_VERSION_MAX {
-            let known = limits::CLUSTER_VERSION_MAX;
-            return Err(Rejection::RulesUnknown { version, known });
+        if feature_level > limits::CLUSTER_VERSION_MAX {
+            let supported = limits::CLUSTER_VERSION_MAX;
+            return Err(Rejection::RulesUnknown { version: feature_level, known: supported });
         }
         let settings: Settings = Stored::from_stored(settings, "Centre.settings")?;
         let retention: Option<Retention> = Stored::from_stored(retention, "Centre.retention")?;
         let provider: Option<Provider> = Stored::from_stored(provider, "Centre.provider")?;
-        let trail: Option<AuditTrail> = Stored::from_stored(trail, "Centre.trail")?;
+        let audit_trail: Option<AuditTrail> = Stored::from_stored(audit_trail, "Centre.trail")?;
         let customer_attributes: Vec<Label> =
             Stored::from_stored(customer_attributes, "Centre.customer_attributes")?;
         Ok(Self {
             cluster: Stored::from_stored(cluster, at)?,
-            version,
+            feature_level,
             replay,
             clocks: Clocks { now: LogTime(now_ms), gaps: Millis(gaps_ms) },
             last_seq: Seq(last_seq),
@@ -137,7 +137,7 @@ impl Stored<v1::Centre> for Globals {
             provider: provider.map(Provider::normalise).transpose()?,
             customer_attributes: normalise_customer_attributes(customer_attributes)?,
             settings_options: Stored::from_stored(settings_options, "Centre.settings_options")?,
-            trail: trail.unwrap_or_default(),
+            audit_trail: audit_trail.unwrap_or_default(),
             erasure_key: Stored::from_stored(erasure_key, "Centre.erasure_key")?,
             checkpoint,
             island: Stored::from_stored(island, "Centre.island")?,
@@ -146,7 +146,7 @@ impl Stored<v1::Centre> for Globals {
 }
 
 stored_messages! {
-    Erasure { customer, index, recordings => few_recordings, contacts => few_contacts }
+    Erasure { customer, index, recordings => limited_recordings, contacts => limited_contact_ids }
     SshKey { principal, key, name; added as added_ms, expires as expires_ms }
     SignInSession {
         key, principal, way, ssh_key, vouched;
@@ -159,7 +159,7 @@ stored_messages! {
         config => WebhookConfig::normalise, secret, revision, progress, sender;
         reserved as reserved_ms => any_time,
     }
-    Voucher { principal, roles, limits => limits_in_order; until as until_ms => any_time }
+    Voucher { principal, roles, limits => normalise_limits; until as until_ms => any_time }
 }
 
 // -- Sites ----------------------------------------------------------------------------------------
@@ -298,12 +298,12 @@ stored_messages! {
         config => Calendar::normalise, seq, revision, options;
         alarm as alarm_ms => any_time_or_none
     }
-    Principal { id, roles, site, revision, scope => limit_in_order, options }
+    Principal { id, roles, site, revision, scope => normalised_scope, options }
     Closure { ; until as until_ms => any_time }
     SiteCredit { site, credit }
 }
 
-fn limit_in_order(scope: Option<Box<Scope>>) -> Result<Option<Box<Scope>>, Rejection> {
+fn normalised_scope(scope: Option<Box<Scope>>) -> Result<Option<Box<Scope>>, Rejection> {
     let scope = scope.map(|scope| scope.normalise()).transpose()?;
     Ok(scope.filter(|scope| !scope.is_everything()).map(Box::new))
 }
@@ -330,7 +330,7 @@ impl Stored<v1::Queue> for Queue {
             current_site,
             callbacks,
             recording,
-            card,
+            card: screen_pop,
             options,
             metrics,
             outgoing,
@@ -348,7 +348,7 @@ impl Stored<v1::Queue> for Queue {
             callbacks: (*callbacks != CallbackRules::default()).then(|| callbacks.to_stored()),
             recording: recording.to_stored(),
             outgoing: outgoing.to_stored(),
-            card: (*card != CardRules::default()).then(|| card.to_stored()),
+            card: (*screen_pop != ScreenPopRules::default()).then(|| screen_pop.to_stored()),
             options: options.to_stored(),
         }
     }
@@ -365,10 +365,10 @@ impl Stored<v1::Queue> for Queue {
             callbacks,
             recording,
             outgoing,
-            card,
+            card: screen_pop,
             options,
         } = stored;
-        let card: Option<CardRules> = Stored::from_stored(card, "Queue.card")?;
+        let screen_pop: Option<ScreenPopRules> = Stored::from_stored(screen_pop, "Queue.card")?;
         let recording: Option<RecordingRules> = Stored::from_stored(recording, "Queue.recording")?;
         let callbacks: Option<CallbackRules> = Stored::from_stored(callbacks, "Queue.callbacks")?;
         let config: QueueConfig = Stored::from_stored(config, "Queue.config")?;
@@ -388,7 +388,7 @@ impl Stored<v1::Queue> for Queue {
             current_site: Stored::from_stored(current_site, at)?,
             callbacks: callbacks.unwrap_or_default().normalise()?,
             recording: recording.map(RecordingRules::normalise).transpose()?,
-            card: card.unwrap_or_default().normalise()?,
+            card: screen_pop.unwrap_or_default().normalise()?,
             options: Stored::from_stored(options, "Queue.options")?,
             metrics: Stored::from_stored(metrics, "Queue.metrics")?,
             outgoing: Stored::from_stored(outgoing, "Queue.outgoing")?,

@@ -13,22 +13,23 @@ use xxhash_rust::xxh3::Xxh3;
 
 use super::{FORMAT_VERSION, Globals, agent, bad, contact, members, objects, tally};
 use crate::alarm::Alarm;
+use crate::assertion::IdpAssertion;
+use crate::call_leases::CallLease;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
 use crate::codec::stored::{Stored, missing_oneof};
-use crate::config::{ChoiceEntry, ChoiceList, limit};
+use crate::config::{CodeEntry, CodeList, limit};
 use crate::dedup::{AnsweredRequest, ClosedContact};
 use crate::drill::Drill;
 use crate::elevation::Elevation;
 use crate::erasure::Erasure;
-use crate::identity::Holder;
+use crate::identity::CertificateSubject;
 use crate::ids::{
     AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, PrincipalId, RequestId, Seq,
     SkillId, WebhookId,
 };
-use crate::island::GivenBack;
+use crate::island::IslandMerge;
 use crate::limits;
-use crate::open_lines::OpenLine;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::rejection::Rejection;
@@ -39,7 +40,6 @@ use crate::ssh_key::{PublicKey, SshKey};
 use crate::table::{Entity, Table};
 use crate::time::LogTime;
 use crate::timetable::Timetable;
-use crate::voucher::Voucher;
 use crate::webhook::Webhook;
 
 /// Incrementally restores a centre from a snapshot that arrives in arbitrary chunks.
@@ -77,7 +77,7 @@ enum ItemSortKey {
     Agent(Seq),
     Principal(PrincipalId),
     Ingress(PrincipalId),
-    Holder(PrincipalId),
+    Subject(PrincipalId),
     Contact(Seq),
     /// Closing time and item number.
     Closed(LogTime, u64),
@@ -86,9 +86,9 @@ enum ItemSortKey {
     Elevation(Seq),
     Alarm(AlarmId),
     Timetable(Option<CalendarId>),
-    Choice(ChoiceList, ChoiceId),
+    Code(CodeList, ChoiceId),
     /// Item number.
-    Tally(u64),
+    Stats(u64),
     /// Customer hash.
     Erasure(u128),
     SshKey(PublicKey),
@@ -96,11 +96,11 @@ enum ItemSortKey {
     Password(PrincipalId),
     Invitation(PublicKey),
     Webhook(WebhookId),
-    Voucher(PrincipalId),
+    Assertion(PrincipalId),
     /// Island epoch.
-    GivenBack(u64),
+    Merge(u64),
     /// Customer hash and contact id.
-    OpenLine(u64, ContactId),
+    CallLease(u64, ContactId),
     Trailer,
 }
 
@@ -170,7 +170,7 @@ impl PartialSnapshot {
                 match self.frame(rest)? {
                     Some(frame) if frame.total <= rest.len() => {
                         let (item, after) = rest.split_at(frame.total);
-                        self.take(item, frame.prefix)?;
+                        self.read_item(item, frame.prefix)?;
                         rest = after;
                     }
                     _ => {
@@ -190,7 +190,7 @@ impl PartialSnapshot {
                     && frame.total == self.pending.len()
                 {
                     let item = core::mem::take(&mut self.pending);
-                    self.take(&item, frame.prefix)?;
+                    self.read_item(&item, frame.prefix)?;
                 }
             }
         }
@@ -218,7 +218,7 @@ impl PartialSnapshot {
     }
 
     /// Processes one item, including its length prefix.
-    fn take(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
+    fn read_item(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
         let item = self.items + 1;
         self.restore_item(framed, prefix).map_err(|rejection| match rejection {
             // The item itself is valid.
@@ -236,7 +236,7 @@ impl PartialSnapshot {
             .map_err(|_| bad("not a SnapshotItem message"))?;
         let item = item.item.ok_or_else(|| missing_oneof("SnapshotItem.item"))?;
         if let Item::Trailer(trailer) = item {
-            return self.trailer(trailer, bytes);
+            return self.read_trailer(trailer, bytes);
         }
         self.checksum.update(framed);
         let centre = &mut self.centre;
@@ -256,7 +256,7 @@ impl PartialSnapshot {
             }
             Item::Site(stored) => {
                 let site = Site::from_stored(stored, "Site")?;
-                let seq = centre.drawn(site.seq)?;
+                let seq = centre.check_allocated(site.seq)?;
                 insert(&mut centre.sites, site, "sites", limits::SITES_MAX)?;
                 ItemSortKey::Site(seq)
             }
@@ -278,13 +278,13 @@ impl PartialSnapshot {
             }
             Item::Calendar(stored) => {
                 let calendar = CalendarEntry::from_stored(stored, "CalendarEntry")?;
-                let seq = centre.drawn(calendar.seq)?;
+                let seq = centre.check_allocated(calendar.seq)?;
                 insert(&mut centre.calendars, calendar, "calendars", limits::CALENDARS_MAX)?;
                 ItemSortKey::Calendar(seq)
             }
             Item::Queue(stored) => {
                 let queue = Queue::from_stored(stored, "Queue")?;
-                let seq = centre.drawn(queue.seq)?;
+                let seq = centre.check_allocated(queue.seq)?;
                 insert(&mut centre.queues, queue, "queues", limits::QUEUES_MAX)?;
                 ItemSortKey::Queue(seq)
             }
@@ -292,7 +292,7 @@ impl PartialSnapshot {
                 let Centre { queues, sites, skills, profiles, .. } = &mut *centre;
                 let tables = agent::Tables { queues, sites, skills };
                 let agent = agent::read(stored, tables, profiles)?;
-                let seq = centre.drawn(agent.seq)?;
+                let seq = centre.check_allocated(agent.seq)?;
                 insert(&mut centre.agents, agent, "agents", limits::AGENTS_MAX)?;
                 ItemSortKey::Agent(seq)
             }
@@ -308,16 +308,16 @@ impl PartialSnapshot {
                 ItemSortKey::Ingress(id)
             }
             Item::Holder(stored) => {
-                let holder = Holder::from_stored(stored, "Holder")?;
-                let id = holder.id.clone();
-                insert(&mut centre.holders, holder, "holders", limits::HOLDERS_MAX)?;
-                ItemSortKey::Holder(id)
+                let subject = CertificateSubject::from_stored(stored, "Holder")?;
+                let id = subject.id.clone();
+                insert(&mut centre.subjects, subject, "holders", limits::HOLDERS_MAX)?;
+                ItemSortKey::Subject(id)
             }
             Item::Contact(stored) => {
                 let Centre { queues, agents, sites, principals, .. } = &*centre;
                 let tables = contact::Tables { queues, agents, sites, principals };
                 let contact = contact::read(stored, tables)?;
-                let seq = centre.drawn(contact.seq)?;
+                let seq = centre.check_allocated(contact.seq)?;
                 insert(&mut centre.contacts, contact, "contacts", limits::CONTACTS_MAX)?;
                 ItemSortKey::Contact(seq)
             }
@@ -329,12 +329,12 @@ impl PartialSnapshot {
                 }
                 limit("remembered contacts", centre.closed.len() + 1, limits::REMEMBERED_MAX)?;
                 let closed = contact.closed;
-                centre.closed.remember(contact, &mut centre.digest);
+                centre.closed.insert(contact, &mut centre.digest);
                 ItemSortKey::Closed(closed, self.items)
             }
             Item::FirstAnswer(stored) => {
                 let answered = AnsweredRequest::from_stored(stored, "FirstAnswer")?;
-                let id = answered.first.request.id;
+                let id = answered.first_answer.request.id;
                 let count = centre.requests.len() + 1;
                 limit("remembered requests", count, limits::REQUESTS_TOTAL_MAX)?;
                 // A duplicate is rejected below, before it can be looked up.
@@ -353,7 +353,7 @@ impl PartialSnapshot {
             }
             Item::Elevation(stored) => {
                 let elevation = Elevation::from_stored(stored, "Elevation")?;
-                let number = centre.drawn(elevation.number)?;
+                let number = centre.check_allocated(elevation.number)?;
                 limit("elevations", centre.elevations.len() + 1, limits::ELEVATIONS_MAX)?;
                 centre.elevations.insert(number, elevation);
                 ItemSortKey::Elevation(number)
@@ -375,19 +375,19 @@ impl PartialSnapshot {
                 ItemSortKey::Timetable(of)
             }
             Item::Choice(stored) => {
-                let entry = ChoiceEntry::from_stored(stored, "ChoiceEntry")?;
+                let entry = CodeEntry::from_stored(stored, "ChoiceEntry")?;
                 let (list, id) = (entry.config.list, entry.config.id.clone());
                 let queues = &entry.config.queues;
                 if queues.iter().any(|id| centre.queues.find(id.as_str()).is_none()) {
                     return Err(bad("a disposition of a queue that is not there"));
                 }
-                centre.choices.insert((list, id.clone()), entry);
-                limit("breaks and dispositions", centre.choices.len(), 2 * limits::CHOICES_MAX)?;
-                ItemSortKey::Choice(list, id)
+                centre.codes.insert((list, id.clone()), entry);
+                limit("breaks and dispositions", centre.codes.len(), 2 * limits::CHOICES_MAX)?;
+                ItemSortKey::Code(list, id)
             }
             Item::Tally(stored) => {
-                tally::read(stored, &mut centre.tally)?;
-                ItemSortKey::Tally(self.items)
+                tally::read(stored, &mut centre.stats)?;
+                ItemSortKey::Stats(self.items)
             }
             Item::Erasure(stored) => {
                 let erasure = Erasure::from_stored(stored, "Erasure")?;
@@ -432,24 +432,29 @@ impl PartialSnapshot {
                 ItemSortKey::Webhook(id)
             }
             Item::Voucher(stored) => {
-                let voucher = Voucher::from_stored(stored, "Voucher")?;
-                let principal = voucher.principal.clone();
+                let assertion = IdpAssertion::from_stored(stored, "Voucher")?;
+                let principal = assertion.principal.clone();
                 let max = limits::VOUCHERS_MAX;
-                insert(&mut centre.vouchers, voucher, "people who sign in by the provider", max)?;
-                ItemSortKey::Voucher(principal)
+                insert(
+                    &mut centre.assertions,
+                    assertion,
+                    "people who sign in by the provider",
+                    max,
+                )?;
+                ItemSortKey::Assertion(principal)
             }
             Item::GivenBack(stored) => {
-                let known = GivenBack::from_stored(stored, "GivenBack")?;
-                let epoch = known.island.epoch;
-                centre.given_back.insert(epoch, known);
-                limit("islands", centre.given_back.len(), limits::GIVEN_BACK_MAX)?;
-                ItemSortKey::GivenBack(epoch)
+                let merge = IslandMerge::from_stored(stored, "GivenBack")?;
+                let epoch = merge.island.epoch;
+                centre.merges.insert(epoch, merge);
+                limit("islands", centre.merges.len(), limits::GIVEN_BACK_MAX)?;
+                ItemSortKey::Merge(epoch)
             }
             Item::OpenLine(stored) => {
-                let line = OpenLine::from_stored(stored, "OpenLine")?;
-                let position = ItemSortKey::OpenLine(line.customer, line.contact.clone());
-                centre.open_lines.insert(line);
-                limit("open lines", centre.open_lines.len(), limits::OPEN_LINES_MAX)?;
+                let line = CallLease::from_stored(stored, "OpenLine")?;
+                let position = ItemSortKey::CallLease(line.customer, line.contact.clone());
+                centre.call_leases.insert(line);
+                limit("open lines", centre.call_leases.len(), limits::OPEN_LINES_MAX)?;
                 position
             }
             Item::Trailer(_) => unreachable!("the trailer is handled above"),
@@ -472,7 +477,11 @@ impl PartialSnapshot {
         Ok(())
     }
 
-    fn trailer(&mut self, trailer: v1::SnapshotTrailer, bytes: &[u8]) -> Result<(), Rejection> {
+    fn read_trailer(
+        &mut self,
+        trailer: v1::SnapshotTrailer,
+        bytes: &[u8],
+    ) -> Result<(), Rejection> {
         self.advance(ItemSortKey::Trailer)?;
         let v1::SnapshotTrailer { items, state_hash, checksum } = trailer.clone();
         if items != self.items {
@@ -496,7 +505,7 @@ impl Centre {
     fn set_globals(&mut self, globals: Globals) {
         let Globals {
             cluster,
-            version,
+            feature_level,
             replay,
             clocks,
             last_seq,
@@ -510,13 +519,13 @@ impl Centre {
             provider,
             customer_attributes,
             settings_options,
-            trail,
+            audit_trail,
             erasure_key,
             checkpoint,
             island,
         } = globals;
         self.cluster = cluster;
-        self.version = version;
+        self.feature_level = feature_level;
         self.replay = replay;
         self.clocks = clocks;
         self.last_seq = last_seq;
@@ -530,14 +539,14 @@ impl Centre {
         self.provider = provider;
         self.customer_attributes = customer_attributes;
         self.settings_options = settings_options;
-        self.trail = trail;
+        self.audit_trail = audit_trail;
         Arc::make_mut(&mut self.erasures).key = erasure_key;
         self.checkpoint = checkpoint;
         self.island = island;
     }
 
     /// Checks that `seq` has already been allocated, so that it cannot be allocated again.
-    fn drawn(&self, seq: Seq) -> Result<Seq, Rejection> {
+    fn check_allocated(&self, seq: Seq) -> Result<Seq, Rejection> {
         if seq > self.last_seq { Err(bad("a number that has not been drawn")) } else { Ok(seq) }
     }
 }

@@ -50,7 +50,7 @@ impl Centre {
         let contacts: Vec<_> = self.contacts.slots().collect();
         for slot in contacts {
             let contact = self.contacts.get(slot);
-            let (stage, in_line) = (contact.stage, contact.is_in_line(self.version));
+            let (stage, in_line) = (contact.stage, contact.is_queued(self.feature_level));
             let queue = self.queues.get_mut(contact.queue);
             queue.contacts += 1;
             queue.length += u32::from(in_line);
@@ -73,7 +73,7 @@ impl Centre {
                 let (token, medium) = (agent.passed_on[at].token, agent.passed_on[at].medium);
                 let load = &mut agent.load[medium.index()];
                 *load = load.checked_add(1).ok_or_else(|| bad("an agent with 256 contacts"))?;
-                self.passed_on.insert(token, slot);
+                self.transfer_wrap_ups.insert(token, slot);
             }
         }
         Ok(())

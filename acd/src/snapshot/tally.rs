@@ -8,17 +8,17 @@ use proto::stored::v1;
 use super::bad;
 use crate::codec::stored::Stored;
 use crate::rejection::Rejection;
-use crate::report::Tally;
+use crate::report::IntervalStats;
 use crate::time::LogTime;
 
 /// Maximum number of rows, times or states per item. Each takes at most 600 bytes.
 const ITEM_ROWS_MAX: usize = 100;
 
-pub(super) fn write(tally: &Tally) -> Vec<v1::Tally> {
-    if tally.since == LogTime(0) {
+pub(super) fn write(stats: &IntervalStats) -> Vec<v1::Tally> {
+    if stats.since == LogTime(0) {
         return Vec::new(); // Not started yet.
     }
-    let v1::Tally { since_ms, mut rows, mut states, mut times } = tally.to_stored();
+    let v1::Tally { since_ms, mut rows, mut states, mut times } = stats.to_stored();
     let mut parts = Vec::new();
     while parts.is_empty() || !rows.is_empty() || !times.is_empty() || !states.is_empty() {
         let later = rows.split_off(rows.len().min(ITEM_ROWS_MAX));
@@ -36,29 +36,29 @@ pub(super) fn write(tally: &Tally) -> Vec<v1::Tally> {
 }
 
 /// Appends one part to the statistics read so far.
-pub(super) fn read(stored: v1::Tally, tally: &mut Arc<Tally>) -> Result<(), Rejection> {
-    let Tally { since, rows, states, times } = Stored::from_stored(stored, "Tally")?;
-    let tally = Arc::make_mut(tally);
-    let is_first = tally.since == LogTime(0);
-    if since == LogTime(0) || !is_first && since != tally.since {
+pub(super) fn read(stored: v1::Tally, stats: &mut Arc<IntervalStats>) -> Result<(), Rejection> {
+    let IntervalStats { since, rows, states, times } = Stored::from_stored(stored, "Tally")?;
+    let stats = Arc::make_mut(stats);
+    let is_first = stats.since == LogTime(0);
+    if since == LogTime(0) || !is_first && since != stats.since {
         return Err(bad("parts of different tallies"));
     }
-    let follows = match (tally.rows.last(), rows.first()) {
+    let follows = match (stats.rows.last(), rows.first()) {
         (Some(last), Some(next)) => {
-            last < next && tally.times.is_empty() && tally.states.is_empty()
+            last < next && stats.times.is_empty() && stats.states.is_empty()
         }
         _ => true,
     };
-    let times_follow = match (tally.times.last(), times.first()) {
-        (Some(last), Some(next)) => last < next && tally.states.is_empty(),
+    let times_follow = match (stats.times.last(), times.first()) {
+        (Some(last), Some(next)) => last < next && stats.states.is_empty(),
         _ => true,
     };
     if !follows || !times_follow {
         return Err(bad("the rows of a tally are out of order"));
     }
-    tally.since = since;
-    tally.rows.extend(rows);
-    tally.times.extend(times);
-    tally.states.extend(states.iter().cloned());
+    stats.since = since;
+    stats.rows.extend(rows);
+    stats.times.extend(times);
+    stats.states.extend(states.iter().cloned());
     Ok(())
 }

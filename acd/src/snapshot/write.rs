@@ -9,7 +9,7 @@ use xxhash_rust::xxh3::Xxh3;
 
 use super::{FORMAT_VERSION, Snapshot, agent, contact, members, objects, tally};
 use crate::codec::stored::Stored;
-use crate::dedup::Remembered;
+use crate::dedup::ClosedEntry;
 use crate::limits;
 use crate::table::{Entity, Fork};
 
@@ -33,7 +33,7 @@ impl Snapshot {
             agents,
             principals,
             ingresses,
-            holders,
+            subjects,
             contacts,
             closed,
             requests,
@@ -41,103 +41,103 @@ impl Snapshot {
             elevations,
             alarms,
             timetables,
-            choices,
-            tally,
+            codes,
+            stats,
             erasures,
             ssh_keys,
             sign_ins,
             passwords,
             invitations,
             webhooks,
-            vouchers,
-            given_back,
-            open_lines,
+            assertions,
+            merges,
+            call_leases,
             state_to_hash,
         } = self;
         let mut out = Writer::new(sink);
-        out.item(Item::Header(v1::SnapshotHeader { format_version: FORMAT_VERSION }));
-        out.item(Item::Centre(globals.to_stored()));
+        out.write_item(Item::Header(v1::SnapshotHeader { format_version: FORMAT_VERSION }));
+        out.write_item(Item::Centre(globals.to_stored()));
         for site in sorted_by_number(sites, |site| site.seq.0) {
-            out.item(Item::Site(site.to_stored()));
+            out.write_item(Item::Site(site.to_stored()));
         }
         for node in nodes.values() {
-            out.item(Item::Node(members::write_node(node, sites)));
+            out.write_item(Item::Node(members::write_node(node, sites)));
         }
         for skill in sorted_by_id(skills) {
-            out.item(Item::Skill(skill.to_stored()));
+            out.write_item(Item::Skill(skill.to_stored()));
         }
         for calendar in sorted_by_number(calendars, |calendar| calendar.seq.0) {
-            out.item(Item::Calendar(calendar.to_stored()));
+            out.write_item(Item::Calendar(calendar.to_stored()));
         }
         for queue in sorted_by_number(queues, |queue| queue.seq.0) {
-            out.item(Item::Queue(queue.to_stored()));
+            out.write_item(Item::Queue(queue.to_stored()));
         }
         for agent in sorted_by_number(agents, |agent| agent.seq.0) {
-            out.item(Item::Agent(agent::write(agent, sites)));
+            out.write_item(Item::Agent(agent::write(agent, sites)));
         }
         for principal in sorted_by_id(principals) {
-            out.item(Item::Principal(principal.to_stored()));
+            out.write_item(Item::Principal(principal.to_stored()));
         }
         for (principal, nodes) in ingresses {
-            out.item(Item::Ingress(objects::write_ingress(principal, nodes)));
+            out.write_item(Item::Ingress(objects::write_ingress(principal, nodes)));
         }
-        for holder in sorted_by_id(holders) {
-            out.item(Item::Holder(holder.to_stored()));
+        for subject in sorted_by_id(subjects) {
+            out.write_item(Item::Holder(subject.to_stored()));
         }
         let names = contact::Names { queues, agents, sites };
         for contact in sorted_by_number(contacts, |contact| contact.seq.0) {
-            out.item(Item::Contact(contact::write(contact, names)));
+            out.write_item(Item::Contact(contact::write(contact, names)));
         }
-        for Remembered { contact, .. } in closed.iter() {
-            out.item(Item::ClosedContact(contact.to_stored()));
+        for ClosedEntry { contact, .. } in closed.iter() {
+            out.write_item(Item::ClosedContact(contact.to_stored()));
         }
         for first in requests {
-            out.item(Item::FirstAnswer((**first).to_stored()));
+            out.write_item(Item::FirstAnswer((**first).to_stored()));
         }
         for drill in drills {
-            out.item(Item::Drill(drill.to_stored()));
+            out.write_item(Item::Drill(drill.to_stored()));
         }
         for elevation in elevations.values() {
-            out.item(Item::Elevation(elevation.to_stored()));
+            out.write_item(Item::Elevation(elevation.to_stored()));
         }
         for alarm in alarms.values() {
-            out.item(Item::Alarm(alarm.to_stored()));
+            out.write_item(Item::Alarm(alarm.to_stored()));
         }
         for timetable in timetables.values() {
-            out.item(Item::Timetable(timetable.to_stored()));
+            out.write_item(Item::Timetable(timetable.to_stored()));
         }
-        for choice in choices.values() {
-            out.item(Item::Choice(choice.to_stored()));
+        for choice in codes.values() {
+            out.write_item(Item::Choice(choice.to_stored()));
         }
-        for part in tally::write(tally) {
-            out.item(Item::Tally(part));
+        for part in tally::write(stats) {
+            out.write_item(Item::Tally(part));
         }
         for erasure in erasures.iter() {
-            out.item(Item::Erasure(erasure.to_stored()));
+            out.write_item(Item::Erasure(erasure.to_stored()));
         }
         for key in ssh_keys.iter() {
-            out.item(Item::SshKey(key.to_stored()));
+            out.write_item(Item::SshKey(key.to_stored()));
         }
         for session in sorted_by_id(sign_ins) {
-            out.item(Item::SignInSession(session.to_stored()));
+            out.write_item(Item::SignInSession(session.to_stored()));
         }
         for password in sorted_by_id(passwords) {
-            out.item(Item::Password(password.to_stored()));
+            out.write_item(Item::Password(password.to_stored()));
         }
         for invitation in sorted_by_id(invitations) {
-            out.item(Item::Invitation(invitation.to_stored()));
+            out.write_item(Item::Invitation(invitation.to_stored()));
         }
         for webhook in webhooks.values() {
-            out.item(Item::Webhook(webhook.to_stored()));
+            out.write_item(Item::Webhook(webhook.to_stored()));
         }
-        for voucher in sorted_by_id(vouchers) {
-            out.item(Item::Voucher(voucher.to_stored()));
+        for assertion in sorted_by_id(assertions) {
+            out.write_item(Item::Voucher(assertion.to_stored()));
         }
-        for known in given_back.values() {
-            out.item(Item::GivenBack(known.to_stored()));
+        for merge in merges.values() {
+            out.write_item(Item::GivenBack(merge.to_stored()));
         }
-        for line in open_lines.iter() {
-            out.item(Item::OpenLine(line.to_stored()));
+        for line in call_leases.iter() {
+            out.write_item(Item::OpenLine(line.to_stored()));
         }
         out.finish(state_to_hash.state_hash());
     }
@@ -167,7 +167,7 @@ impl<'a> Writer<'a> {
         Self { sink, chunk: Vec::with_capacity(CHUNK_BYTES), items: 0, checksum: Xxh3::new() }
     }
 
-    fn item(&mut self, item: Item) {
+    fn write_item(&mut self, item: Item) {
         let item = v1::SnapshotItem { item: Some(item) };
         debug_assert!(
             item.encoded_len() <= limits::SNAPSHOT_ITEM_BYTES_MAX,
@@ -194,7 +194,7 @@ impl<'a> Writer<'a> {
             state_hash: state_hash.to_stored(),
             checksum: self.checksum.digest(),
         };
-        self.item(Item::Trailer(trailer));
+        self.write_item(Item::Trailer(trailer));
         (self.sink)(&self.chunk);
     }
 }

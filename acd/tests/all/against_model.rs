@@ -12,9 +12,9 @@ use proptest::test_runner::{Config, RngSeed, TestCaseError, TestError, TestRunne
 
 use acd::time::LogTime;
 
-use crate::hostile::coverage::Coverage;
-use crate::hostile::dice::Dice;
-use crate::hostile::{arrivals, commands, world};
+use crate::adversarial::coverage::Coverage;
+use crate::adversarial::rng::TestRng;
+use crate::adversarial::{arrivals, commands, initial_state};
 
 #[allow(clippy::disallowed_methods, reason = "a test may be told how long to run")]
 fn from_environment(name: &str, default: u64) -> u64 {
@@ -22,8 +22,8 @@ fn from_environment(name: &str, default: u64) -> u64 {
 }
 
 /// Runs a sequence. An error describes where the centre and the model diverge.
-fn play(beginning: u64, numbers: &[u64]) -> Result<Coverage, String> {
-    let mut world = world::found(&mut Dice::new(beginning))?;
+fn run_sequence(beginning: u64, numbers: &[u64]) -> Result<Coverage, String> {
+    let mut world = initial_state::found(&mut TestRng::new(beginning))?;
     for number in numbers {
         commands::next(&mut world, *number)?;
     }
@@ -43,7 +43,7 @@ fn centre_matches_reference_model() {
     };
     let sequences = (any::<u64>().no_shrink(), vec(any::<u64>().no_shrink(), 50..400));
     let result = TestRunner::new(config).run(&sequences, |(beginning, numbers)| {
-        play(beginning, &numbers).map(|_| ()).map_err(TestCaseError::fail)
+        run_sequence(beginning, &numbers).map(|_| ()).map_err(TestCaseError::fail)
     });
     match result {
         Ok(()) => {}
@@ -55,17 +55,17 @@ fn centre_matches_reference_model() {
 #[test]
 fn deferred_work_of_full_entry_precedes_later_commands() {
     for beginning in 0..from_environment("QUORUMCALL_CROWDS", 1) {
-        let mut dice = Dice::new(beginning);
-        let played = world::found(&mut dice).and_then(|mut world| {
+        let mut rng = TestRng::new(beginning);
+        let played = initial_state::found(&mut rng).and_then(|mut world| {
             for _ in 0..100 {
-                commands::next(&mut world, dice.roll())?;
+                commands::next(&mut world, rng.next_u64())?;
             }
             let soon = LogTime(world.model.now.0 + 1_000);
             let crowd = arrivals::crowd(&mut world, soon);
-            world.stamp = world.model.now;
-            world.entry(crowd)?;
-            commands::after_a_gap(&mut world, &mut dice, 3_600_000)?;
-            (0..5).try_for_each(|_| commands::next(&mut world, dice.roll()))
+            world.timestamp = world.model.now;
+            world.apply_entry(crowd)?;
+            commands::after_a_gap(&mut world, &mut rng, 3_600_000)?;
+            (0..5).try_for_each(|_| commands::next(&mut world, rng.next_u64()))
         });
         played.unwrap_or_else(|difference| panic!("{difference}"));
     }
@@ -150,7 +150,7 @@ const REACHABLE: &[(&str, &str)] = &[
 
 /// Seeds of sequences that together achieve full coverage. If they no longer do after a change to
 /// the commands, the test also tries other seeds and prints those that added coverage.
-const SHOWN_BY: [u64; 26] = [
+const COVERAGE_SEEDS: [u64; 26] = [
     176, 115, 152, 177, 209, 43, 139, 52, 120, 154, 137, 200, 59, 175, 119, 94, 90, 57, 64, 3, 5,
     17, 23, 38, 48, 143,
 ];
@@ -160,13 +160,17 @@ fn sequences_cover_every_command_event_and_rejection() {
     let mut seen = Coverage::default();
     let mut missing = seen.missing(REACHABLE);
     let others = 0..from_environment("QUORUMCALL_COVERAGE_CASES", 260);
-    for beginning in SHOWN_BY.into_iter().chain(others.filter(|other| !SHOWN_BY.contains(other))) {
+    for beginning in
+        COVERAGE_SEEDS.into_iter().chain(others.filter(|other| !COVERAGE_SEEDS.contains(other)))
+    {
         if missing.is_empty() {
             break;
         }
-        let mut dice = Dice::new(beginning);
-        let numbers: Vec<u64> = (0..350).map(|_| dice.roll()).collect();
-        seen.add(play(beginning, &numbers).unwrap_or_else(|difference| panic!("{difference}")));
+        let mut rng = TestRng::new(beginning);
+        let numbers: Vec<u64> = (0..350).map(|_| rng.next_u64()).collect();
+        seen.add(
+            run_sequence(beginning, &numbers).unwrap_or_else(|difference| panic!("{difference}")),
+        );
         let before = std::mem::replace(&mut missing, seen.missing(REACHABLE)).len();
         if missing.len() < before {
             println!("{beginning}: {} more", before - missing.len());

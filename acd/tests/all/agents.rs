@@ -17,11 +17,11 @@ fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
     s.put_queue(queue_config("loans"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s
 }
 
-fn said(reason: &str) -> NotReadyReason {
+fn agent_reason(reason: &str) -> NotReadyReason {
     NotReadyReason::Said(label(reason))
 }
 
@@ -34,7 +34,7 @@ fn anna() -> acd::ids::AgentId {
 #[test]
 fn changing_agent_queues_does_not_affect_identical_agents() {
     let mut s = scene();
-    s.staff("ben", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("ben", "kyiv", &[("billing", 1)]);
     s.put_agent(roster_entry("anna", "kyiv", &[("loans", 1)]));
     s.call("c1", "loans", "kyiv");
     s.call("c2", "billing", "kyiv");
@@ -52,7 +52,7 @@ fn agent_is_not_ready_after_login() {
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::LoggedIn));
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "queued");
-    s.ready("anna");
+    s.set_ready("anna");
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
 
@@ -63,25 +63,25 @@ fn presence_requested_while_busy_applies_when_free() {
     s.connect("c1");
     s.not_ready("anna", "lunch");
     assert_eq!(*s.presence("anna"), Presence::Ready);
-    let noted = AgentEvent::NotReadyWhenFree { reason: said("lunch") };
-    assert_eq!(s.agent_history("anna").last(), Some(&&noted));
+    let pending = AgentEvent::NotReadyWhenFree { reason: agent_reason("lunch") };
+    assert_eq!(s.agent_history("anna").last(), Some(&&pending));
     s.call("c2", "billing", "kyiv");
     s.end("c1");
     assert_eq!(*s.presence("anna"), Presence::Ready, "an agent in wrap-up is not available");
     s.complete("c1");
-    assert_eq!(*s.presence("anna"), Presence::NotReady(said("lunch")));
+    assert_eq!(*s.presence("anna"), Presence::NotReady(agent_reason("lunch")));
     assert_eq!(s.state("c2"), "queued");
 }
 
 #[test]
 fn agent_with_pending_break_gets_no_offers() {
     let mut s = scene();
-    s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
     s.not_ready("anna", "lunch");
-    s.enqueue(other(Channel::Email, "m2", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Email, "m2", "billing"), "kyiv");
     assert_eq!(s.state("m2"), "queued");
-    s.ready("anna");
+    s.set_ready("anna");
     assert_eq!(s.with("m2").as_deref(), Some("anna"), "the agent reverted her presence change");
     s.accept("m2");
     s.complete("m1");
@@ -92,10 +92,10 @@ fn agent_with_pending_break_gets_no_offers() {
 #[test]
 fn supervisor_changes_agent_presence() {
     let mut s = scene();
-    s.must("olena", AgentCommand::SetNotReady { agent: anna(), reason: label("training") });
+    s.apply_ok("olena", AgentCommand::SetNotReady { agent: anna(), reason: label("training") });
     let by_supervisor = NotReadyReason::Supervisor(label("training"));
     assert_eq!(*s.presence("anna"), Presence::NotReady(by_supervisor));
-    s.must("olena", AgentCommand::SetReady { agent: anna() });
+    s.apply_ok("olena", AgentCommand::SetReady { agent: anna() });
     assert_eq!(*s.presence("anna"), Presence::Ready);
 }
 
@@ -104,9 +104,9 @@ fn forced_logout_keeps_conversation() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.must("olena", AgentCommand::ForceLogOut { agent: anna() });
+    s.apply_ok("olena", AgentCommand::ForceLogOut { agent: anna() });
     assert_eq!((s.presence("anna"), s.state("c1")), (&Presence::Offline, "connected"));
-    s.pass(Millis::minutes(10));
+    s.advance(Millis::minutes(10));
     s.hang_up("c1", "kyiv");
     assert_eq!(s.record("c1").outcome, Outcome::Handled);
 }
@@ -117,14 +117,14 @@ fn forced_logout_keeps_conversation() {
 fn missed_call_sets_agent_not_ready() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis(19_999));
+    s.advance(Millis(19_999));
     assert_eq!(s.state("c1"), "offered");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona]);
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::Rona));
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.state("c2"), "queued");
-    s.ready("anna");
+    s.set_ready("anna");
     assert_eq!(s.with("c2").as_deref(), Some("anna"), "not c1, for a while");
 }
 
@@ -133,17 +133,17 @@ fn pending_break_also_starts_after_missed_call() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.not_ready("anna", "lunch");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona]);
-    assert_eq!(*s.presence("anna"), Presence::NotReady(said("lunch")));
+    assert_eq!(*s.presence("anna"), Presence::NotReady(agent_reason("lunch")));
     // The same applies while the agent has other work.
     s.hang_up("c1", "kyiv");
-    s.ready("anna");
-    s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
+    s.set_ready("anna");
+    s.enqueue(on_channel(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
     s.call("c2", "billing", "kyiv");
-    s.must("olena", AgentCommand::SetNotReady { agent: anna(), reason: label("training") });
-    s.pass(seconds(20));
+    s.apply_ok("olena", AgentCommand::SetNotReady { agent: anna(), reason: label("training") });
+    s.advance(seconds(20));
     assert_eq!(s.offer_ends("c2"), [OfferEnd::Rona]);
     s.complete("m1");
     let training = NotReadyReason::Supervisor(label("training"));
@@ -156,41 +156,41 @@ fn medium_is_closed_once_for_several_missed_offers() {
     let mut entry = roster_entry("anna", "kyiv", &[("billing", 1)]);
     entry.capacity.max = [1, 2, 0, 0];
     s.put_agent(entry);
-    s.enqueue(other(Channel::Chat, "t1", "billing"), "kyiv");
-    s.enqueue(other(Channel::Chat, "t2", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Chat, "t1", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Chat, "t2", "billing"), "kyiv");
     assert_eq!((s.state("t1"), s.state("t2")), ("offered", "offered"));
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!(s.offer_ends("t1"), [OfferEnd::Rona]);
     assert_eq!(s.offer_ends("t2"), [OfferEnd::Rona]);
     let closed = AgentEvent::MediumClosed { medium: Medium::Chat };
-    let said = s.agent_history("anna").into_iter().filter(|event| **event == closed).count();
-    assert_eq!(said, 1);
+    let events = s.agent_history("anna").into_iter().filter(|event| **event == closed).count();
+    assert_eq!(events, 1);
 }
 
 #[test]
 fn missed_chat_blocks_only_chats() {
     let mut s = scene();
-    s.enqueue(other(Channel::Chat, "t1", "billing"), "kyiv");
-    s.pass(seconds(20));
+    s.enqueue(on_channel(Channel::Chat, "t1", "billing"), "kyiv");
+    s.advance(seconds(20));
     assert_eq!(*s.presence("anna"), Presence::Ready);
     let closed = AgentEvent::MediumClosed { medium: Medium::Chat };
     assert_eq!(s.agent_history("anna").last(), Some(&&closed));
-    s.enqueue(other(Channel::Chat, "t2", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Chat, "t2", "billing"), "kyiv");
     assert_eq!(s.state("t2"), "queued");
-    s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Email, "m1", "billing"), "kyiv");
     assert_eq!(s.with("m1").as_deref(), Some("anna"));
     let (epoch, medium) = (s.epoch("anna"), Medium::Chat);
-    s.must("anna", AgentCommand::OpenMedium { agent: anna(), epoch, medium });
+    s.apply_ok("anna", AgentCommand::OpenMedium { agent: anna(), epoch, medium });
     assert_eq!(s.with("t2").as_deref(), Some("anna"));
 }
 
 #[test]
 fn rona_state_is_deferred_until_email_is_done() {
     let mut s = scene();
-    s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!((s.state("c1"), s.presence("anna")), ("queued", &Presence::Ready));
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.state("c2"), "queued", "no new offers meanwhile");
@@ -203,18 +203,18 @@ fn rona_state_is_deferred_until_email_is_done() {
 #[test]
 fn new_session_takes_over_offers_and_contacts() {
     let mut s = scene();
-    s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
     s.call("c1", "billing", "kyiv");
     let (mail, ringing) = (s.token("m1"), s.token("c1"));
     let old = s.epoch("anna");
     let deadline = s.contact("c1").stage.deadline().unwrap();
-    let reply = s.must("anna", AgentCommand::LogIn { agent: anna(), node: NodeId(2) });
+    let reply = s.apply_ok("anna", AgentCommand::LogIn { agent: anna(), node: NodeId(2) });
     let Reply::LoggedIn { epoch, work } = reply else { panic!("{reply:?}") };
     assert!(epoch > old);
-    let told: Vec<_> = work.iter().map(|w| (w.contact.as_str(), w.token, w.state)).collect();
+    let reported: Vec<_> = work.iter().map(|w| (w.contact.as_str(), w.token, w.state)).collect();
     let offered = WorkState::Offered(deadline);
-    assert_eq!(told, [("m1", mail, WorkState::Connected), ("c1", ringing, offered)]);
+    assert_eq!(reported, [("m1", mail, WorkState::Connected), ("c1", ringing, offered)]);
     assert_eq!(s.offer_ends("c1"), [], "nothing was withdrawn");
     let ready = AgentCommand::Ready { agent: anna(), epoch: old };
     assert_eq!(s.refused("anna", ready).code(), "stale-session");
@@ -238,9 +238,9 @@ fn unreachable_agent_gets_no_offers_and_goes_offline() {
     s.lose_session("anna");
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "queued");
-    s.pass(Millis(Millis::minutes(2).0 - 1));
+    s.advance(Millis(Millis::minutes(2).0 - 1));
     assert!(matches!(s.presence("anna"), Presence::Unreachable { .. }));
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(*s.presence("anna"), Presence::Offline);
 }
 
@@ -248,7 +248,7 @@ fn unreachable_agent_gets_no_offers_and_goes_offline() {
 fn agent_reconnecting_in_time_keeps_presence() {
     let mut s = scene();
     s.lose_session("anna");
-    s.pass(seconds(100));
+    s.advance(seconds(100));
     s.call("c1", "billing", "kyiv");
     s.log_in("anna", "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "a ready agent stays ready");
@@ -256,7 +256,7 @@ fn agent_reconnecting_in_time_keeps_presence() {
     s.not_ready("anna", "lunch");
     s.lose_session("anna");
     s.log_in("anna", "kyiv");
-    assert_eq!(*s.presence("anna"), Presence::NotReady(said("lunch")));
+    assert_eq!(*s.presence("anna"), Presence::NotReady(agent_reason("lunch")));
 }
 
 #[test]
@@ -265,12 +265,12 @@ fn displayed_state_duration_survives_brief_session_loss() {
     let since = |s: &Scene| {
         let board = s.centre.board();
         let anna = s.centre.agent(&anna()).unwrap();
-        (anna.stretch.as_ref().unwrap().since, board.doing(anna).1)
+        (anna.stretch.as_ref().unwrap().since, board.activity(anna).1)
     };
     let ready = since(&s);
-    s.pass(Millis::hours(2));
+    s.advance(Millis::hours(2));
     s.lose_session("anna");
-    s.pass(seconds(12));
+    s.advance(seconds(12));
     s.log_in("anna", "lviv");
     assert_eq!(since(&s), ready);
     // The records still show the interruption.
@@ -289,9 +289,9 @@ fn displayed_state_duration_survives_brief_session_loss() {
     s.not_ready("anna", "lunch");
     s.lose_session("anna");
     s.complete("c1");
-    s.pass(seconds(12));
+    s.advance(seconds(12));
     s.log_in("anna", "kyiv");
-    assert_eq!(*s.presence("anna"), Presence::NotReady(said("lunch")));
+    assert_eq!(*s.presence("anna"), Presence::NotReady(agent_reason("lunch")));
     assert_eq!(since(&s).0, LogTime(s.now));
 }
 
@@ -301,7 +301,7 @@ fn agent_reconnecting_late_keeps_conversation() {
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.lose_session("anna");
-    s.pass(Millis::minutes(5));
+    s.advance(Millis::minutes(5));
     assert_eq!(*s.presence("anna"), Presence::Offline);
     s.log_in("anna", "lviv");
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::LoggedIn));
@@ -350,14 +350,14 @@ fn move_to(queue_id: &str, duration: Option<Millis>) -> ConfigCommand {
 fn temporary_move_reverts_automatically() {
     let mut s = scene();
     s.call("c1", "loans", "kyiv");
-    s.must("olena", move_to("loans", Some(Millis::hours(2))));
+    s.apply_ok("olena", move_to("loans", Some(Millis::hours(2))));
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
     s.connect("c1");
     s.complete("c1");
     s.call("c2", "billing", "kyiv");
-    s.pass(Millis(Millis::hours(2).0 - 1));
+    s.advance(Millis(Millis::hours(2).0 - 1));
     assert_eq!(s.state("c2"), "queued");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.with("c2").as_deref(), Some("anna"));
     assert!(s.agent_history("anna").contains(&&AgentEvent::MoveEnded));
 }
@@ -366,7 +366,7 @@ fn temporary_move_reverts_automatically() {
 fn move_keeps_current_contacts() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
-    s.must("olena", move_to("loans", Some(Millis::hours(2))));
+    s.apply_ok("olena", move_to("loans", Some(Millis::hours(2))));
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
     s.connect("c1");
     s.complete("c1");
@@ -376,8 +376,8 @@ fn move_keeps_current_contacts() {
 #[test]
 fn temporary_move_can_be_ended_early() {
     let mut s = scene();
-    s.must("olena", move_to("loans", Some(Millis::hours(2))));
-    s.must("olena", ConfigCommand::EndMove { agent: anna(), expected: None });
+    s.apply_ok("olena", move_to("loans", Some(Millis::hours(2))));
+    s.apply_ok("olena", ConfigCommand::EndMove { agent: anna(), expected: None });
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
     let again = ConfigCommand::EndMove { agent: anna(), expected: None };
@@ -387,8 +387,8 @@ fn temporary_move_can_be_ended_early() {
 #[test]
 fn permanent_move_does_not_revert() {
     let mut s = scene();
-    s.must("olena", move_to("loans", None));
-    s.pass(Millis::days(30));
+    s.apply_ok("olena", move_to("loans", None));
+    s.advance(Millis::days(30));
     s.call("c1", "loans", "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
@@ -418,6 +418,6 @@ fn transferred_call_does_not_return_to_same_agent() {
     s.connect("c1");
     s.transfer("c1", to_queue("loans"));
     assert_eq!(s.state("c1"), "queued");
-    s.staff("boris", "kyiv", &[("loans", 2)]);
+    s.add_ready_agent("boris", "kyiv", &[("loans", 2)]);
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
 }

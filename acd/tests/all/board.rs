@@ -1,7 +1,9 @@
 //! Tests of dashboard snapshots, whose rows are computed from a fork while the centre continues.
 
 use acd::alarm::JUDGED_MIN;
-use acd::board::{AgentTally, Board, BusyTally, Configured, Doing, QueueRow, SiteRow};
+use acd::board::{
+    AgentActivity, AgentStateCounts, Board, BusyAgentCounts, Configured, QueueRow, SiteRow,
+};
 use acd::command::{ConfigCommand, SiteCommand, Submission};
 use acd::config::{Overflow, QueueConfig};
 use acd::explain::AGENTS_LISTED_MAX;
@@ -12,22 +14,22 @@ use crate::scene::*;
 
 /// Creates two queues and four agents: Anna in Kyiv is talking, Boris in Lviv is available for
 /// loans, Vira in Dnipro is not ready, and Taras is offline.
-fn day() -> Scene {
+fn busy_centre() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.put_queue(queue_config("loans"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.staff("boris", "lviv", &[("loans", 1)]);
-    s.staff("vira", "dnipro", &[("billing", 1), ("loans", 2)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("loans", 1)]);
+    s.add_ready_agent("vira", "dnipro", &[("billing", 1), ("loans", 2)]);
     s.not_ready("vira", "lunch");
     s.put_agent(roster_entry("taras", "kyiv", &[("billing", 1)]));
     s.attach("edge-kyiv", "kyiv");
     s.attach("edge-lviv", "lviv");
     s.call("c0", "billing", "kyiv");
     s.connect("c0");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.call("c1", "billing", "lviv");
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     s.call("c2", "billing", "kyiv");
     s
 }
@@ -38,13 +40,13 @@ fn row<'a>(board: &'a Board, id: &str) -> QueueRow<'a> {
     rows.remove(0)
 }
 
-fn at<'a>(rows: &'a [SiteRow<'a>], city: &str) -> &'a SiteRow<'a> {
-    rows.iter().find(|row| row.site.id().as_str() == city).unwrap()
+fn at<'a>(rows: &'a [SiteRow<'a>], site: &str) -> &'a SiteRow<'a> {
+    rows.iter().find(|row| row.site.id().as_str() == site).unwrap()
 }
 
 #[test]
 fn queue_row_shows_waiting_contacts_and_agents() {
-    let mut s = day();
+    let mut s = busy_centre();
     let board = s.centre.board();
     let billing = row(&board, "billing");
     assert_eq!(
@@ -52,12 +54,16 @@ fn queue_row_shows_waiting_contacts_and_agents() {
         (2, 0, 1, 0)
     );
     assert_eq!(billing.oldest_wait, Some(seconds(5)));
-    let tally = AgentTally { busy: 1, not_ready: 1, offline: 1, ..AgentTally::default() };
-    assert_eq!(billing.agents, tally);
+    let counts =
+        AgentStateCounts { busy: 1, not_ready: 1, offline: 1, ..AgentStateCounts::default() };
+    assert_eq!(billing.agents, counts);
     assert_eq!(billing.metrics.today.answered, 1);
     let loans = row(&board, "loans");
     assert_eq!((loans.waiting, loans.oldest_wait), (0, None));
-    assert_eq!(loans.agents, AgentTally { free: 1, not_ready: 1, ..AgentTally::default() });
+    assert_eq!(
+        loans.agents,
+        AgentStateCounts { free: 1, not_ready: 1, ..AgentStateCounts::default() }
+    );
     // The expected wait matches the centre's answer for a single queue.
     s.complete("c0");
     let board = s.centre.board();
@@ -71,14 +77,14 @@ fn queue_row_shows_waiting_contacts_and_agents() {
 
 #[test]
 fn dashboard_snapshot_is_unaffected_by_later_commands() {
-    let mut s = day();
+    let mut s = busy_centre();
     let before = s.centre.board();
     let c1 = s.centre.contact_slot(&contact("c1")).unwrap();
     let anna = s.centre.agent_slot(&agent("anna")).unwrap();
     s.hang_up("c1", "lviv");
     s.complete("c0");
-    s.pass(Millis::minutes(20));
-    s.must(
+    s.advance(Millis::minutes(20));
+    s.apply_ok(
         "olena",
         ConfigCommand::CloseQueue {
             queue: queue("loans"),
@@ -111,45 +117,46 @@ fn manually_closed_queue_reopens_according_to_calendar() {
     for (until, then) in [(30, Millis::minutes(30)), (90, day)] {
         let until = LogTime(begun + Millis::minutes(until).0);
         let (queue, flush, expected) = (queue("billing"), false, None);
-        s.must("olena", ConfigCommand::CloseQueue { queue, until, flush, expected });
+        s.apply_ok("olena", ConfigCommand::CloseQueue { queue, until, flush, expected });
         assert_eq!(opens(&s), Some(then));
     }
-    s.pass(Millis::hours(2));
+    s.advance(Millis::hours(2));
     assert_eq!(opens(&s), Some(day), "the closure no longer applies");
 }
 
 #[test]
 fn agent_row_shows_activity_and_its_start() {
-    let mut s = day();
-    let does = |s: &Scene, id: &str| {
+    let mut s = busy_centre();
+    let activity_of = |s: &Scene, id: &str| {
         let board = s.centre.board();
-        let (doing, since) = board.doing(board.agent(s.centre.agent_slot(&agent(id)).unwrap()));
-        (doing, (s.now - since.0) / 1_000)
+        let (activity, since) =
+            board.activity(board.agent(s.centre.agent_slot(&agent(id)).unwrap()));
+        (activity, (s.now - since.0) / 1_000)
     };
-    assert_eq!(does(&s, "anna"), (Doing::Talking, 15));
-    assert_eq!(does(&s, "boris"), (Doing::Ready, 15));
-    assert_eq!(does(&s, "vira"), (Doing::NotReady, 15));
-    assert_eq!(does(&s, "taras"), (Doing::Offline, 15));
+    assert_eq!(activity_of(&s, "anna"), (AgentActivity::Talking, 15));
+    assert_eq!(activity_of(&s, "boris"), (AgentActivity::Ready, 15));
+    assert_eq!(activity_of(&s, "vira"), (AgentActivity::NotReady, 15));
+    assert_eq!(activity_of(&s, "taras"), (AgentActivity::Offline, 15));
     s.call("c3", "loans", "lviv");
-    s.pass(seconds(4));
-    assert_eq!(does(&s, "boris"), (Doing::Ringing, 4));
+    s.advance(seconds(4));
+    assert_eq!(activity_of(&s, "boris"), (AgentActivity::Ringing, 4));
     s.connect("c3");
-    s.pass(seconds(6));
-    assert_eq!(does(&s, "boris"), (Doing::Talking, 6), "ring time is excluded");
+    s.advance(seconds(6));
+    assert_eq!(activity_of(&s, "boris"), (AgentActivity::Talking, 6), "ring time is excluded");
     s.hang_up("c3", "lviv");
-    s.pass(seconds(2));
-    assert_eq!(does(&s, "boris"), (Doing::WrapUp, 2));
+    s.advance(seconds(2));
+    assert_eq!(activity_of(&s, "boris"), (AgentActivity::WrapUp, 2));
     s.lose_session("boris");
-    assert_eq!(does(&s, "boris").0, Doing::Unreachable);
+    assert_eq!(activity_of(&s, "boris").0, AgentActivity::Unreachable);
 }
 
 #[test]
 fn activity_is_long_near_limit_or_far_above_average() {
-    let mut s = day();
+    let mut s = busy_centre();
     let long_after = |s: &Scene, id: &str| {
         let board = s.centre.board();
         let agent = board.agent(s.centre.agent_slot(&agent(id)).unwrap());
-        board.long_from(agent).map(|from| from.since(board.doing(agent).1))
+        board.long_from(agent).map(|from| from.since(board.activity(agent).1))
     };
     assert_eq!(long_after(&s, "boris"), None, "the agent is available");
     assert_eq!(long_after(&s, "vira"), Some(Millis::hours(1)));
@@ -162,20 +169,20 @@ fn activity_is_long_near_limit_or_far_above_average() {
         s.connect(&id);
         let average = (number == JUDGED_MIN).then_some(seconds(3 * 50));
         assert_eq!(long_after(&s, "boris"), average, "too few calls for an average");
-        s.pass(seconds(10));
+        s.advance(seconds(10));
         s.hang_up(&id, "lviv");
         assert_eq!(long_after(&s, "boris"), Some(seconds(30)));
-        s.pass(wrap_up);
+        s.advance(wrap_up);
     }
 }
 
 #[test]
 fn busy_agents_are_counted_by_contact_stage() {
-    let mut s = day();
+    let mut s = busy_centre();
     let lviv = |s: &Scene| {
         let board = s.centre.board();
         let rows = board.site_rows();
-        let BusyTally { talking, ringing, wrapping_up } = at(&rows, "lviv").busy;
+        let BusyAgentCounts { talking, ringing, wrapping_up } = at(&rows, "lviv").busy;
         (talking, ringing, wrapping_up)
     };
     assert_eq!(lviv(&s), (0, 0, 0));
@@ -191,7 +198,7 @@ fn busy_agents_are_counted_by_contact_stage() {
 
 #[test]
 fn contact_row_shows_queue_position_and_agent() {
-    let s = day();
+    let s = busy_centre();
     let board = s.centre.board();
     for id in ["c0", "c1", "c2"] {
         let id = contact(id);
@@ -203,22 +210,28 @@ fn contact_row_shows_queue_position_and_agent() {
 
 #[test]
 fn site_row_shows_agents_and_their_time() {
-    let mut s = day();
+    let mut s = busy_centre();
     s.lose_session("boris");
     let board = s.centre.board();
     let rows = board.site_rows();
-    let cities: Vec<_> = rows.iter().map(|row| row.site.id().to_string()).collect();
-    assert_eq!(cities, ["dnipro", "kyiv", "lviv"]);
+    let sites: Vec<_> = rows.iter().map(|row| row.site.id().to_string()).collect();
+    assert_eq!(sites, ["dnipro", "kyiv", "lviv"]);
     let kyiv = at(&rows, "kyiv");
     assert_eq!((kyiv.nodes.len(), kyiv.waiting, kyiv.site.engaged()), (1, 1, 1));
-    assert_eq!(kyiv.agents, AgentTally { busy: 1, offline: 1, ..AgentTally::default() });
-    assert_eq!(kyiv.busy, BusyTally { talking: 1, ..BusyTally::default() });
+    assert_eq!(
+        kyiv.agents,
+        AgentStateCounts { busy: 1, offline: 1, ..AgentStateCounts::default() }
+    );
+    assert_eq!(kyiv.busy, BusyAgentCounts { talking: 1, ..BusyAgentCounts::default() });
     // A conversation in progress is included.
     assert_eq!(kyiv.handling, seconds(15));
     let lviv = at(&rows, "lviv");
-    assert_eq!(lviv.agents, AgentTally { unreachable: 1, ..AgentTally::default() });
+    assert_eq!(lviv.agents, AgentStateCounts { unreachable: 1, ..AgentStateCounts::default() });
     assert_eq!((lviv.waiting, lviv.available), (1, seconds(15)));
-    assert_eq!(at(&rows, "dnipro").agents, AgentTally { not_ready: 1, ..AgentTally::default() });
+    assert_eq!(
+        at(&rows, "dnipro").agents,
+        AgentStateCounts { not_ready: 1, ..AgentStateCounts::default() }
+    );
     // The final duration equals the one shown while it was in progress.
     s.complete("c0");
     s.hang_up("c1", "lviv");
@@ -228,7 +241,7 @@ fn site_row_shows_agents_and_their_time() {
 
 #[test]
 fn agents_at_out_of_service_site_are_not_available() {
-    let mut s = day();
+    let mut s = busy_centre();
     let boris = |s: &Scene| {
         let board = s.centre.board();
         let loans = row(&board, "loans").agents;
@@ -240,17 +253,17 @@ fn agents_at_out_of_service_site_are_not_available() {
     assert_eq!(boris(&s), (1, 0));
     s.suspect("lviv");
     assert_eq!(boris(&s), (0, 1));
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
     assert_eq!(boris(&s), (1, 0));
     s.drain("lviv");
     assert_eq!(boris(&s), (0, 1));
-    s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::Return { site: site("lviv"), expected: None });
     assert_eq!(boris(&s), (1, 0));
 }
 
 #[test]
 fn site_row_shows_which_sites_handle_its_contacts() {
-    let mut s = day();
+    let mut s = busy_centre();
     // Offered to Boris in Lviv, because Anna in Kyiv is talking to c0.
     s.call("c3", "loans", "kyiv");
     let board = s.centre.board();
@@ -263,7 +276,7 @@ fn site_row_shows_which_sites_handle_its_contacts() {
 
 #[test]
 fn configuration_is_listed_in_dependency_order() {
-    let mut s = day();
+    let mut s = busy_centre();
     s.put_skill("russian");
     let configuration = s.centre.configuration();
     s.put_skill("polish");
@@ -313,11 +326,11 @@ fn explanation_lists_lowest_agent_ids_of_large_roster() {
             ConfigCommand::PutAgent { config, expected: None }.into(),
         )
     };
-    s.entry((0..1_200).rev().map(hire).collect());
+    s.apply_entry((0..1_200).rev().map(hire).collect());
     s.call("c0", "billing", "kyiv");
-    let told = s.centre.explain(&contact("c0")).unwrap();
-    assert_eq!(told.excluded.values().sum::<u32>(), 1_200);
-    let listed: Vec<_> = told.agents.iter().map(|(id, _)| id.to_string()).collect();
+    let explanation = s.centre.explain(&contact("c0")).unwrap();
+    assert_eq!(explanation.excluded.values().sum::<u32>(), 1_200);
+    let listed: Vec<_> = explanation.agents.iter().map(|(id, _)| id.to_string()).collect();
     let first: Vec<_> = (0..AGENTS_LISTED_MAX).map(|n| format!("agent-{n:04}")).collect();
     assert_eq!(listed, first);
 }

@@ -5,7 +5,7 @@ use acd::command::{BridgeFailure, ConfigCommand, ContactCommand, TransferTarget,
 use acd::config::{Calendar, CallbackRules, Interval, Overflow, QueueConfig, RecordingRules};
 use acd::explain::Rule;
 use acd::ids::CalendarId;
-use acd::record::{self, Amended, Outcome, Record, TurnedAway};
+use acd::record::{self, Amended, Outcome, Record, RejectReason};
 use acd::reply::Reply;
 use acd::time::{LogTime, Millis};
 
@@ -21,7 +21,7 @@ pub(crate) fn office(s: &mut Scene) {
         open: vec![hours(s.now), hours(s.now + day)],
         covers_until: LogTime(s.now + 10 * day),
     };
-    s.must("olena", ConfigCommand::PutCalendar { config, expected: None });
+    s.apply_ok("olena", ConfigCommand::PutCalendar { config, expected: None });
 }
 
 pub(crate) fn in_office(id: &str, closed: Overflow) -> QueueConfig {
@@ -29,14 +29,14 @@ pub(crate) fn in_office(id: &str, closed: Overflow) -> QueueConfig {
     QueueConfig { calendar, closed, ..queue_config(id) }
 }
 
-pub(crate) fn ask_for_callback(s: &mut Scene, id: &str) {
+pub(crate) fn request_callback(s: &mut Scene, id: &str) {
     let command = ContactCommand::RequestCallback { contact: contact(id), not_before: None };
-    s.must("edge-kyiv", command);
+    s.apply_ok("edge-kyiv", command);
 }
 
 pub(crate) fn fail(s: &mut Scene, id: &str, why: BridgeFailure) {
     let (contact, token) = (contact(id), s.token(id));
-    s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
+    s.apply_ok("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
 }
 
 #[test]
@@ -51,9 +51,9 @@ fn hang_up_does_not_cancel_callback() {
     for id in ["asked", "waited", "other", "full"] {
         s.call(id, "billing", "kyiv");
     }
-    ask_for_callback(&mut s, "asked");
-    s.pass(seconds(60));
-    let wanted = other(Channel::Callback, "wanted", "billing");
+    request_callback(&mut s, "asked");
+    s.advance(seconds(60));
+    let wanted = on_channel(Channel::Callback, "wanted", "billing");
     s.enqueue(wanted, "kyiv");
     for id in ["asked", "waited", "full"] {
         let place = s.contact(id).effective;
@@ -65,12 +65,12 @@ fn hang_up_does_not_cancel_callback() {
     assert_eq!(s.record("wanted").outcome, Outcome::Abandoned);
 
     let withdraw = |id: &str| ContactCommand::WithdrawCallback { contact: contact(id) };
-    s.must("edge-kyiv", withdraw("asked"));
+    s.apply_ok("edge-kyiv", withdraw("asked"));
     assert_eq!(s.record("asked").outcome, Outcome::Withdrawn);
-    s.must("edge-kyiv", withdraw("asked")); // Idempotent.
+    s.apply_ok("edge-kyiv", withdraw("asked")); // Idempotent.
     s.call("caller", "billing", "kyiv");
-    ask_for_callback(&mut s, "caller");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    request_callback(&mut s, "caller");
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.connect("waited");
     assert_eq!(s.refused("edge-kyiv", withdraw("waited")).code(), "wrong-state");
 }
@@ -81,19 +81,19 @@ fn callback_waits_until_queue_opens() {
     office(&mut s);
     s.put_queue(in_office("sales", Overflow::Callback));
     s.call("asked", "sales", "kyiv");
-    ask_for_callback(&mut s, "asked");
+    request_callback(&mut s, "asked");
     let opens = s.now + Millis::days(1).0;
-    s.pass(seconds(3_599));
+    s.advance(seconds(3_599));
     assert_eq!(s.state("asked"), "queued");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     assert_eq!(s.state("asked"), "scheduled", "the queue closes");
-    s.pass(Millis::hours(5));
-    s.staff("night", "kyiv", &[("sales", 1)]);
+    s.advance(Millis::hours(5));
+    s.add_ready_agent("night", "kyiv", &[("sales", 1)]);
     s.call("late", "sales", "kyiv");
     s.hang_up("late", "kyiv");
     assert_eq!((s.state("asked"), s.state("late")), ("scheduled", "scheduled"));
     let rest = Millis(opens - s.now);
-    s.pass(rest);
+    s.advance(rest);
     assert_eq!(
         s.with("asked").as_deref(),
         Some("night"),
@@ -107,23 +107,23 @@ fn callback_is_made_when_queue_opens_early() {
     let mut s = Scene::new();
     s.put_queue(queue_config("sales"));
     s.call("asked", "sales", "kyiv");
-    ask_for_callback(&mut s, "asked");
+    request_callback(&mut s, "asked");
     let until = LogTime(s.now + Millis::hours(8).0);
     let close =
         ConfigCommand::CloseQueue { queue: queue("sales"), until, flush: true, expected: None };
-    s.must("olena", close.clone());
+    s.apply_ok("olena", close.clone());
     assert_eq!(s.contact("asked").review, Some(until));
-    s.staff("anna", "kyiv", &[("sales", 1)]);
-    s.must("olena", ConfigCommand::ReopenQueue { queue: queue("sales"), expected: None });
-    s.pass(Millis(1));
+    s.add_ready_agent("anna", "kyiv", &[("sales", 1)]);
+    s.apply_ok("olena", ConfigCommand::ReopenQueue { queue: queue("sales"), expected: None });
+    s.advance(Millis(1));
     assert_eq!(s.state("asked"), "offered");
     // Moving the callback to an open queue has the same effect.
     s.decline("asked");
     s.put_queue(queue_config("outages"));
-    s.must("olena", close);
+    s.apply_ok("olena", close);
     assert_eq!(s.state("asked"), "scheduled");
-    s.must("olena", ContactCommand::Move { contact: contact("asked"), to: queue("outages") });
-    s.pass(Millis(1));
+    s.apply_ok("olena", ContactCommand::Move { contact: contact("asked"), to: queue("outages") });
+    s.advance(Millis(1));
     assert_eq!(s.state("asked"), "queued");
 }
 
@@ -134,20 +134,20 @@ fn unanswered_callback_is_retried_up_to_queue_limit() {
     let rules = CallbackRules { attempts: 2, pause: Millis::minutes(10) };
     let put =
         |rules| ConfigCommand::PutCallbacks { queue: queue("billing"), rules, expected: None };
-    s.must("olena", put(rules));
+    s.apply_ok("olena", put(rules));
     let inverse = s.audit().pop().unwrap().inverse.clone().unwrap();
     assert_eq!(*inverse, put(CallbackRules::default()).into());
     let none = CallbackRules { attempts: 0, ..rules };
     assert_eq!(s.refused("olena", put(none)).code(), "out-of-range");
 
     s.call("c1", "billing", "kyiv");
-    ask_for_callback(&mut s, "c1");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    request_callback(&mut s, "c1");
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.accept("c1");
     let place = s.contact("c1").effective;
     fail(&mut s, "c1", BridgeFailure::CustomerNoAnswer);
     assert_eq!((s.state("c1"), s.contact("c1").effective), ("scheduled", place));
-    s.pass(Millis::minutes(10));
+    s.advance(Millis::minutes(10));
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the agent is not penalised");
     s.accept("c1");
     fail(&mut s, "c1", BridgeFailure::CustomerBusy);
@@ -162,15 +162,15 @@ fn queue_configures_recording_share_and_retention() {
         let rules = Some(RecordingRules { share, keep });
         ConfigCommand::PutRecording { queue: queue("billing"), rules, expected: None }
     };
-    s.must("olena", put(0, Millis::days(3_660)));
-    let kept = s.centre.queue(&queue("billing")).unwrap().recording;
-    assert_eq!(kept.map(|rules| rules.share), Some(0), "callbacks are on demand");
-    for wrong in [put(101, Millis(1)), put(1, Millis::ZERO), put(1, Millis::days(3_661))] {
-        assert_eq!(s.refused("olena", wrong).code(), "out-of-range");
+    s.apply_ok("olena", put(0, Millis::days(3_660)));
+    let stored = s.centre.queue(&queue("billing")).unwrap().recording;
+    assert_eq!(stored.map(|rules| rules.share), Some(0), "callbacks are on demand");
+    for invalid in [put(101, Millis(1)), put(1, Millis::ZERO), put(1, Millis::days(3_661))] {
+        assert_eq!(s.refused("olena", invalid).code(), "out-of-range");
     }
     // Rewriting the queue keeps its recording rules.
     s.put_queue(queue_config("billing"));
-    assert_eq!(s.centre.queue(&queue("billing")).unwrap().recording, kept);
+    assert_eq!(s.centre.queue(&queue("billing")).unwrap().recording, stored);
 }
 
 #[test]
@@ -183,7 +183,7 @@ fn bridge_failure_is_attributed_to_its_cause() {
             .enumerate()
     {
         let (agent, call) = (format!("agent-{number}"), format!("call-{number}"));
-        s.staff(&agent, "kyiv", &[("billing", 1)]);
+        s.add_ready_agent(&agent, "kyiv", &[("billing", 1)]);
         s.call(&call, "billing", "kyiv");
         s.accept(&call);
         fail(&mut s, &call, why);
@@ -198,15 +198,15 @@ fn bridge_failure_is_attributed_to_its_cause() {
 fn phone_reported_off_after_connect_timeout_gets_no_callers() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     let token = s.token("c1");
     s.accept("c1");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     let (contact, why) = (contact("c1"), BridgeFailure::AgentPhoneOff);
     let report = ContactCommand::BridgeFailedBecause { contact, token, why };
-    s.must("edge-kyiv", report.clone());
-    s.must("edge-kyiv", report);
+    s.apply_ok("edge-kyiv", report.clone());
+    s.apply_ok("edge-kyiv", report);
     assert_eq!((s.presence("anna").word(), s.state("c1")), ("not-ready", "queued"));
 }
 
@@ -215,24 +215,24 @@ fn rejected_callback_is_retried_up_to_queue_limit() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
-    ask_for_callback(&mut s, "c1");
+    request_callback(&mut s, "c1");
     s.hang_up("c1", "kyiv");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     let most = s.centre.tables().queue(s.contact("c1").queue).callbacks.attempts;
     for attempt in 1..=most {
         s.accept("c1");
         let token = s.token("c1");
         s.hang_up("c1", "kyiv");
-        s.pass(seconds(30));
+        s.advance(seconds(30));
         if attempt < most {
             let (contact, why) = (contact("c1"), BridgeFailure::CustomerNoAnswer);
-            s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
+            s.apply_ok("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
             assert_eq!(
                 s.contact("c1").callback().attempts,
                 attempt,
                 "the call counts as one attempt"
             );
-            s.pass(Millis::minutes(30));
+            s.advance(Millis::minutes(30));
         }
     }
     assert_eq!(s.record("c1").outcome, Outcome::Unreached);
@@ -242,8 +242,8 @@ fn rejected_callback_is_retried_up_to_queue_limit() {
 fn unreachable_site_temporarily_gets_no_callers_from_reporting_site() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("lev", "lviv", &[("billing", 1)]);
-    s.staff("lina", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("lev", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("lina", "lviv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
     fail(&mut s, "c1", BridgeFailure::AgentSiteUnreachable);
@@ -255,7 +255,7 @@ fn unreachable_site_temporarily_gets_no_callers_from_reporting_site() {
     s.call("there", "billing", "lviv");
     assert_eq!(s.state("there"), "offered", "the site's own callers are served");
     s.hang_up("there", "lviv");
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!(s.state("c1"), "offered", "the attempt is retried");
 }
 
@@ -263,13 +263,13 @@ fn unreachable_site_temporarily_gets_no_callers_from_reporting_site() {
 fn site_reported_unreachable_after_connect_timeout_gets_no_callers() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("lev", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("lev", "lviv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     let token = s.token("c1");
     s.accept("c1");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     let (contact, why) = (contact("c1"), BridgeFailure::AgentSiteUnreachable);
-    s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
+    s.apply_ok("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
     s.call("c2", "billing", "kyiv");
     assert_eq!((s.state("c1"), s.state("c2")), ("queued", "queued"));
     s.call("there", "billing", "lviv");
@@ -291,8 +291,8 @@ fn closed_policy_applies_however_contact_enters_queue() {
         overflow: Overflow::Queue(queue("rejects")),
         ..queue_config("first")
     });
-    s.pass(Millis::hours(2));
-    s.staff("anna", "kyiv", &[("desk", 1)]);
+    s.advance(Millis::hours(2));
+    s.add_ready_agent("anna", "kyiv", &[("desk", 1)]);
     s.call("c1", "desk", "kyiv");
     s.connect("c1");
     let pass_on = |s: &Scene, to: &str| WorkCommand::Transfer {
@@ -306,24 +306,24 @@ fn closed_policy_applies_however_contact_enters_queue() {
     s.transfer("c1", to_queue("sends"));
     assert_eq!(s.centre.tables().queue(s.contact("c1").queue).id(), &queue("night"));
 
-    s.complete_passed_on("anna", "c1");
+    s.complete_transferred("anna", "c1");
     s.call("c2", "desk", "kyiv");
     s.connect("c2");
     s.transfer("c2", to_queue("calls"));
     assert_eq!((s.contact("c2").channel, s.state("c2")), (Channel::Callback, "scheduled"));
 
     s.call("c3", "first", "kyiv");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     assert_eq!(s.record("c3").outcome, Outcome::WaitedTooLong);
 
     s.call("c4", "first", "kyiv");
     let to = |to: &str| ContactCommand::Move { contact: contact("c4"), to: queue(to) };
     assert_eq!(s.refused("olena", to("rejects")).code(), "queue-closed");
-    s.must("olena", to("night"));
-    let why = TurnedAway::Closed;
+    s.apply_ok("olena", to("night"));
+    let why = RejectReason::Closed;
     let new = ContactCommand::Enqueue(call("c5", "rejects"));
     assert_eq!(
-        s.must("edge-kyiv", new),
+        s.apply_ok("edge-kyiv", new),
         Reply::TurnedAway { why },
         "rejected like any other new contact"
     );
@@ -333,12 +333,12 @@ fn closed_policy_applies_however_contact_enters_queue() {
 fn csat_and_late_notes_are_recorded() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.complete("c1");
     let before = s.events.len();
-    s.must("edge-kyiv", ContactCommand::RecordCsat { contact: contact("c1"), score: 90 });
+    s.apply_ok("edge-kyiv", ContactCommand::RecordCsat { contact: contact("c1"), score: 90 });
     let records = record::of_entry(&s.centre, &s.events[before..]);
     let [Record::Amendment(amendment)] = &records[..] else { panic!("{records:?}") };
     assert_eq!((&amendment.contact, &amendment.what), (&contact("c1"), &Amended::Csat(90)));

@@ -9,14 +9,17 @@ use crate::scene::*;
 fn anna(capacity: Capacity) -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
-    s.hire(AgentConfig { capacity, ..roster_entry("anna", "kyiv", &[("billing", 1)]) });
+    s.add_ready_agent_with(AgentConfig {
+        capacity,
+        ..roster_entry("anna", "kyiv", &[("billing", 1)])
+    });
     s
 }
 
 /// Enqueues contacts and returns how many of them are with Anna.
-fn taken(s: &mut Scene, channel: Channel, ids: &[&str]) -> usize {
+fn count_offered(s: &mut Scene, channel: Channel, ids: &[&str]) -> usize {
     for id in ids {
-        s.enqueue(other(channel, id, "billing"), "kyiv");
+        s.enqueue(on_channel(channel, id, "billing"), "kyiv");
     }
     ids.iter().filter(|id| s.with(id).is_some()).count()
 }
@@ -32,18 +35,18 @@ fn default_capacity_is_one_call_three_chats_five_emails() {
         (Channel::Message, 3),
     ] {
         let mut s = anna(Capacity::default());
-        assert_eq!(taken(&mut s, channel, &six), most, "{channel:?}");
+        assert_eq!(count_offered(&mut s, channel, &six), most, "{channel:?}");
     }
 }
 
 #[test]
 fn call_interrupts_email_but_not_vice_versa() {
     let mut s = anna(Capacity::default());
-    assert_eq!(taken(&mut s, Channel::Email, &["m1"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Email, &["m1"]), 1);
     s.accept("m1");
-    assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 1);
     s.connect("c1");
-    assert_eq!(taken(&mut s, Channel::Email, &["m2"]), 0);
+    assert_eq!(count_offered(&mut s, Channel::Email, &["m2"]), 0);
     s.complete("c1");
     assert_eq!(s.with("m2").as_deref(), Some("anna"));
 }
@@ -51,9 +54,13 @@ fn call_interrupts_email_but_not_vice_versa() {
 #[test]
 fn call_does_not_interrupt_chat() {
     let mut s = anna(Capacity::default());
-    assert_eq!(taken(&mut s, Channel::Chat, &["t1"]), 1);
-    assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 0);
-    assert_eq!(taken(&mut s, Channel::Chat, &["t2"]), 1, "a second concurrent chat is allowed");
+    assert_eq!(count_offered(&mut s, Channel::Chat, &["t1"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 0);
+    assert_eq!(
+        count_offered(&mut s, Channel::Chat, &["t2"]),
+        1,
+        "a second concurrent chat is allowed"
+    );
 }
 
 #[test]
@@ -61,29 +68,33 @@ fn interruption_is_configurable() {
     let mut capacity = Capacity::default();
     capacity.interruptible_by[Medium::Chat.index()] = Media::of(&[Medium::Voice]);
     let mut s = anna(capacity);
-    assert_eq!(taken(&mut s, Channel::Chat, &["t1"]), 1);
-    assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 1);
-    assert_eq!(taken(&mut s, Channel::Chat, &["t2"]), 0, "the capacity rule is not symmetric");
+    assert_eq!(count_offered(&mut s, Channel::Chat, &["t1"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 1);
+    assert_eq!(
+        count_offered(&mut s, Channel::Chat, &["t2"]),
+        0,
+        "the capacity rule is not symmetric"
+    );
 }
 
 #[test]
 fn medium_with_zero_capacity_is_never_offered() {
     let mut s = anna(Capacity { max: [0, 3, 0, 0], ..Capacity::default() });
-    assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 0);
-    assert_eq!(taken(&mut s, Channel::Chat, &["t1"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 0);
+    assert_eq!(count_offered(&mut s, Channel::Chat, &["t1"]), 1);
 }
 
 #[test]
 fn lowering_capacity_keeps_contacts_and_stops_offers() {
     let mut s = anna(Capacity::default());
-    assert_eq!(taken(&mut s, Channel::Chat, &["t1", "t2", "t3"]), 3);
+    assert_eq!(count_offered(&mut s, Channel::Chat, &["t1", "t2", "t3"]), 3);
     for id in ["t1", "t2", "t3"] {
         s.accept(id);
     }
     let capacity = Capacity { max: [1, 1, 5, 3], ..Capacity::default() };
     s.put_agent(AgentConfig { capacity, ..roster_entry("anna", "kyiv", &[("billing", 1)]) });
     assert_eq!(s.state("t3"), "connected");
-    assert_eq!(taken(&mut s, Channel::Chat, &["t4"]), 0);
+    assert_eq!(count_offered(&mut s, Channel::Chat, &["t4"]), 0);
     s.complete("t1");
     s.complete("t2");
     assert_eq!(s.state("t4"), "queued", "the limit is one contact");
@@ -94,7 +105,7 @@ fn lowering_capacity_keeps_contacts_and_stops_offers() {
 #[test]
 fn raising_capacity_offers_immediately() {
     let mut s = anna(Capacity { max: [1, 1, 5, 3], ..Capacity::default() });
-    assert_eq!(taken(&mut s, Channel::Chat, &["t1", "t2"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Chat, &["t1", "t2"]), 1);
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
     assert_eq!(s.with("t2").as_deref(), Some("anna"));
 }
@@ -102,7 +113,7 @@ fn raising_capacity_offers_immediately() {
 #[test]
 fn wrap_up_holds_its_slot() {
     let mut s = anna(Capacity { max: [1, 1, 5, 3], ..Capacity::default() });
-    assert_eq!(taken(&mut s, Channel::Chat, &["t1", "t2"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Chat, &["t1", "t2"]), 1);
     s.accept("t1");
     s.end("t1");
     assert_eq!((s.state("t1"), s.state("t2")), ("wrap-up", "queued"));
@@ -113,10 +124,10 @@ fn wrap_up_holds_its_slot() {
 #[test]
 fn concurrent_contacts_end_in_any_order() {
     let mut s = anna(Capacity::default());
-    taken(&mut s, Channel::Email, &["m1", "m2", "m3"]);
+    count_offered(&mut s, Channel::Email, &["m1", "m2", "m3"]);
     for id in ["m2", "m3", "m1"] {
         s.accept(id);
         s.complete(id);
     }
-    assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 1);
+    assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 1);
 }

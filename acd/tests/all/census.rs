@@ -22,16 +22,16 @@ fn five_agents() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.put_queue(queue_config("loans"));
-    s.staff("anna", "kyiv", &[("billing", 1), ("loans", 2)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1), ("loans", 2)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
-    s.staff("boris", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     s.not_ready("boris", "lunch");
     s.put_agent(roster_entry("vira", "dnipro", &[("billing", 1)]));
     s.log_in("vira", "lviv");
     s.lose_session("vira");
     s.put_agent(roster_entry("taras", "dnipro", &[("billing", 1)]));
-    s.staff("zoya", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("zoya", "kyiv", &[("billing", 1)]);
     s
 }
 
@@ -74,12 +74,12 @@ fn ready_agents_at_drained_site_are_counted_separately() {
 #[test]
 fn contacts_are_counted_by_stage_queue_and_site() {
     let mut s = five_agents();
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.call("c2", "billing", "lviv"); // Offered to Zoya.
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     s.call("c3", "billing", "lviv");
     let first = s.now;
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.call("c4", "billing", "dnipro");
     s.call("c5", "loans", "dnipro");
     s.call("c6", "loans", "kyiv");
@@ -131,7 +131,7 @@ fn deleted_queues_are_not_counted_and_slots_are_reused() {
         s.put_queue(queue_config(id));
     }
     let delete = ConfigCommand::DeleteQueue { queue: queue("b"), successor: None, expected: None };
-    s.must("olena", delete);
+    s.apply_ok("olena", delete);
     let ids = |s: &Scene| {
         let census = s.centre.roll().count(LogTime(s.now));
         census.queues.iter().map(|queue| queue.id.to_string()).collect::<Vec<_>>()

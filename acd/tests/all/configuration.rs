@@ -34,7 +34,7 @@ fn calendar(hours: u64) -> Calendar {
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_skill("french");
-    s.must("olena", ConfigCommand::PutCalendar { config: calendar(9), expected: None });
+    s.apply_ok("olena", ConfigCommand::PutCalendar { config: calendar(9), expected: None });
     s.put_queue(queue_config("loans"));
     s.put_queue(QueueConfig {
         steps: vec![Step {
@@ -48,7 +48,7 @@ fn scene() -> Scene {
         ..queue_config("billing")
     });
     let skills = vec![(skill("french"), SkillLevel::new(5).unwrap())];
-    s.hire(AgentConfig { skills, ..roster_entry("anna", "kyiv", &[("loans", 1)]) });
+    s.add_ready_agent_with(AgentConfig { skills, ..roster_entry("anna", "kyiv", &[("loans", 1)]) });
     s
 }
 
@@ -60,7 +60,7 @@ fn delete_queue(id: &str, successor: Option<&str>) -> ConfigCommand {
 // -- Revisions ------------------------------------------------------------------------------------
 
 /// Returns the object's last revision reported in an event, if any.
-fn told(s: &Scene, kind: ObjectKind, id: &str) -> Option<Revision> {
+fn emitted_revision(s: &Scene, kind: ObjectKind, id: &str) -> Option<Revision> {
     let of = |event: &Event| match event {
         Event::Config { kind: k, id: i, revision } if *k == kind && i == id => *revision,
         _ => None,
@@ -73,20 +73,23 @@ fn revision_is_emitted_for_commands_and_timers() {
     let mut s = scene();
     let close = |s: &mut Scene| {
         let (queue, until) = (queue("loans"), LogTime(s.now + 60_000));
-        s.must("olena", ConfigCommand::CloseQueue { queue, until, flush: false, expected: None })
+        s.apply_ok(
+            "olena",
+            ConfigCommand::CloseQueue { queue, until, flush: false, expected: None },
+        )
     };
     let check = |s: &Scene, reply: Option<Reply>| {
         let is = s.centre.queue(&queue("loans")).unwrap().revision;
-        assert_eq!(told(s, ObjectKind::Queue, "loans"), Some(is));
+        assert_eq!(emitted_revision(s, ObjectKind::Queue, "loans"), Some(is));
         assert!(reply.is_none_or(|reply| reply == Reply::Revised { revision: is }));
     };
     let reply = close(&mut s);
     check(&s, Some(reply));
     let reply =
-        s.must("olena", ConfigCommand::ReopenQueue { queue: queue("loans"), expected: None });
+        s.apply_ok("olena", ConfigCommand::ReopenQueue { queue: queue("loans"), expected: None });
     check(&s, Some(reply));
     close(&mut s);
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!(s.centre.queue(&queue("loans")).unwrap().closure, None);
     check(&s, None);
 
@@ -95,25 +98,28 @@ fn revision_is_emitted_for_commands_and_timers() {
         let (agent, duration) = (agent("anna"), Some(seconds(60)));
         let home_site = None;
         let expected = None;
-        s.must("olena", ConfigCommand::MoveAgent { agent, queues, home_site, duration, expected })
+        s.apply_ok(
+            "olena",
+            ConfigCommand::MoveAgent { agent, queues, home_site, duration, expected },
+        )
     };
     let check = |s: &Scene| {
         let is = s.centre.agent(&agent("anna")).unwrap();
         assert!(is.moved.is_none());
-        assert_eq!(told(s, ObjectKind::Agent, "anna"), Some(is.revision));
+        assert_eq!(emitted_revision(s, ObjectKind::Agent, "anna"), Some(is.revision));
     };
     to_billing(&mut s);
-    s.must("olena", ConfigCommand::EndMove { agent: agent("anna"), expected: None });
+    s.apply_ok("olena", ConfigCommand::EndMove { agent: agent("anna"), expected: None });
     check(&s);
     to_billing(&mut s);
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     check(&s);
 
     for command in [drain("lviv"), SiteCommand::Return { site: site("lviv"), expected: None }] {
-        let reply = s.must("olena", command);
+        let reply = s.apply_ok("olena", command);
         let is = s.centre.site(&site("lviv")).unwrap().revision;
         assert_eq!(reply, Reply::Revised { revision: is });
-        assert_eq!(told(&s, ObjectKind::Site, "lviv"), Some(is));
+        assert_eq!(emitted_revision(&s, ObjectKind::Site, "lviv"), Some(is));
     }
 }
 
@@ -126,15 +132,19 @@ fn change_increments_revision_and_stale_one_is_rejected() {
     };
     let revised = |n| Reply::Revised { revision: Revision(n) };
     assert_eq!(
-        s.must("olena", put(Some(0))),
+        s.apply_ok("olena", put(Some(0))),
         revised(1),
         "revision 0 requires that the object does not exist"
     );
     let (expected, actual) = (Revision(0), Revision(1));
     let stale = Rejection::StaleRevision { id: "billing".into(), expected, actual };
     assert_eq!(s.refused("olena", put(Some(0))), stale);
-    assert_eq!(s.must("olena", put(Some(1))), revised(2));
-    assert_eq!(s.must("olena", put(None)), revised(3), "an unconditional put accepts any revision");
+    assert_eq!(s.apply_ok("olena", put(Some(1))), revised(2));
+    assert_eq!(
+        s.apply_ok("olena", put(None)),
+        revised(3),
+        "an unconditional put accepts any revision"
+    );
     assert_eq!(s.refused("olena", put(Some(2))).code(), "stale-revision");
 }
 
@@ -181,7 +191,7 @@ fn every_kind_of_object_has_revisions() {
 #[test]
 fn deleting_object_in_use_fails_and_names_referrer() {
     let mut s = scene();
-    s.must(
+    s.apply_ok(
         "olena",
         ConfigCommand::CloseQueue {
             queue: queue("loans"),
@@ -190,7 +200,7 @@ fn deleting_object_in_use_fails_and_names_referrer() {
             expected: None,
         },
     );
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     let expected = None;
     for (command, user) in [
         (Command::from(delete_queue("loans", None)), "agent anna"),
@@ -216,7 +226,7 @@ fn queue_with_live_contacts_is_in_use() {
     let in_use = Rejection::InUse { id: "billing".into(), by: "1 contacts".into() };
     assert_eq!(s.refused("olena", delete_queue("billing", None)), in_use);
     s.hang_up("c1", "kyiv");
-    s.must("olena", delete_queue("billing", None));
+    s.apply_ok("olena", delete_queue("billing", None));
     let gone = Event::Config { kind: ObjectKind::Queue, id: "billing".into(), revision: None };
     assert!(s.events.contains(&gone));
 }
@@ -226,16 +236,16 @@ fn unused_objects_can_be_deleted() {
     let mut s = scene();
     s.log_out("anna");
     let expected = None;
-    s.must("olena", ConfigCommand::DeleteAgent { agent: agent("anna"), expected });
-    s.must("olena", delete_queue("billing", None));
-    s.must("olena", delete_queue("loans", None));
-    s.must("olena", ConfigCommand::DeleteSkill { skill: skill("french"), expected });
-    s.must("olena", ConfigCommand::DeleteCalendar { calendar: office(), expected });
+    s.apply_ok("olena", ConfigCommand::DeleteAgent { agent: agent("anna"), expected });
+    s.apply_ok("olena", delete_queue("billing", None));
+    s.apply_ok("olena", delete_queue("loans", None));
+    s.apply_ok("olena", ConfigCommand::DeleteSkill { skill: skill("french"), expected });
+    s.apply_ok("olena", ConfigCommand::DeleteCalendar { calendar: office(), expected });
     let principal = principal("edge-dnipro");
-    s.must("olena", ConfigCommand::DeletePrincipal { principal, expected });
+    s.apply_ok("olena", ConfigCommand::DeletePrincipal { principal, expected });
     s.retire(Scene::node_of("dnipro"));
-    s.must("node-1", SiteCommand::RemoveNode { node: Scene::node_of("dnipro") });
-    s.must("olena", SiteCommand::Delete { site: site("dnipro"), expected });
+    s.apply_ok("node-1", SiteCommand::RemoveNode { node: Scene::node_of("dnipro") });
+    s.apply_ok("olena", SiteCommand::Delete { site: site("dnipro"), expected });
     assert_eq!(s.centre.counts(), (0, 0, 0, 2));
 }
 
@@ -249,15 +259,15 @@ fn successor_takes_over_everything() {
         steps: vec![Step { extra_queues: vec![queue("old")], ..step_at(0) }],
         ..queue_config("third")
     });
-    s.staff("anna", "kyiv", &[("old", 1), ("new", 5)]);
+    s.add_ready_agent("anna", "kyiv", &[("old", 1), ("new", 5)]);
     s.call("talking", "old", "kyiv");
     s.connect("talking");
-    s.staff("boris", "kyiv", &[("old", 2)]);
+    s.add_ready_agent("boris", "kyiv", &[("old", 2)]);
     s.call("ringing", "old", "kyiv");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.call("waiting", "old", "kyiv");
     let place = s.contact("waiting").place();
-    s.must("olena", delete_queue("old", Some("new")));
+    s.apply_ok("olena", delete_queue("old", Some("new")));
     assert_eq!(s.centre.queue(&queue("old")).map(|_| ()), None);
     let moved = ContactEvent::Overflowed {
         from: queue("old"),
@@ -304,7 +314,7 @@ fn policy_change_applies_to_waiting_contacts() {
     let mut s = Scene::new();
     let site_policy = SitePolicy::LocalFirst { spill_after: Millis::hours(1) };
     s.put_queue(QueueConfig { site_policy, ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     assert_eq!(s.state("c1"), "queued");
     s.put_queue(queue_config("billing"));
@@ -317,7 +327,7 @@ fn new_skill_takes_effect_immediately() {
     s.put_skill("french");
     let steps = vec![Step { skills: requires(&[("french", 3)]), ..step_at(0) }];
     s.put_queue(QueueConfig { steps, ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     let skills = vec![(skill("french"), SkillLevel::new(3).unwrap())];
     s.put_agent(AgentConfig { skills, ..roster_entry("anna", "kyiv", &[("billing", 1)]) });
@@ -328,11 +338,11 @@ fn new_skill_takes_effect_immediately() {
 fn recreated_queue_is_distinct_from_deleted_one() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.hang_up("c1", "kyiv");
     s.put_agent(roster_entry("anna", "kyiv", &[]));
-    s.must("olena", delete_queue("billing", None));
+    s.apply_ok("olena", delete_queue("billing", None));
     s.put_queue(queue_config("loans"));
     s.call("c2", "loans", "kyiv");
     assert_eq!(s.state("c2"), "queued", "Anna no longer serves any queue");
@@ -358,7 +368,7 @@ fn last_admin_cannot_lose_admin_role() {
     assert_eq!(s.refused("olena", put(&[Role::Viewer])).code(), "invalid-config");
     assert_eq!(s.refused("olena", delete.clone()).code(), "invalid-config");
     s.grant("petro", &[Role::Admin], None);
-    s.must("olena", delete);
+    s.apply_ok("olena", delete);
     let petro = ConfigCommand::DeletePrincipal { principal: principal("petro"), expected: None };
     assert_eq!(s.refused("petro", petro).code(), "invalid-config");
 }
@@ -379,7 +389,7 @@ fn overflow_cycles_are_prevented() {
     assert_eq!(s.refused("olena", back).code(), "invalid-config");
     // The successor would close the cycle: b would overflow to itself through a.
     let (queue, successor) = (queue("c"), Some(queue("a")));
-    s.must("olena", ConfigCommand::DeleteQueue { queue, successor, expected: None });
+    s.apply_ok("olena", ConfigCommand::DeleteQueue { queue, successor, expected: None });
     let config = &s.centre.queue(&crate::scene::queue("b")).unwrap().config;
     assert_eq!(config.overflow, Overflow::Reject);
 }
@@ -388,21 +398,21 @@ fn overflow_cycles_are_prevented() {
 fn put_teams_replaces_agent_teams() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     let put = |teams: &[&str]| {
         let teams = teams.iter().map(|id| team(id)).collect();
         ConfigCommand::PutTeams { agent: agent("anna"), teams, expected: None }
     };
     let teams = |s: &Scene| s.centre.agent(&agent("anna")).unwrap().teams.clone();
-    s.must("olena", put(&["night", "leads"]));
+    s.apply_ok("olena", put(&["night", "leads"]));
     assert_eq!(teams(&s), [team("leads"), team("night")]);
     let config = AgentConfig { name: label("Ann"), ..roster_entry("anna", "kyiv", &[]) };
-    s.must("olena", ConfigCommand::PutAgent { config, expected: None });
+    s.apply_ok("olena", ConfigCommand::PutAgent { config, expected: None });
     assert_eq!(teams(&s).len(), 2, "another roster entry leaves the teams unchanged");
     assert_eq!(s.refused("olena", put(&["day", "day"])).code(), "named-twice");
     let many: Vec<_> = (0..17).map(|n| format!("team-{n}")).collect();
     let many: Vec<_> = many.iter().map(String::as_str).collect();
     assert_eq!(s.refused("olena", put(&many)).code(), "limit-reached");
-    s.must("olena", put(&[]));
+    s.apply_ok("olena", put(&[]));
     assert!(teams(&s).is_empty());
 }

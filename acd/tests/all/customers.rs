@@ -3,7 +3,7 @@
 use acd::channel::Channel;
 use acd::command::{CompletedNumber, ConfigCommand, Enqueue, Put, Submission};
 use acd::config::{NumberPlan, PhoneNumber, SiteConfig, SiteOptions, WholeSettings, WholeSite};
-use acd::naming::{canonical, lacks_country, plain};
+use acd::customer_id::{canonical, lacks_country, plain};
 use acd::record::{customer, customers};
 use acd::text::Attributes;
 
@@ -11,14 +11,15 @@ use crate::scene::*;
 
 const CALLER: &str = "+380441234567";
 
-fn known_by(names: &[&str]) -> ConfigCommand {
+fn identify_by(names: &[&str]) -> ConfigCommand {
     let attributes = names.iter().map(|name| label(name)).collect();
     ConfigCommand::PutCustomerAttributes { attributes, expected: None }
 }
 
 /// Returns a call with the given attributes.
-fn with(id: &str, all: &[(&str, &str)]) -> Enqueue {
-    let add = |known: Attributes, (name, value): &(&str, &str)| known.before(name, value).unwrap();
+fn call_with(id: &str, all: &[(&str, &str)]) -> Enqueue {
+    let add =
+        |known: Attributes, (name, value): &(&str, &str)| known.with_appended(name, value).unwrap();
     let attributes = all.iter().fold(Attributes::default(), add);
     Enqueue { attributes, ..call(id, "loans") }
 }
@@ -32,11 +33,11 @@ fn scene() -> Scene {
 #[test]
 fn customer_is_found_by_each_configured_attribute() {
     let mut s = scene();
-    let call = with("before", &[("account", "4711")]);
+    let call = call_with("before", &[("account", "4711")]);
     s.enqueue(call.clone(), "kyiv");
     assert!(s.contact("before").customers().is_empty());
 
-    s.must("olena", known_by(&["member", "account"]));
+    s.apply_ok("olena", identify_by(&["member", "account"]));
     s.enqueue(call, "kyiv");
     assert!(s.contact("before").customers().is_empty(), "a retry refers to the same contact");
     let too_long = "7".repeat(129);
@@ -48,26 +49,26 @@ fn customer_is_found_by_each_configured_attribute() {
         ("same", vec![("from", CALLER), ("account", CALLER)], vec![CALLER], CALLER),
         ("odd", vec![("from", CALLER), ("account", too_long.as_str())], vec![CALLER], CALLER),
     ] {
-        s.enqueue(with(id, &attributes), "kyiv");
+        s.enqueue(call_with(id, &attributes), "kyiv");
         assert_eq!(s.contact(id).customers(), names, "{id}");
         s.hang_up(id, "kyiv");
         assert_eq!(s.record(id).customers(), names, "{id}");
         assert_eq!(s.record(id).customer().as_deref(), Some(customer), "{id}");
     }
 
-    s.must("olena", known_by(&[]));
-    s.enqueue(with("after", &[("account", "4711")]), "kyiv");
+    s.apply_ok("olena", identify_by(&[]));
+    s.enqueue(call_with("after", &[("account", "4711")]), "kyiv");
     assert!(s.contact("after").customers().is_empty());
 }
 
 #[test]
 fn customer_is_found_when_attributes_are_full() {
     let mut s = scene();
-    s.must("olena", known_by(&["account"]));
-    s.staff("anna", "kyiv", &[("loans", 1)]);
+    s.apply_ok("olena", identify_by(&["account"]));
+    s.add_ready_agent("anna", "kyiv", &[("loans", 1)]);
     let mut attributes = vec![("account", "4711")];
     attributes.resize(31, ("note", "lost card"));
-    let call = with("full", &attributes);
+    let call = call_with("full", &attributes);
     s.enqueue(call.clone(), "kyiv");
     assert_eq!(s.contact("full").customers(), ["4711"]);
     assert!(s.contact("full").attributes == call.attributes, "there is room for a callback");
@@ -106,14 +107,14 @@ fn spellings_of_number_or_address_identify_same_customer() {
     ] {
         assert_eq!(plain(written), name, "{written}");
         assert_eq!(plain(name), name, "{written}");
-        let from = Attributes::default().behind("from", written).unwrap();
+        let from = Attributes::default().with_prepended("from", written).unwrap();
         assert_eq!(customers(Channel::Message, &from), [name], "{written}");
         assert_eq!(customer(Channel::Message, &from).as_deref(), Some(name), "{written}");
     }
 }
 
 /// Returns a command that sets the centre's number plan.
-pub(crate) fn dialled_as(numbers: Option<NumberPlan>) -> Put {
+pub(crate) fn put_number_plan(numbers: Option<NumberPlan>) -> Put {
     let mut settings = WholeSettings::default();
     settings.options.numbers = numbers;
     Put::new(settings)
@@ -129,9 +130,9 @@ fn ip_address_is_not_completed_as_number() {
 #[test]
 fn customer_numbers_are_stored_in_full() {
     let mut s = scene();
-    let early = with("early", &[("from", "0441234567")]);
+    let early = call_with("early", &[("from", "0441234567")]);
     s.enqueue(early.clone(), "kyiv");
-    s.must("olena", dialled_as(Some(NumberPlan::new("380"))));
+    s.apply_ok("olena", put_number_plan(Some(NumberPlan::new("380"))));
     s.enqueue(early, "kyiv");
     assert_eq!(
         s.contact("early").customers(),
@@ -155,18 +156,18 @@ fn customer_numbers_are_stored_in_full() {
     .enumerate()
     {
         let id = format!("call-{at}");
-        let call = with(&id, &[("name", "Anna"), ("from", written), ("callback", written)]);
+        let call = call_with(&id, &[("name", "Anna"), ("from", written), ("callback", written)]);
         s.enqueue(call.clone(), "kyiv");
         assert_eq!(s.contact(&id).customers(), [name], "{written}");
-        let told = s.contact(&id).attributes.value("from");
-        assert_eq!(told.as_deref() == Some(written), written == name, "{written}: {told:?}");
+        let stored = s.contact(&id).attributes.value("from");
+        assert_eq!(stored.as_deref() == Some(written), written == name, "{written}: {stored:?}");
         calls.push(call);
     }
     // Ids and withheld numbers are left unchanged.
     for (id, attribute, written) in
         [("id", "customer", "0441234567"), ("nobody", "from", "000000000")]
     {
-        let call = with(id, &[(attribute, written)]);
+        let call = call_with(id, &[(attribute, written)]);
         s.enqueue(call.clone(), "kyiv");
         assert!(s.contact(id).attributes == call.attributes, "{id}");
     }
@@ -175,36 +176,36 @@ fn customer_numbers_are_stored_in_full() {
     let config = SiteConfig::new(site("lviv"), label("Berlin"));
     let plan = NumberPlan { area: "30".into(), local_digits: 8, ..NumberPlan::new("49") };
     let options = SiteOptions { numbers: Some(plan), ..SiteOptions::default() };
-    s.must("olena", Put::new(WholeSite { config, options }));
+    s.apply_ok("olena", Put::new(WholeSite { config, options }));
     for (id, written) in [("far", "(030) 12345678"), ("near", "12345678")] {
-        s.enqueue(with(id, &[("from", written)]), "lviv");
+        s.enqueue(call_with(id, &[("from", written)]), "lviv");
         assert_eq!(s.contact(id).customers(), ["+493012345678"]);
     }
 
-    s.must("olena", dialled_as(None));
+    s.apply_ok("olena", put_number_plan(None));
     for call in calls {
         s.enqueue(call, "kyiv");
     }
-    s.enqueue(with("after", &[("from", "0441234567")]), "kyiv");
+    s.enqueue(call_with("after", &[("from", "0441234567")]), "kyiv");
     assert_eq!(s.contact("after").customers(), ["0441234567"]);
 }
 
 #[test]
 fn customer_attribute_does_not_duplicate_same_number() {
     let mut s = scene();
-    s.must("olena", dialled_as(Some(NumberPlan::new("380"))));
-    s.must("olena", known_by(&["phone"]));
-    s.enqueue(with("same", &[("from", CALLER), ("phone", "0441234567")]), "kyiv");
+    s.apply_ok("olena", put_number_plan(Some(NumberPlan::new("380"))));
+    s.apply_ok("olena", identify_by(&["phone"]));
+    s.enqueue(call_with("same", &[("from", CALLER), ("phone", "0441234567")]), "kyiv");
     assert_eq!(s.contact("same").customers(), [CALLER]);
-    s.enqueue(with("other", &[("from", CALLER), ("phone", "0441234568")]), "kyiv");
+    s.enqueue(call_with("other", &[("from", CALLER), ("phone", "0441234568")]), "kyiv");
     assert_eq!(s.contact("other").customers(), [CALLER, "0441234568"]);
 }
 
 #[test]
 fn lookup_matches_full_number_and_earlier_spellings() {
     let mut s = scene();
-    let names = |s: &Scene, asked: &str| {
-        let mut names = s.centre.board().names_of(asked);
+    let names = |s: &Scene, query: &str| {
+        let mut names = s.centre.board().names_of(query);
         names.sort();
         names
     };
@@ -214,16 +215,16 @@ fn lookup_matches_full_number_and_earlier_spellings() {
     let dialled_at = |s: &mut Scene, at: &str, numbers: Option<NumberPlan>| {
         let config = SiteConfig::new(site(at), label(at));
         let options = SiteOptions { numbers, ..SiteOptions::default() };
-        s.must("olena", Put::new(WholeSite { config, options }));
+        s.apply_ok("olena", Put::new(WholeSite { config, options }));
     };
     // The number plan comes from the sites or from the settings.
     let local =
         |area: &str| NumberPlan { area: area.into(), local_digits: 7, ..NumberPlan::new("380") };
     dialled_at(&mut s, "kyiv", Some(local("44")));
     dialled_at(&mut s, "lviv", Some(local("32")));
-    assert!(kyiv.iter().all(|asked| names(&s, asked) == as_recorded));
-    s.must("olena", dialled_as(Some(NumberPlan::new("380"))));
-    assert!(kyiv.iter().all(|asked| names(&s, asked) == as_recorded));
+    assert!(kyiv.iter().all(|query| names(&s, query) == as_recorded));
+    s.apply_ok("olena", put_number_plan(Some(NumberPlan::new("380"))));
+    assert!(kyiv.iter().all(|query| names(&s, query) == as_recorded));
     assert!(names(&s, "044-123-45-67").contains(&CALLER.to_owned()));
     for other in ["+493012345678", "C-17", "4711", "441234567", "1234567", "anna@example.com"] {
         assert_eq!(names(&s, other), [other]);
@@ -235,7 +236,7 @@ fn lookup_matches_full_number_and_earlier_spellings() {
     assert!(names(&s, "03012345678").contains(&"+3803012345678".to_owned()));
     // Some countries have no national prefix.
     let plan = NumberPlan { national: String::new(), local_digits: 10, ..NumberPlan::new("1") };
-    s.must("olena", dialled_as(Some(plan)));
+    s.apply_ok("olena", put_number_plan(Some(plan)));
     assert_eq!(names(&s, "(212) 555-0123"), ["+12125550123", "12125550123", "2125550123"]);
     assert_eq!(names(&s, "2125550123"), ["2125550123"], "the number may be another customer's ID");
 }
@@ -278,13 +279,13 @@ fn withheld_number_identifies_no_customer() {
         "0000000000",
     ] {
         for attribute in ["from", "customer", "callback"] {
-            let known = Attributes::default().behind(attribute, written).unwrap();
-            assert!(customers(Channel::Voice, &known).is_empty(), "{attribute}: {written}");
-            assert_eq!(customer(Channel::Voice, &known), None, "{attribute}: {written}");
+            let attributes = Attributes::default().with_prepended(attribute, written).unwrap();
+            assert!(customers(Channel::Voice, &attributes).is_empty(), "{attribute}: {written}");
+            assert_eq!(customer(Channel::Voice, &attributes), None, "{attribute}: {written}");
         }
     }
     for somebody in ["anonymous.anna@example.com", "anonymous@example.com"] {
-        let from = Attributes::default().behind("from", somebody).unwrap();
+        let from = Attributes::default().with_prepended("from", somebody).unwrap();
         assert_eq!(customers(Channel::Email, &from), [somebody]);
     }
 }
@@ -294,13 +295,13 @@ fn customer_attributes_are_limited_and_unique() {
     let mut s = scene();
     let many: Vec<_> = (0..9).map(|n| format!("id-{n}")).collect();
     let many: Vec<_> = many.iter().map(String::as_str).collect();
-    s.must("olena", known_by(&many[..8]));
-    for (wrong, code) in [
+    s.apply_ok("olena", identify_by(&many[..8]));
+    for (invalid, code) in [
         (&many[..], "limit-reached"),
         (&["account", "member", "account"], "named-twice"),
         (&["a".repeat(65).as_str()], "invalid-config"),
     ] {
-        assert_eq!(s.refused("olena", known_by(wrong)).code(), code);
+        assert_eq!(s.refused("olena", identify_by(invalid)).code(), code);
     }
     assert_eq!(s.centre.customer_attributes().len(), 8);
 }
@@ -316,7 +317,7 @@ fn lookalike_names_share_canonical_form() {
         ("Марʼяна-17", "Мар'яна-17"),
     ] {
         assert_eq!(canonical(written), name);
-        let from = Attributes::default().before("from", written).unwrap();
+        let from = Attributes::default().with_appended("from", written).unwrap();
         assert_eq!(customers(Channel::Email, &from), [name]);
     }
     assert_eq!(plain("Анна@Example.com"), "Анна@example.com", "level 4 is frozen");
@@ -325,11 +326,11 @@ fn lookalike_names_share_canonical_form() {
 #[test]
 fn node_completed_number_is_used_from_level_5() {
     for (level, expected) in [(4, "+493008921800"), (5, "+498921800")] {
-        let mut s = Scene::of_rules(level);
+        let mut s = Scene::at_level(level);
         s.put_queue(queue_config("loans"));
         let plan = NumberPlan { area: "30".into(), local_digits: 8, ..NumberPlan::new("49") };
-        s.must("olena", dialled_as(Some(plan)));
-        let call = with("munich", &[("from", "08921800"), ("callback", "12345678")]);
+        s.apply_ok("olena", put_number_plan(Some(plan)));
+        let call = call_with("munich", &[("from", "08921800"), ("callback", "12345678")]);
         let bare = Submission::new(
             principal("edge-kyiv"),
             acd::command::ContactCommand::Enqueue(call).into(),

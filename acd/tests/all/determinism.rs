@@ -16,9 +16,9 @@ use acd::time::{LogTime, Millis};
 use crate::scene::*;
 
 /// A deterministic pseudo-random number generator.
-struct Dice(u64);
+struct TestRng(u64);
 
-impl Dice {
+impl TestRng {
     fn roll(&mut self, sides: u64) -> u64 {
         self.0 =
             self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -30,7 +30,7 @@ impl Dice {
     }
 }
 
-const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const QUEUES: [&str; 3] = ["calls", "chats", "shared"];
 
 /// Creates three queues with different policies and twelve agents at three sites.
@@ -54,16 +54,16 @@ fn staffed() -> Scene {
     });
     for n in 0..12u32 {
         let queues = [("calls", n % 3 + 1), ("chats", (n + 1) % 3 + 1), ("shared", 1)];
-        s.staff(&format!("a{n}"), CITIES[n as usize % 3], &queues[..1 + n as usize % 3]);
+        s.add_ready_agent(&format!("a{n}"), SITES[n as usize % 3], &queues[..1 + n as usize % 3]);
     }
-    for city in CITIES {
+    for city in SITES {
         s.attach(&format!("edge-{city}"), city);
     }
     s
 }
 
 /// A recorded run: the log, the resulting events and the final hash.
-struct Story {
+struct RecordedRun {
     log: Vec<(LogTime, Vec<Submission>)>,
     events: Vec<Event>,
     hash: u128,
@@ -71,27 +71,27 @@ struct Story {
 
 /// A condensed day: customers arrive and leave, agents answer or miss offers, and a site is lost
 /// and returns.
-static DAY: LazyLock<Story> = LazyLock::new(|| {
+static DAY: LazyLock<RecordedRun> = LazyLock::new(|| {
     let mut s = staffed();
-    let mut dice = Dice(8);
+    let mut dice = TestRng(8);
     let mut live: Vec<String> = Vec::new();
     for n in 0..1_200 {
-        let city = dice.of(&CITIES);
+        let city = dice.of(&SITES);
         live.retain(|id| s.state(id) != "closed");
         let id = live.get(dice.roll(30) as usize).cloned().unwrap_or("none".into());
         match (dice.roll(8), s.state(&id)) {
             (0 | 1, _) => {
                 let channel = Channel::ALL[dice.roll(5) as usize];
-                let new = other(channel, &format!("c{n}"), dice.of(&QUEUES));
+                let new = on_channel(channel, &format!("c{n}"), dice.of(&QUEUES));
                 let preferred = (dice.roll(4) == 0).then(|| agent("a1"));
                 s.enqueue(Enqueue { preferred, ..new }, city);
                 live.push(format!("c{n}"));
             }
-            (2, _) => s.pass(seconds(dice.roll(9))),
+            (2, _) => s.advance(seconds(dice.roll(9))),
             (3, _) if dice.roll(2) == 0 => {
                 let who = format!("a{}", dice.roll(12));
                 s.log_in(&who, city);
-                s.ready(&who);
+                s.set_ready(&who);
             }
             (4, _) if dice.roll(4) == 0 => {
                 drop(s.try_as("desk", ContactCommand::HangUp { contact: contact(&id) }))
@@ -112,8 +112,8 @@ static DAY: LazyLock<Story> = LazyLock::new(|| {
             _ => {}
         }
     }
-    s.pass(Millis::hours(1));
-    Story { hash: s.centre.state_hash(), log: s.log, events: s.events }
+    s.advance(Millis::hours(1));
+    RecordedRun { hash: s.centre.state_hash(), log: s.log, events: s.events }
 });
 
 /// Applies a log to an empty centre.
@@ -205,7 +205,7 @@ fn batched_commands_equal_separate_entries() {
             Submission::new(principal("edge-kyiv"), ContactCommand::Enqueue(enqueue).into())
         })
         .collect();
-    one.entry(submissions.clone());
+    one.apply_entry(submissions.clone());
     for submission in submissions {
         many.submit(submission).unwrap();
     }
@@ -220,7 +220,7 @@ fn every_change_alters_hash() {
         assert!(!hashes.contains(&s.centre.state_hash()));
         hashes.push(s.centre.state_hash());
     };
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     note(&s);
     s.call("c1", "calls", "kyiv");
     note(&s);
@@ -245,7 +245,7 @@ fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
     let vote = |(node, hash): &(u64, u128)| CheckpointVote { node: NodeId(*node), hash: *hash };
     let votes = votes.iter().map(vote).collect();
     let command: Command = ClusterCommand::Checkpoint { about, votes }.into();
-    match s.must("node-1", command) {
+    match s.apply_ok("node-1", command) {
         Reply::Checkpoint { hash } => (s.index, hash),
         other => panic!("{other:?}"),
     }
@@ -259,8 +259,8 @@ fn diverged(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
     let votes: Vec<_> = (1..).zip(hashes(own)).collect();
     checkpoint(&mut s, index, &votes);
     s.events.iter().find_map(|event| match event {
-        Event::Diverged { index: at, own: said, majority } => {
-            assert_eq!((*at, *said), (index, own));
+        Event::Diverged { index: at, own: reported, majority } => {
+            assert_eq!((*at, *reported), (index, own));
             Some(*majority)
         }
         _ => None,

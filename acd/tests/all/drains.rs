@@ -9,11 +9,11 @@ use acd::time::Millis;
 use crate::scene::*;
 
 /// Creates one queue, with Anna in Lviv and Boris in Kyiv.
-fn two_cities() -> Scene {
+fn two_sites() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "lviv", &[("billing", 1)]);
-    s.staff("boris", "kyiv", &[("billing", 2)]);
+    s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 2)]);
     s
 }
 
@@ -33,10 +33,10 @@ fn alarms(s: &Scene) -> Vec<&Alarm> {
 
 #[test]
 fn draining_site_finishes_work_and_gets_no_more() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.staff("anton", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("anton", "lviv", &[("billing", 1)]);
     s.call("c2", "billing", "kyiv");
     s.drain("lviv");
     assert_eq!(s.site_state("lviv"), "draining");
@@ -53,25 +53,25 @@ fn draining_site_finishes_work_and_gets_no_more() {
 
 #[test]
 fn idle_site_is_drained_immediately() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.drain("lviv");
     assert_eq!(s.site_state("lviv"), "drained");
 }
 
 #[test]
 fn deadline_requeues_offers_and_keeps_conversations() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
-    s.must("olena", drain_lviv(false, false));
-    s.pass(seconds(30));
-    s.must("olena", SiteCommand::CancelDrain { site: site("lviv"), expected: None });
-    s.staff("anton", "lviv", &[("billing", 1)]);
+    s.apply_ok("olena", drain_lviv(false, false));
+    s.advance(seconds(30));
+    s.apply_ok("olena", SiteCommand::CancelDrain { site: site("lviv"), expected: None });
+    s.add_ready_agent("anton", "lviv", &[("billing", 1)]);
     s.not_ready("boris", "lunch");
     s.call("ringing", "billing", "lviv");
     assert_eq!(s.with("ringing").as_deref(), Some("anton"));
     let (deadline, expiry) = (seconds(10), seconds(600));
-    s.must(
+    s.apply_ok(
         "olena",
         SiteCommand::Drain {
             site: site("lviv"),
@@ -82,7 +82,7 @@ fn deadline_requeues_offers_and_keeps_conversations() {
             expected: None,
         },
     );
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     assert_eq!((s.state("talking"), s.state("ringing")), ("connected", "queued"));
     assert_eq!(s.offer_ends("ringing"), [OfferEnd::Withdrawn]);
     let lviv = site("lviv");
@@ -94,7 +94,7 @@ fn deadline_requeues_offers_and_keeps_conversations() {
 
 #[test]
 fn deadline_spares_contacts_being_connected() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("c1", "billing", "kyiv");
     let drain = SiteCommand::Drain {
         site: site("lviv"),
@@ -104,9 +104,9 @@ fn deadline_spares_contacts_being_connected() {
         force: false,
         expected: None,
     };
-    s.must("olena", drain);
+    s.apply_ok("olena", drain);
     s.accept("c1");
-    s.pass(seconds(2));
+    s.advance(seconds(2));
     assert_eq!(s.state("c1"), "accepted");
     s.bridge("c1");
     assert_eq!(s.state("c1"), "connected");
@@ -114,7 +114,7 @@ fn deadline_spares_contacts_being_connected() {
 
 #[test]
 fn plan_is_stale_after_another_site_leaves_service() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     let planned = |s: &Scene, id: &str| s.centre.site(&site(id)).map(|site| site.revision);
     let kyiv = planned(&s, "kyiv");
     s.drain("lviv");
@@ -131,15 +131,15 @@ fn plan_is_stale_after_another_site_leaves_service() {
 
 #[test]
 fn deadline_turns_local_waiting_contacts_into_callbacks() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("there", "billing", "kyiv");
     s.connect("there");
     s.not_ready("boris", "lunch");
     s.call("waiting", "billing", "lviv");
     s.call("elsewhere", "billing", "dnipro");
     let place = s.contact("waiting").place();
-    s.must("olena", drain_lviv(true, false));
-    s.pass(seconds(60));
+    s.apply_ok("olena", drain_lviv(true, false));
+    s.advance(seconds(60));
     assert_eq!(s.contact("waiting").channel, Channel::Callback);
     assert_eq!(s.contact("waiting").place(), place);
     assert_eq!(s.contact("elsewhere").channel, Channel::Voice);
@@ -148,13 +148,13 @@ fn deadline_turns_local_waiting_contacts_into_callbacks() {
 
 #[test]
 fn deadline_turns_local_ringing_contact_into_callback() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.not_ready("boris", "lunch");
     s.call("c1", "billing", "lviv");
     s.call("c2", "billing", "lviv");
     assert_eq!(s.state("c1"), "offered");
     let (deadline, expiry) = (seconds(10), seconds(600));
-    s.must(
+    s.apply_ok(
         "olena",
         SiteCommand::Drain {
             site: site("lviv"),
@@ -165,21 +165,21 @@ fn deadline_turns_local_ringing_contact_into_callback() {
             expected: None,
         },
     );
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     assert_eq!((s.state("c1"), s.contact("c1").channel), ("queued", Channel::Callback));
     assert_eq!((s.state("c2"), s.contact("c2").channel), ("queued", Channel::Callback));
 }
 
 #[test]
 fn time_jump_fires_deadline_then_expiry() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.not_ready("boris", "lunch");
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
     s.call("waiting", "billing", "lviv");
-    s.must("olena", drain_lviv(true, true));
+    s.apply_ok("olena", drain_lviv(true, true));
     s.now += 700_000;
-    s.must("node-1", ClusterCommand::Tick);
+    s.apply_ok("node-1", ClusterCommand::Tick);
     assert_eq!(s.record("talking").outcome, Outcome::Cut);
     assert_eq!(s.contact("waiting").channel, Channel::Callback);
     let lviv = site("lviv");
@@ -191,48 +191,48 @@ fn time_jump_fires_deadline_then_expiry() {
 
 #[test]
 fn expiry_before_deadline_cancels_deadline() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
     let (deadline, expiry, expected) = (seconds(60), seconds(30), None);
     let (site, callback, force) = (site("lviv"), true, true);
-    s.must("olena", SiteCommand::Drain { site, deadline, expiry, callback, force, expected });
-    s.pass(seconds(90));
+    s.apply_ok("olena", SiteCommand::Drain { site, deadline, expiry, callback, force, expected });
+    s.advance(seconds(90));
     assert_eq!((s.site_state("lviv"), s.state("talking")), ("active", "connected"));
 }
 
 #[test]
 fn deadline_of_lost_site_fires_on_return() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.not_ready("boris", "lunch");
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
     s.call("waiting", "billing", "lviv");
-    s.must("olena", drain_lviv(true, true));
+    s.apply_ok("olena", drain_lviv(true, true));
     s.lose("lviv");
-    s.pass(seconds(90));
+    s.advance(seconds(90));
     assert_eq!((s.state("talking"), s.contact("waiting").channel), ("connected", Channel::Voice));
     s.caught_up("lviv");
     assert_eq!(s.record("talking").outcome, Outcome::Cut);
     assert_eq!(s.contact("waiting").channel, Channel::Callback);
     assert_eq!(s.site_state("lviv"), "drained");
-    s.pass(seconds(509));
+    s.advance(seconds(509));
     assert_eq!(s.site_state("lviv"), "drained");
     let deadlines = s.events.iter().filter(|e| matches!(e, Event::DrainDeadline { .. }));
     assert_eq!(deadlines.count(), 1);
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     assert_eq!(s.site_state("lviv"), "active");
 }
 
 #[test]
 fn forced_drain_ends_conversations_at_deadline() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("talking", "billing", "kyiv");
     s.connect("talking");
-    s.must("olena", drain_lviv(false, true));
-    s.pass(seconds(59));
+    s.apply_ok("olena", drain_lviv(false, true));
+    s.advance(seconds(59));
     assert_eq!(s.state("talking"), "connected");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     assert_eq!(s.record("talking").outcome, Outcome::Cut);
     assert_eq!(s.record("talking").talk, seconds(60));
     assert_eq!(s.site_state("lviv"), "drained");
@@ -240,77 +240,77 @@ fn forced_drain_ends_conversations_at_deadline() {
 
 #[test]
 fn cordon_lifts_at_expiry() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.drain("lviv");
     s.not_ready("boris", "lunch");
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis(599_999));
+    s.advance(Millis(599_999));
     assert_eq!((s.site_state("lviv"), s.state("c1")), ("drained", "queued"));
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!((s.site_state("lviv"), s.with("c1").as_deref()), ("active", Some("anna")));
     assert!(alarms(&s).is_empty());
 }
 
 #[test]
 fn expiry_of_lost_site_raises_alarm_and_keeps_cordon() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.drain("lviv");
     s.lose("lviv");
-    s.pass(seconds(600));
+    s.advance(seconds(600));
     assert_eq!(alarms(&s), [&Alarm::DrainExpiredUnwell { site: site("lviv") }]);
     assert_eq!(s.site_state("lviv"), "lost");
-    s.pass(Millis::hours(1));
+    s.advance(Millis::hours(1));
     assert_eq!(alarms(&s).len(), 1, "the alarm is raised once");
 }
 
 #[test]
 fn shut_down_site_does_not_return_at_expiry() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.drain("lviv");
     assert_eq!(s.site_state("lviv"), "drained");
     s.lose("lviv");
-    s.pass(seconds(600));
+    s.advance(seconds(600));
     assert_ne!(s.site_state("lviv"), "active", "the lost site has no agents");
     assert_eq!(alarms(&s), [&Alarm::DrainExpiredUnwell { site: site("lviv") }]);
 }
 
 #[test]
 fn drain_survives_site_loss() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.drain("lviv");
     s.lose("lviv");
     s.caught_up("lviv");
     assert_eq!(s.site_state("lviv"), "drained", "the site was meant to be empty");
-    s.pass(seconds(600));
+    s.advance(seconds(600));
     assert_eq!(s.site_state("lviv"), "active");
 }
 
 #[test]
 fn cancelled_drain_returns_site_to_service() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.call("c1", "billing", "kyiv");
     s.drain("lviv");
     let cancel = SiteCommand::CancelDrain { site: site("lviv"), expected: None };
-    s.must("olena", cancel.clone());
+    s.apply_ok("olena", cancel.clone());
     assert_eq!(s.site_state("lviv"), "active");
     assert_eq!(s.refused("olena", cancel).code(), "wrong-site-state");
-    s.pass(seconds(600));
+    s.advance(seconds(600));
     assert_eq!(s.site_state("lviv"), "active");
 }
 
 #[test]
 fn operator_returns_drained_site() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.drain("lviv");
-    s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::Return { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "active");
 }
 
 #[test]
 fn draining_drained_or_lost_site_is_rejected() {
-    let mut s = two_cities();
+    let mut s = two_sites();
     s.drain("lviv");
     assert_eq!(s.refused("olena", drain_lviv(false, true)).code(), "wrong-site-state");
     s.lose("kyiv");
@@ -322,17 +322,17 @@ fn cordon_persists_if_drain_expired_while_site_was_lost() {
     let mut s = Scene::new();
     s.drain("lviv");
     s.lose("lviv");
-    s.pass(Millis::days(2));
+    s.advance(Millis::days(2));
     assert!(s.events.iter().any(|e| matches!(e, Event::Alarm(Alarm::DrainExpiredUnwell { .. }))));
     s.caught_up("lviv");
     assert_eq!(s.site_state("lviv"), "drained", "the site has no agents and gets no offers");
-    s.pass(Millis::days(2));
+    s.advance(Millis::days(2));
     assert_eq!(
         s.site_state("lviv"),
         "drained",
         "the site stays drained until an operator lifts the drain"
     );
-    s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::Return { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "active");
 }
 
@@ -341,13 +341,13 @@ fn unreachable_site_is_not_returned_to_service() {
     let mut s = Scene::new();
     s.suspect("lviv");
     s.drain("lviv");
-    s.must("olena", SiteCommand::CancelDrain { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::CancelDrain { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "suspect");
     s.drain("lviv");
-    s.pass(Millis::days(2));
+    s.advance(Millis::days(2));
     assert!(s.events.iter().any(|e| matches!(e, Event::Alarm(Alarm::DrainExpiredUnwell { .. }))));
     assert_eq!(s.site_state("lviv"), "drained", "the cordon stays");
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
-    s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("olena", SiteCommand::Return { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "active");
 }

@@ -18,11 +18,11 @@ use crate::scene::*;
 fn centre() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    for (name, city) in [("anna", "lviv"), ("boris", "kyiv"), ("clara", "dnipro")] {
-        s.staff(name, city, &[("billing", 1)]);
+    for (name, site) in [("anna", "lviv"), ("boris", "kyiv"), ("clara", "dnipro")] {
+        s.add_ready_agent(name, site, &[("billing", 1)]);
     }
-    for city in ["kyiv", "lviv", "dnipro"] {
-        s.attach(&format!("edge-{city}"), city);
+    for site in ["kyiv", "lviv", "dnipro"] {
+        s.attach(&format!("edge-{site}"), site);
     }
     s
 }
@@ -31,15 +31,15 @@ fn start(plan: DrillPlan) -> DrillCommand {
     DrillCommand::Start { plan, expected: None }
 }
 
-fn begin(s: &mut Scene, city: &str) -> DrillId {
-    match s.must("olena", start(drill_of(city))) {
+fn begin(s: &mut Scene, site: &str) -> DrillId {
+    match s.apply_ok("olena", start(drill_of(site))) {
         Reply::DrillStarted { drill, .. } => drill,
         other => panic!("{other:?}"),
     }
 }
 
 fn end(s: &mut Scene, drill: DrillId) {
-    s.must("node-1", DrillCommand::End { drill, logs: vec![] });
+    s.apply_ok("node-1", DrillCommand::End { drill, logs: vec![] });
 }
 
 fn last(s: &Scene) -> &Drill {
@@ -67,19 +67,19 @@ fn drill_requires_all_sites_healthy() {
     let mut s = centre();
     s.suspect("kyiv");
     assert_eq!(refused(&mut s, drill_of("lviv")), "wrong-site-state");
-    s.must("node-2", SiteCommand::Heard { site: site("kyiv") });
+    s.apply_ok("node-2", SiteCommand::Heard { site: site("kyiv") });
     s.lose("dnipro");
     let refused_for = s.refused("olena", start(drill_of("lviv")));
     assert_eq!(refused_for.to_string(), "site dnipro is lost");
     s.caught_up("dnipro");
-    s.must("olena", SiteCommand::Return { site: site("dnipro"), expected: None });
+    s.apply_ok("olena", SiteCommand::Return { site: site("dnipro"), expected: None });
     s.drain("lviv");
     assert_eq!(refused(&mut s, drill_of("lviv")), "wrong-site-state");
-    s.must("olena", SiteCommand::CancelDrain { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::CancelDrain { site: site("lviv"), expected: None });
     let retire = SiteCommand::RetireNode { node: NodeId(3), fewer: true, expected: None };
-    s.must("olena", retire);
+    s.apply_ok("olena", retire);
     assert_eq!(refused(&mut s, drill_of("lviv")), "node-leaving");
-    s.must("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
+    s.apply_ok("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
     assert_eq!(refused(&mut s, drill_of("dnipro")), "drill-unsafe", "the site has no nodes left");
 }
 
@@ -93,32 +93,32 @@ fn drill_never_removes_quorum_or_last_serving_site() {
         expected: None,
     };
     // Node 1 would be the only remaining voter.
-    s.must("olena", role(3, NodeRole::Learner));
+    s.apply_ok("olena", role(3, NodeRole::Learner));
     let why = s.refused("olena", start(drill_of("kyiv")));
     assert_eq!(
         why.to_string(),
         "a drill of kyiv would become an outage: without its voters there is no majority"
     );
-    let overload = |city| DrillPlan { overload: true, ..drill_of(city) };
-    s.must("olena", role(3, NodeRole::Witness));
-    s.must("olena", role(1, NodeRole::Witness));
+    let overload = |site| DrillPlan { overload: true, ..drill_of(site) };
+    s.apply_ok("olena", role(3, NodeRole::Witness));
+    s.apply_ok("olena", role(1, NodeRole::Witness));
     assert_eq!(
         refused(&mut s, overload("lviv")),
         "drill-unsafe",
         "witness sites cannot take over agents"
     );
-    s.must("olena", role(1, NodeRole::Voter));
-    s.must("olena", start(overload("lviv")));
+    s.apply_ok("olena", role(1, NodeRole::Voter));
+    s.apply_ok("olena", start(overload("lviv")));
 }
 
 #[test]
 fn overloading_drill_requires_confirmation() {
     let mut s = centre();
     s.put_queue(queue_config("loans"));
-    s.staff("dan", "lviv", &[("loans", 1)]);
+    s.add_ready_agent("dan", "lviv", &[("loans", 1)]);
     let why = s.refused("olena", start(drill_of("lviv")));
     assert_eq!(why, Rejection::DrillOverload { queue: "loans".into() });
-    s.must("olena", start(DrillPlan { overload: true, ..drill_of("lviv") }));
+    s.apply_ok("olena", start(DrillPlan { overload: true, ..drill_of("lviv") }));
     assert!(last(&s).deviations().iter().any(|text| text.contains("accepted beforehand")));
 }
 
@@ -157,7 +157,7 @@ fn only_one_drill_runs_at_a_time() {
         "drill-running",
         "the simulated failure is still active"
     );
-    s.must("olena", DrillCommand::Abort { drill, why: label("enough") });
+    s.apply_ok("olena", DrillCommand::Abort { drill, why: label("enough") });
     assert_eq!(stages(&s), ["recovering"]);
     let again = DrillCommand::Abort { drill, why: label("enough") };
     assert_eq!(s.refused("olena", again).code(), "drill-over");
@@ -166,8 +166,8 @@ fn only_one_drill_runs_at_a_time() {
         "drill-running",
         "the drill's report is still open"
     );
-    s.must("node-1", end_it.clone());
-    s.must("node-2", end_it);
+    s.apply_ok("node-1", end_it.clone());
+    s.apply_ok("node-2", end_it);
     assert_eq!(begin(&mut s, "dnipro"), DrillId(2));
     assert_eq!(stages(&s), ["over", "failing"]);
 }
@@ -176,11 +176,11 @@ fn only_one_drill_runs_at_a_time() {
 fn abort_records_principal_and_reason() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
-    s.pass(seconds(3));
-    s.must("node-1", DrillCommand::Abort { drill, why: label("dnipro does not answer") });
+    s.advance(seconds(3));
+    s.apply_ok("node-1", DrillCommand::Abort { drill, why: label("dnipro does not answer") });
     end(&mut s, drill);
-    let told = last(&s).deviations();
-    assert_eq!(told[0], "aborted by node-1: dnipro does not answer");
+    let deviations = last(&s).deviations();
+    assert_eq!(deviations[0], "aborted by node-1: dnipro does not answer");
     assert_eq!(last(&s).failed_until(), LogTime(last(&s).started.0 + 3_000));
 }
 
@@ -191,7 +191,7 @@ fn drill_measures_site_and_contacts_in_log_time() {
     let mut s = centre();
     let mut config = SiteConfig::new(site("lviv"), label("Lviv"));
     config.return_mode = ReturnMode::After(seconds(5));
-    s.must("olena", SiteCommand::Put { config, expected: None });
+    s.apply_ok("olena", SiteCommand::Put { config, expected: None });
     // Offered to Anna in Lviv, because the others are not ready.
     s.not_ready("boris", "lunch");
     s.not_ready("clara", "lunch");
@@ -206,26 +206,26 @@ fn drill_measures_site_and_contacts_in_log_time() {
     s.submit(submission).unwrap();
     let fault = s.now;
     s.now += 200;
-    s.must("node-1", ClusterCommand::Tick);
+    s.apply_ok("node-1", ClusterCommand::Tick);
     s.now += 1_300;
-    s.must("node-3", ClusterCommand::TermStarted { leader: NodeId(3), gap: Millis(900) });
+    s.apply_ok("node-3", ClusterCommand::TermStarted { leader: NodeId(3), gap: Millis(900) });
     s.now += 500;
     s.suspect("lviv");
     s.now += 2_000;
     s.lose("lviv");
     s.now += 1_000;
-    s.ready("boris");
+    s.set_ready("boris");
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
     s.log_in("anna", "kyiv");
     s.now = fault + 20_000;
-    s.must("node-1", ClusterCommand::Tick);
+    s.apply_ok("node-1", ClusterCommand::Tick);
     assert_eq!(stages(&s), ["recovering"]);
     s.now += 1_000;
     s.caught_up("lviv");
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     assert_eq!(s.site_state("lviv"), "active");
     let logs = vec![LogCheck { node: NodeId(2), index: 7, same: Some(true) }];
-    s.must("node-3", DrillCommand::End { drill: DrillId(1), logs });
+    s.apply_ok("node-3", DrillCommand::End { drill: DrillId(1), logs });
 
     let drill = last(&s);
     let since = |at: Option<LogTime>| at.map(|at| at.0 - fault);
@@ -254,11 +254,11 @@ fn outcomes_are_counted_before_during_and_after_drill() {
     s.connect("before");
     let drill = begin(&mut s, "dnipro");
     s.call("during", "billing", "kyiv");
-    s.pass(seconds(2));
+    s.advance(seconds(2));
     s.connect("during");
     s.call("gone", "billing", "kyiv");
     s.hang_up("gone", "kyiv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     for id in ["before", "during"] {
         s.end(id);
         s.complete(id);
@@ -286,19 +286,20 @@ fn outcomes_are_counted_before_during_and_after_drill() {
 fn differing_log_is_loss_and_unreported_log_is_unknown() {
     let mut s = centre();
     let log = |same| LogCheck { node: NodeId(2), index: 40, same };
-    for (logs, differ, words) in [
+    for (logs, differ, expected) in [
         (vec![log(Some(true))], Some(0), None),
         (vec![log(Some(false))], Some(1), Some("OPERATIONS WERE LOST")),
         (vec![log(None)], None, Some("could not be told")),
         (vec![], None, Some("did not say")),
     ] {
         let drill = begin(&mut s, "lviv");
-        s.pass(seconds(20));
-        s.must("node-1", DrillCommand::End { drill, logs });
+        s.advance(seconds(20));
+        s.apply_ok("node-1", DrillCommand::End { drill, logs });
         assert_eq!(last(&s).nodes_that_differ(), differ);
-        let told = last(&s).deviations();
-        let is_told = words.is_none_or(|words| told.iter().any(|text| text.contains(words)));
-        assert!(is_told, "{told:?}");
+        let deviations = last(&s).deviations();
+        let is_reported =
+            expected.is_none_or(|expected| deviations.iter().any(|text| text.contains(expected)));
+        assert!(is_reported, "{deviations:?}");
     }
 }
 
@@ -307,14 +308,14 @@ fn manual_site_return_is_deviation() {
     let mut s = centre();
     let mut config = SiteConfig::new(site("lviv"), label("Lviv"));
     config.return_mode = ReturnMode::ByHand;
-    s.must("olena", SiteCommand::Put { config, expected: None });
+    s.apply_ok("olena", SiteCommand::Put { config, expected: None });
     let drill = begin(&mut s, "lviv");
     s.lose("lviv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     s.caught_up("lviv");
     end(&mut s, drill);
-    let told = last(&s).deviations();
-    assert!(told.iter().any(|text| text.contains("it returns by hand")), "{told:?}");
+    let deviations = last(&s).deviations();
+    assert!(deviations.iter().any(|text| text.contains("it returns by hand")), "{deviations:?}");
 }
 
 #[test]
@@ -322,34 +323,34 @@ fn site_return_is_recorded_before_abort_is_written() {
     let mut s = centre();
     let mut config = SiteConfig::new(site("lviv"), label("Lviv"));
     config.return_mode = ReturnMode::After(Millis::ZERO);
-    s.must("olena", SiteCommand::Put { config, expected: None });
+    s.apply_ok("olena", SiteCommand::Put { config, expected: None });
     let drill = begin(&mut s, "lviv");
-    s.pass(seconds(2));
+    s.advance(seconds(2));
     s.lose("lviv");
-    s.pass(seconds(2));
+    s.advance(seconds(2));
     s.caught_up("lviv");
     assert_eq!(s.site_state("lviv"), "active");
     // The return was only brief.
-    s.pass(seconds(2));
+    s.advance(seconds(2));
     s.suspect("lviv");
     assert_eq!(last(&s).facts.active, None);
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
     let back = last(&s).facts.active;
     assert_eq!(back, Some(LogTime(last(&s).started.0 + 6_000)));
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     let why = label("the city came back before its time");
-    s.must("node-1", DrillCommand::Abort { drill, why });
+    s.apply_ok("node-1", DrillCommand::Abort { drill, why });
     end(&mut s, drill);
     assert_eq!(last(&s).facts.active, back);
-    let told = last(&s).deviations();
-    assert!(!told.iter().any(|text| text.contains("not back")), "{told:?}");
+    let deviations = last(&s).deviations();
+    assert!(!deviations.iter().any(|text| text.contains("not back")), "{deviations:?}");
 }
 
 #[test]
 fn offer_after_failure_does_not_count_as_recovery() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!(stages(&s), ["recovering"]);
     s.not_ready("anna", "lunch");
     s.call("c1", "billing", "kyiv");
@@ -366,12 +367,12 @@ fn ingresses_of_any_site_are_counted_and_reported() {
         s.not_ready(name, "lunch");
     }
     s.call("c1", "billing", "dnipro");
-    s.must("node-1", SiteCommand::NodeLost { node: NodeId(3) });
-    s.pass(seconds(20));
+    s.apply_ok("node-1", SiteCommand::NodeLost { node: NodeId(3) });
+    s.advance(seconds(20));
     end(&mut s, drill);
     assert_eq!(last(&s).facts.stranded, 1);
-    let told = last(&s).deviations();
-    assert!(told.iter().any(|text| text.contains("in whichever city")), "{told:?}");
+    let deviations = last(&s).deviations();
+    assert!(deviations.iter().any(|text| text.contains("in whichever city")), "{deviations:?}");
 }
 
 // -- Retention ------------------------------------------------------------------------------------
@@ -382,30 +383,30 @@ fn only_latest_drills_are_kept_and_ids_keep_increasing() {
     let many = limits::DRILLS_KEPT as u64 + 8;
     for number in 1..=many {
         assert_eq!(begin(&mut s, "lviv"), DrillId(number));
-        s.pass(seconds(20));
+        s.advance(seconds(20));
         end(&mut s, DrillId(number));
     }
     assert_eq!(s.centre.drills().len(), limits::DRILLS_KEPT);
     assert_eq!(s.centre.drills()[0].id, DrillId(9));
-    let twin = restored(&s.centre);
-    assert_eq!(twin.drills(), s.centre.drills());
-    assert_eq!(twin.state_hash(), s.centre.state_hash());
+    let replica = restored(&s.centre);
+    assert_eq!(replica.drills(), s.centre.drills());
+    assert_eq!(replica.state_hash(), s.centre.state_hash());
 }
 
 #[test]
 fn restored_replica_continues_measuring() {
     let mut s = centre();
     let drill = begin(&mut s, "lviv");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.suspect("lviv");
-    let mut twin = restored(&s.centre);
-    assert_eq!(twin.running_drill().map(|d| d.phase(twin.now())), Some(Phase::Failing));
+    let mut replica = restored(&s.centre);
+    assert_eq!(replica.running_drill().map(|d| d.phase(replica.now())), Some(Phase::Failing));
     s.now += 2_000;
     let mut events = Vec::<Event>::new();
     let lost =
         Submission::new(principal("node-1"), SiteCommand::Lost { site: site("lviv") }.into());
-    twin.apply(s.index + 1, LogTime(s.now), lost.clone(), &mut events).unwrap();
+    replica.apply(s.index + 1, LogTime(s.now), lost.clone(), &mut events).unwrap();
     s.submit(lost).unwrap();
-    assert_eq!(twin.drill(drill), s.centre.drill(drill));
-    assert_eq!(twin.state_hash(), s.centre.state_hash());
+    assert_eq!(replica.drill(drill), s.centre.drill(drill));
+    assert_eq!(replica.state_hash(), s.centre.state_hash());
 }

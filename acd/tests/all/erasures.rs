@@ -8,14 +8,14 @@ use acd::record::{Outcome, Record};
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
+use crate::histories::restore;
 use crate::scene::*;
-use crate::ways::restore;
 
 const CALLER: &str = "+380441234567";
 
 /// Returns a call from `CALLER`.
 fn from_caller(id: &str) -> Enqueue {
-    let attributes = Attributes::default().behind("from", CALLER).unwrap();
+    let attributes = Attributes::default().with_prepended("from", CALLER).unwrap();
     Enqueue { attributes, ..call(id, "billing") }
 }
 
@@ -28,10 +28,10 @@ fn erase(key: u128, customers: impl IntoIterator<Item = u128>) -> ClusterCommand
 #[test]
 fn erasure_covers_records_up_to_latest_request() {
     let mut s = Scene::new();
-    s.must("olena", erase(7, [1, 2]));
+    s.apply_ok("olena", erase(7, [1, 2]));
     let first = s.centre.erasures().of(1);
     assert!(first.is_some() && s.centre.erasures().of(3).is_none());
-    s.must("olena", erase(7, [1, 1]));
+    s.apply_ok("olena", erase(7, [1, 1]));
     let erasures = s.centre.erasures();
     assert!(erasures.of(1) > first && erasures.of(2) == first);
     assert_eq!((erasures.len(), erasures.key()), (2, Some(7)));
@@ -40,10 +40,10 @@ fn erasure_covers_records_up_to_latest_request() {
 #[test]
 fn erasures_share_one_key_that_audit_log_omits() {
     let mut s = Scene::new();
-    s.must("olena", erase(7, [1]));
+    s.apply_ok("olena", erase(7, [1]));
     assert_eq!(s.refused("olena", erase(8, [1])).code(), "malformed");
-    let told: Vec<_> = s.audit().iter().map(|record| record.command.clone()).collect();
-    let erased = told
+    let audited: Vec<_> = s.audit().iter().map(|record| record.command.clone()).collect();
+    let erased = audited
         .iter()
         .filter(|command| matches!(command, Command::Cluster(ClusterCommand::Erase { .. })));
     assert_eq!(erased.collect::<Vec<_>>(), [&erase(0, [1]).into(), &erase(0, [1]).into()]);
@@ -60,9 +60,9 @@ fn number_of_erasures_is_limited() {
             recordings: vec![],
             contacts: vec![],
         };
-        s.must("olena", command);
+        s.apply_ok("olena", command);
     }
-    s.must("olena", erase(7, [1]));
+    s.apply_ok("olena", erase(7, [1]));
     assert_eq!(s.refused("olena", erase(7, [max])).code(), "limit-reached");
 }
 
@@ -74,21 +74,21 @@ fn erased_recordings_stay_listed_for_connectors() {
         let recordings = (0..limits::ERASED_RECORDINGS_MAX).map(name).collect();
         ClusterCommand::Erase { key: 7, customers: vec![customer], recordings, contacts: vec![] }
     };
-    s.must("olena", named(0));
+    s.apply_ok("olena", named(0));
     // Erasing again without recordings keeps those that are still to be deleted.
     let (customers, recordings, contacts) = (vec![0], vec![], vec![]);
-    s.must("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
+    s.apply_ok("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
     let count = |s: &Scene, customer| {
         let mut all = s.centre.erasures().iter();
         all.find(|erasure| erasure.customer == customer).unwrap().recordings.len()
     };
     assert_eq!(count(&s, 0), limits::ERASED_RECORDINGS_MAX);
     let all = (limits::ERASED_RECORDINGS_KEPT / limits::ERASED_RECORDINGS_MAX) as u128;
-    (1..=all).for_each(|customer| drop(s.must("olena", named(customer))));
+    (1..=all).for_each(|customer| drop(s.apply_ok("olena", named(customer))));
     assert_eq!((count(&s, 0), count(&s, 1)), (0, limits::ERASED_RECORDINGS_MAX));
     assert_eq!(s.centre.erasures().len(), all as usize + 1, "the customers stay erased");
     restore(&mut s);
-    s.must("olena", named(all + 1));
+    s.apply_ok("olena", named(all + 1));
     assert_eq!(
         (count(&s, 1), count(&s, 2)),
         (0, limits::ERASED_RECORDINGS_MAX),
@@ -100,11 +100,11 @@ fn erased_recordings_stay_listed_for_connectors() {
 fn recording_reported_after_erasure_is_deleted_too() {
     let mut s = Scene::new();
     let (recordings, contacts) = (vec![label("kyiv:2026-12-21/c1-*")], vec![contact("c2")]);
-    s.must("olena", ClusterCommand::Erase { key: 7, customers: vec![1], recordings, contacts });
+    s.apply_ok("olena", ClusterCommand::Erase { key: 7, customers: vec![1], recordings, contacts });
     // The connector was partitioned.
     for id in ["c2", "c3"] {
         let reference = label(&format!("kyiv:2026-12-21/{id}-*"));
-        s.must("edge-kyiv", ContactCommand::SetRecording { contact: contact(id), reference });
+        s.apply_ok("edge-kyiv", ContactCommand::SetRecording { contact: contact(id), reference });
     }
     let erasures = s.centre.erasures().iter();
     let deleted: Vec<_> = erasures.flat_map(|erasure| &erasure.recordings).collect();
@@ -122,11 +122,11 @@ fn new_contact_reusing_erased_id_keeps_its_data() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     let (customers, recordings, contacts) = (vec![1], vec![], vec![contact("c1")]);
-    s.must("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
+    s.apply_ok("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
     s.call("c1", "billing", "kyiv");
     s.hang_up("c1", "kyiv");
     let reference = label("kyiv:2026-12-22/c1-*");
-    s.must("edge-kyiv", ContactCommand::SetRecording { contact: contact("c1"), reference });
+    s.apply_ok("edge-kyiv", ContactCommand::SetRecording { contact: contact("c1"), reference });
     assert!(s.centre.erasures().iter().all(|erasure| erasure.recordings.is_empty()));
     assert!(matches!(s.records.last(), Some(Record::Amendment(_))), "{:?}", s.records.last());
 }
@@ -135,14 +135,14 @@ fn new_contact_reusing_erased_id_keeps_its_data() {
 fn erase_caller(s: &mut Scene, live: &[&str]) {
     let (customers, recordings) = (vec![1], vec![]);
     let contacts = live.iter().map(|id| contact(id)).collect();
-    s.must("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
+    s.apply_ok("olena", ClusterCommand::Erase { key: 7, customers, recordings, contacts });
 }
 
 #[test]
 fn erased_customer_is_not_called_back() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     let callback = |id| Enqueue { channel: Channel::Callback, ..from_caller(id) };
     s.enqueue(callback("now"), "kyiv");
     s.accept("now");
@@ -153,7 +153,7 @@ fn erased_customer_is_not_called_back() {
         let record = s.record(id);
         assert_eq!((record.outcome, record.customers().len()), (Outcome::Withdrawn, 0), "{id}");
     }
-    s.pass(Millis::days(1));
+    s.advance(Millis::days(1));
     assert!(s.offered_to("tomorrow").is_empty());
 }
 
@@ -161,12 +161,12 @@ fn erased_customer_is_not_called_back() {
 fn live_conversation_is_recorded_without_erased_customer() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.enqueue(from_caller("c1"), "kyiv");
     s.connect("c1");
     let token = s.token("c1");
     let write = |text| WorkCommand::SetNotes { contact: contact("c1"), token, notes: notes(text) };
-    s.must("anna", write("lost card"));
+    s.apply_ok("anna", write("lost card"));
     erase_caller(&mut s, &["c1"]);
     restore(&mut s);
     assert_eq!(
@@ -177,8 +177,8 @@ fn live_conversation_is_recorded_without_erased_customer() {
 
     let reference = label("kyiv:2026-12-21/c1-*");
     let recorded = ContactCommand::SetRecording { contact: contact("c1"), reference };
-    s.must("edge-kyiv", recorded);
-    s.staff("boris", "kyiv", &[("billing", 1)]);
+    s.apply_ok("edge-kyiv", recorded);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     s.consult("c1", "ask", to_agent("boris"));
     s.connect("ask");
     s.work("ask", |contact, token| {
@@ -203,10 +203,10 @@ fn live_conversation_is_recorded_without_erased_customer() {
     let deleted = s.centre.erasures().iter().flat_map(|erasure| &erasure.recordings);
     assert_eq!(deleted.collect::<Vec<_>>(), [&label("kyiv:2026-12-21/c1-*")]);
     let before = s.records.len();
-    s.must("anna", write("call back at 15:00"));
+    s.apply_ok("anna", write("call back at 15:00"));
     assert_eq!(s.records.len(), before, "notes that the agent writes later are not stored either");
 
-    s.pass(Millis::hours(1));
+    s.advance(Millis::hours(1));
     assert_eq!(
         s.contact("back").customers(),
         [CALLER],
@@ -222,19 +222,19 @@ fn live_conversation_is_recorded_without_erased_customer() {
 fn consultation_is_recorded_under_customer_identifiers() {
     const BANK: &str = "+380447654321";
 
-    let asked = |rules| {
-        let mut s = Scene::of_rules(rules);
+    let submit = |level| {
+        let mut s = Scene::at_level(level);
         s.put_queue(queue_config("billing"));
-        s.staff("anna", "kyiv", &[("billing", 1)]);
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
         s.enqueue(from_caller("c1"), "kyiv");
         s.connect("c1");
-        s.staff("boris", "kyiv", &[("billing", 1)]);
+        s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
         s.consult("c1", "ask", to_agent("boris"));
         s.connect("ask");
         s
     };
-    let mut s = asked(3);
-    s.staff("vira", "kyiv", &[("billing", 1)]);
+    let mut s = submit(3);
+    s.add_ready_agent("vira", "kyiv", &[("billing", 1)]);
     s.consult("ask", "ask-too", to_agent("vira"));
     s.consult("c1", "bank", TransferTarget::Number(PhoneNumber::new(BANK).unwrap()));
     // Boris's consultation continues after the customer has left.
@@ -246,7 +246,7 @@ fn consultation_is_recorded_under_customer_identifiers() {
     }
     assert_eq!(s.record("bank").customers(), [BANK, CALLER]);
 
-    let mut s = asked(2);
+    let mut s = submit(2);
     s.complete("ask");
     assert!(s.record("ask").customers().is_empty(), "older releases do not record the customer");
 }

@@ -10,7 +10,7 @@ fn busy_queue() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.put_queue(queue_config("loans"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c0", "billing", "kyiv");
     s.connect("c0");
     s
@@ -31,30 +31,31 @@ fn expected_wait_uses_head_of_line_and_queue_length() {
     let mut s = busy_queue();
     let nothing = ExpectedWait { head_of_line: None, queue_length: None };
     assert_eq!(s.centre.expected_wait(&queue("billing")), Some(nothing), "nothing handled yet");
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     s.complete("c0");
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
     s.enqueue(Enqueue { preferred: Some(agent("anna")), ..call("c3", "billing") }, "kyiv");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     // One conversation of 60 s has been handled. Two contacts wait for one agent: (2 + 1) × 60 s.
-    let told = s.centre.expected_wait(&queue("billing")).unwrap();
-    assert_eq!(told.head_of_line, Some(seconds(10)));
-    assert_eq!(told.queue_length, Some(seconds(180)));
+    let result = s.centre.expected_wait(&queue("billing")).unwrap();
+    assert_eq!(result.head_of_line, Some(seconds(10)));
+    assert_eq!(result.queue_length, Some(seconds(180)));
     assert_eq!(s.centre.expected_wait(&queue("nowhere")), None);
 }
 
 #[test]
 fn explanation_names_first_rule_excluding_each_agent() {
     let mut s = busy_queue();
-    s.staff("boris", "lviv", &[("loans", 1)]);
-    s.staff("vira", "dnipro", &[("billing", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("loans", 1)]);
+    s.add_ready_agent("vira", "dnipro", &[("billing", 1)]);
     s.not_ready("vira", "lunch");
     s.put_agent(roster_entry("taras", "kyiv", &[("billing", 1)]));
     s.call("c1", "billing", "kyiv");
-    let told = s.centre.explain(&contact("c1")).unwrap();
-    let by_agent: Vec<_> = told.agents.iter().map(|(a, rule)| (a.as_str(), rule.clone())).collect();
+    let result = s.centre.explain(&contact("c1")).unwrap();
+    let by_agent: Vec<_> =
+        result.agents.iter().map(|(a, rule)| (a.as_str(), rule.clone())).collect();
     let expected = [
         ("anna", Rule::Busy),
         ("boris", Rule::QueueNotServed),
@@ -62,15 +63,15 @@ fn explanation_names_first_rule_excluding_each_agent() {
         ("vira", Rule::NotReady),
     ];
     assert_eq!(by_agent, expected);
-    assert_eq!(told.excluded.values().sum::<u32>(), 4);
-    assert_eq!((told.stage, told.with), ("queued", None));
+    assert_eq!(result.excluded.values().sum::<u32>(), 4);
+    assert_eq!((result.stage, result.with), ("queued", None));
 }
 
 #[test]
 fn offer_explanation_reports_winning_keys() {
     let mut s = busy_queue();
-    let told = s.centre.explain(&contact("c0")).unwrap();
-    let with = told.with.unwrap();
+    let result = s.centre.explain(&contact("c0")).unwrap();
+    let with = result.with.unwrap();
     assert_eq!((with.agent.as_str(), with.site.as_str()), ("anna", "kyiv"));
     assert_eq!((with.reason.step, with.reason.grade), (0, grade(1)));
     s.complete("c0");

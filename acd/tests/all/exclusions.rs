@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use acd::Centre;
 use acd::ids::ContactId;
 
-use crate::chance::Chance;
+use crate::generator::CommandGenerator;
 use crate::scene::*;
 
 fn contacts(centre: &Centre) -> Vec<ContactId> {
@@ -24,10 +24,10 @@ fn batch_explanation_matches_individual_ones() {
         if seed >= 4 && RULES.iter().all(|rule| met.contains(rule)) {
             break;
         }
-        let mut chance = Chance::new(seed);
+        let mut chance = CommandGenerator::new(seed);
         let mut s = chance.scene();
         for n in 0..400 {
-            s.now += chance.pause();
+            s.now += chance.next_delay();
             let submission = chance.submission(&s.centre);
             _ = s.submit(submission);
             if n % 8 != 0 {
@@ -39,9 +39,9 @@ fn batch_explanation_matches_individual_ones() {
             for id in &all {
                 let alone = s.centre.explain(id).unwrap();
                 let contact = board.contact(s.centre.contact_slot(id).unwrap());
-                let told = together.of(&board, contact).unwrap_or_default();
-                assert_eq!(told, alone.excluded, "seed {seed}, entry {n}: {id}");
-                met.extend(told.keys().map(|rule| rule.code()));
+                let batched = together.of(&board, contact).unwrap_or_default();
+                assert_eq!(batched, alone.excluded, "seed {seed}, entry {n}: {id}");
+                met.extend(batched.keys().map(|rule| rule.code()));
             }
         }
     }
@@ -58,14 +58,14 @@ fn examined_demands_are_limited_and_taken_in_queue_order() {
     for (id, to) in [("b1", "billing"), ("l1", "loans"), ("c1", "cards"), ("b2", "billing")] {
         s.call(id, to, "kyiv");
     }
-    let looked = s.centre.exclusions(&contacts(&s.centre), 2);
+    let exclusions = s.centre.exclusions(&contacts(&s.centre), 2);
     // A later arrival has the same demand as contacts already examined.
     s.call("b3", "billing", "kyiv");
     let board = s.centre.board();
-    let is_told = |id: &str| {
+    let is_reported = |id: &str| {
         let contact = board.contact(s.centre.contact_slot(&contact(id)).unwrap());
-        looked.of(&board, contact).is_some()
+        exclusions.of(&board, contact).is_some()
     };
-    assert!(["b1", "l1", "b2", "b3"].into_iter().all(is_told));
-    assert!(!is_told("c1"));
+    assert!(["b1", "l1", "b2", "b3"].into_iter().all(is_reported));
+    assert!(!is_reported("c1"));
 }

@@ -35,10 +35,10 @@ fn contact_strands_only_when_last_stream_is_lost() {
 fn stranded_contact_is_not_offered_and_keeps_position() {
     let mut s = attached();
     s.call("c1", "billing", "lviv");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.call("c2", "billing", "kyiv");
     s.detach("edge-lviv", "lviv");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     assert_eq!(s.with("c2").as_deref(), Some("anna"), "c1 cannot be offered");
     s.attach("edge-lviv", "dnipro");
     assert_eq!(s.reattach("edge-lviv", &["c1"]), [Verdict::Waiting]);
@@ -51,7 +51,7 @@ fn stranded_contact_is_not_offered_and_keeps_position() {
 #[test]
 fn offer_is_withdrawn_when_ingress_is_lost() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.detach("edge-lviv", "lviv");
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("stranded", vec![OfferEnd::IngressLost]));
@@ -62,11 +62,11 @@ fn offer_is_withdrawn_when_ingress_is_lost() {
 #[test]
 fn ingress_returning_in_time_can_still_report_bridge() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.accept("c1");
     s.detach("edge-lviv", "lviv");
-    s.pass(seconds(29));
+    s.advance(seconds(29));
     let token = s.token("c1");
     assert_eq!(s.reattach("edge-lviv", &["c1"]), [Verdict::WithAgent(token)]);
     s.bridge("c1");
@@ -77,11 +77,11 @@ fn ingress_returning_in_time_can_still_report_bridge() {
 fn accepted_offer_ends_if_ingress_stays_down() {
     for channel in [Channel::Voice, Channel::Callback] {
         let mut s = attached();
-        s.staff("anna", "kyiv", &[("billing", 1)]);
-        s.enqueue(other(channel, "c1", "billing"), "lviv");
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+        s.enqueue(on_channel(channel, "c1", "billing"), "lviv");
         s.accept("c1");
         s.detach("edge-lviv", "lviv");
-        s.pass(seconds(30));
+        s.advance(seconds(30));
         assert_eq!((s.state("c1"), s.offer_ends("c1")), ("stranded", vec![OfferEnd::IngressLost]));
         s.call("c2", "billing", "kyiv");
         assert_eq!(s.state("c2"), "offered", "the agent is available");
@@ -92,11 +92,11 @@ fn accepted_offer_ends_if_ingress_stays_down() {
 fn stranded_contact_closes_as_lost_ingress_at_deadline() {
     let mut s = attached();
     s.call("c1", "billing", "lviv");
-    s.enqueue(other(Channel::Callback, "c2", "billing"), "lviv");
+    s.enqueue(on_channel(Channel::Callback, "c2", "billing"), "lviv");
     s.detach("edge-lviv", "lviv");
-    s.pass(Millis(Millis::minutes(5).0 - 1));
+    s.advance(Millis(Millis::minutes(5).0 - 1));
     assert_eq!(s.state("c1"), "stranded");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.record("c1").outcome, Outcome::LostIngress);
     assert_eq!(
         s.state("c2"),
@@ -108,7 +108,7 @@ fn stranded_contact_closes_as_lost_ingress_at_deadline() {
 #[test]
 fn email_is_not_stranded_without_ingress() {
     let mut s = attached();
-    s.enqueue(other(Channel::Email, "c1", "billing"), "lviv");
+    s.enqueue(on_channel(Channel::Email, "c1", "billing"), "lviv");
     s.detach("edge-lviv", "lviv");
     assert_eq!(s.state("c1"), "queued");
 }
@@ -116,7 +116,7 @@ fn email_is_not_stranded_without_ingress() {
 #[test]
 fn reattach_returns_verdict_for_each_contact() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("talking", "billing", "lviv");
     s.connect("talking");
     s.call("waiting", "billing", "lviv");
@@ -125,7 +125,7 @@ fn reattach_returns_verdict_for_each_contact() {
     s.call("theirs", "billing", "kyiv");
     s.detach("edge-lviv", "lviv");
     let token = s.token("talking");
-    let asked = ["talking", "waiting", "gone", "theirs", "never-heard-of"];
+    let claimed = ["talking", "waiting", "gone", "theirs", "never-heard-of"];
     let verdicts = [
         Verdict::WithAgent(token),
         Verdict::Waiting,
@@ -134,36 +134,36 @@ fn reattach_returns_verdict_for_each_contact() {
         Verdict::Unknown,
     ];
     s.attach("edge-lviv", "lviv");
-    assert_eq!(s.reattach("edge-lviv", &asked), verdicts);
+    assert_eq!(s.reattach("edge-lviv", &claimed), verdicts);
     assert_eq!(
-        s.reattach("edge-lviv", &asked),
+        s.reattach("edge-lviv", &claimed),
         verdicts,
         "a repeated reattach gets the same verdicts"
     );
 }
 
 /// Reattaches the ingress, which claims that its customer is talking to an agent under `token`.
-fn claims_talk(s: &mut Scene, token: OfferToken) -> Reply {
+fn claim_conversation(s: &mut Scene, token: OfferToken) -> Reply {
     s.attach("edge-lviv", "dnipro");
     let held = HeldContact { contact: contact("c1"), token: Some(token) };
-    s.must("edge-lviv", ContactCommand::Reattach { contacts: vec![held] })
+    s.apply_ok("edge-lviv", ContactCommand::Reattach { contacts: vec![held] })
 }
 
 #[test]
 fn contact_bridged_just_before_partition_is_not_requeued() {
-    for (is_city_lost, end) in [(false, OfferEnd::IngressLost), (true, OfferEnd::AgentLost)] {
+    for (is_site_lost, end) in [(false, OfferEnd::IngressLost), (true, OfferEnd::AgentLost)] {
         let mut s = attached();
-        s.staff("anna", "lviv", &[("billing", 1)]);
+        s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
         s.call("c1", "billing", "lviv");
         s.accept("c1");
         let token = s.token("c1");
-        match is_city_lost {
+        match is_site_lost {
             false => s.detach("edge-lviv", "lviv"),
             true => s.lose("lviv"),
         }
-        s.pass(seconds(60));
+        s.advance(seconds(60));
         assert_eq!((s.state("c1"), s.offer_ends("c1")), ("stranded", vec![end]));
-        assert_eq!(claims_talk(&mut s, token), Reply::Verdicts(vec![Verdict::Closed]));
+        assert_eq!(claim_conversation(&mut s, token), Reply::Verdicts(vec![Verdict::Closed]));
         assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
     }
 }
@@ -171,13 +171,13 @@ fn contact_bridged_just_before_partition_is_not_requeued() {
 #[test]
 fn contact_transferred_while_ingress_was_down_waits_again() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     let token = s.token("c1");
     s.detach("edge-lviv", "lviv");
     s.transfer("c1", to_queue("billing"));
-    assert_eq!(claims_talk(&mut s, token), Reply::Verdicts(vec![Verdict::Waiting]));
+    assert_eq!(claim_conversation(&mut s, token), Reply::Verdicts(vec![Verdict::Waiting]));
 }
 
 // -- Orphans --------------------------------------------------------------------------------------
@@ -185,14 +185,14 @@ fn contact_transferred_while_ingress_was_down_waits_again() {
 #[test]
 fn conversation_continues_without_ingress_until_orphan_deadline() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     s.detach("edge-lviv", "lviv");
     assert_eq!(s.state("c1"), "connected");
-    s.pass(Millis(Millis::minutes(10).0 - 1));
+    s.advance(Millis(Millis::minutes(10).0 - 1));
     assert_eq!(s.state("c1"), "connected");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.state("c2"), "offered", "the agent is not stuck");
@@ -201,30 +201,30 @@ fn conversation_continues_without_ingress_until_orphan_deadline() {
 #[test]
 fn orphan_is_adopted_when_ingress_claims_it() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     s.detach("edge-lviv", "lviv");
-    s.pass(Millis::minutes(9));
+    s.advance(Millis::minutes(9));
     s.attach("edge-lviv", "kyiv");
     s.reattach("edge-lviv", &["c1"]);
     assert!(s.history("c1").contains(&&ContactEvent::Adopted));
-    s.pass(Millis::minutes(9));
+    s.advance(Millis::minutes(9));
     assert_eq!(s.state("c1"), "connected");
 }
 
 #[test]
 fn orphan_is_adopted_when_agent_logs_in_again() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     s.lose_session("anna");
     assert!(matches!(s.history("c1").last(), Some(ContactEvent::Orphaned { .. })));
-    s.pass(Millis::minutes(9));
+    s.advance(Millis::minutes(9));
     s.log_in("anna", "lviv");
     assert!(s.history("c1").contains(&&ContactEvent::Adopted));
-    s.pass(Millis::minutes(9));
+    s.advance(Millis::minutes(9));
     s.complete("c1");
     assert_eq!(s.record("c1").outcome, Outcome::Handled);
 }
@@ -232,7 +232,7 @@ fn orphan_is_adopted_when_agent_logs_in_again() {
 #[test]
 fn double_orphan_is_adopted_when_both_return() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     s.lose_session("anna");
@@ -247,22 +247,22 @@ fn double_orphan_is_adopted_when_both_return() {
 #[test]
 fn conversation_survives_while_ingress_carries_it() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     // The agent's desktop is lost, but the phone is not.
     s.lose_session("anna");
-    s.pass(Millis::minutes(60));
+    s.advance(Millis::minutes(60));
     assert_eq!(s.state("c1"), "connected");
     // The ingress also disconnects for a while and returns.
     s.detach("edge-lviv", "lviv");
-    s.pass(Millis::minutes(9));
+    s.advance(Millis::minutes(9));
     s.attach("edge-lviv", "lviv");
     s.reattach("edge-lviv", &["c1"]);
-    s.pass(Millis::minutes(60));
+    s.advance(Millis::minutes(60));
     assert_eq!(s.state("c1"), "connected");
     s.detach("edge-lviv", "lviv");
-    s.pass(Millis::minutes(10));
+    s.advance(Millis::minutes(10));
     assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
 }
 
@@ -270,22 +270,22 @@ fn conversation_survives_while_ingress_carries_it() {
 fn written_contact_moves_to_colleague_when_agent_is_lost() {
     for channel in [Channel::Chat, Channel::Email, Channel::Message] {
         let mut s = attached();
-        s.staff("anna", "kyiv", &[("billing", 1)]);
-        s.enqueue(other(channel, "c1", "billing"), "lviv");
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+        s.enqueue(on_channel(channel, "c1", "billing"), "lviv");
         s.connect_chat("c1");
         let token = s.token("c1");
         s.lose_session("anna");
-        s.enqueue(other(channel, "c2", "billing"), "lviv");
-        s.pass(Millis(Millis::minutes(10).0 - 1));
+        s.enqueue(on_channel(channel, "c2", "billing"), "lviv");
+        s.advance(Millis(Millis::minutes(10).0 - 1));
         assert_eq!(s.with("c1").as_deref(), Some("anna"), "the agent may have closed her laptop");
-        s.pass(Millis(1));
+        s.advance(Millis(1));
         assert_eq!(s.state("c1"), "queued");
         // Her last notes arrive when she reconnects.
         s.log_in("anna", "lviv");
         let notes = notes("Wants a refund.");
         let late = WorkCommand::SetNotes { contact: contact("c1"), token, notes: notes.clone() };
-        s.must("anna", late);
-        s.staff("boris", "kyiv", &[("billing", 1)]);
+        s.apply_ok("anna", late);
+        s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
         assert_eq!(s.with("c1").as_deref(), Some("boris"));
         assert!(s.token("c1") < s.token("c2"), "the contact keeps its queue position");
         assert_eq!(s.contact("c1").notes(), notes);
@@ -298,14 +298,14 @@ fn written_contact_moves_to_colleague_when_agent_is_lost() {
 #[test]
 fn written_consultation_ends_when_colleague_is_lost() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.enqueue(other(Channel::Chat, "c1", "billing"), "lviv");
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.enqueue(on_channel(Channel::Chat, "c1", "billing"), "lviv");
     s.connect_chat("c1");
-    s.staff("boris", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     s.consult("c1", "c2", to_agent("boris"));
     s.connect_chat("c2");
     s.lose_session("boris");
-    s.pass(Millis::minutes(10));
+    s.advance(Millis::minutes(10));
     assert_eq!(s.record("c2").outcome, Outcome::Orphaned);
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
@@ -313,12 +313,12 @@ fn written_consultation_ends_when_colleague_is_lost() {
 #[test]
 fn held_contact_can_be_orphaned() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     s.hold("c1");
     s.detach("edge-lviv", "lviv");
-    s.pass(Millis::minutes(10));
+    s.advance(Millis::minutes(10));
     assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
     assert_eq!(s.record("c1").hold, Millis::minutes(10));
 }
@@ -326,7 +326,7 @@ fn held_contact_can_be_orphaned() {
 #[test]
 fn hang_up_with_lost_agent_closes_contact() {
     let mut s = attached();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     s.lose_session("anna");
@@ -338,10 +338,11 @@ fn hang_up_with_lost_agent_closes_contact() {
 fn callback_without_ingress_strands_when_due() {
     let mut s = attached();
     let not_before = Some(acd::time::LogTime(s.now + 60_000));
-    let later = acd::command::Enqueue { not_before, ..other(Channel::Callback, "c1", "billing") };
+    let later =
+        acd::command::Enqueue { not_before, ..on_channel(Channel::Callback, "c1", "billing") };
     s.enqueue(later, "lviv");
     s.detach("edge-lviv", "lviv");
     assert_eq!(s.state("c1"), "scheduled");
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!(s.state("c1"), "stranded");
 }

@@ -1,10 +1,10 @@
 //! Tests of island mode: a partitioned site serves its own callers and merges its state afterwards.
 
-mod by_chance;
+mod concurrent_changes;
 mod cross_site;
 mod drill_service;
 mod late_events;
-mod meanwhile;
+mod randomised;
 
 use acd::channel::Channel;
 use acd::command::{
@@ -15,30 +15,30 @@ use acd::config::{ReturnMode, SiteConfig, SiteOptions, WholeSite};
 use acd::drill::DrillPlan;
 use acd::event::{ContactEvent, Event};
 use acd::ids::{DrillId, NodeId, OfferToken};
-use acd::island::HandBack;
+use acd::island::MergeBuilder;
 use acd::record::Record;
 use acd::reply::{Reply, Verdict};
 use acd::report::Subject;
 use acd::roles::Role;
 use acd::time::{LogTime, Millis};
 
+use crate::histories::restore;
 use crate::scene::*;
-use crate::ways::restore;
 
 /// Creates three sites with island mode enabled, each with a connector (`edge-kyiv`, …), and the
 /// queue `billing`.
 fn centre() -> Scene {
     let mut s = Scene::new();
-    let_serve_alone(&mut s);
+    enable_island_mode(&mut s);
     s.put_queue(queue_config("billing"));
     s
 }
 
-fn let_serve_alone(s: &mut Scene) {
+fn enable_island_mode(s: &mut Scene) {
     for city in ["kyiv", "lviv", "dnipro"] {
         let config = SiteConfig::new(site(city), label(city));
         let options = SiteOptions { island: Some(seconds(10)), ..SiteOptions::default() };
-        s.must("olena", Put::new(WholeSite { config, options }));
+        s.apply_ok("olena", Put::new(WholeSite { config, options }));
         let connector = format!("edge-{city}");
         s.grant(&connector, &[Role::Ingress, Role::Gateway], Some(city));
         s.attach(&connector, city);
@@ -46,7 +46,7 @@ fn let_serve_alone(s: &mut Scene) {
 }
 
 /// Copies one side's state for the other side.
-fn apart(s: &Scene) -> Scene {
+fn fork_scene(s: &Scene) -> Scene {
     let (events, log, records) = (Vec::new(), Vec::new(), Vec::new());
     Scene { centre: s.centre.clone(), now: s.now, index: s.index, events, log, records }
 }
@@ -55,56 +55,60 @@ fn isolated(epoch: u64) -> ClusterCommand {
     ClusterCommand::Isolated { epoch, node: NodeId(1) }
 }
 
-fn ends() -> ClusterCommand {
+fn end_island() -> ClusterCommand {
     ClusterCommand::EndIsland { site: site("kyiv") }
 }
 
 /// Partitions Kyiv. The cluster declares it lost after three seconds, and it enters island mode
 /// after ten.
-fn cut(s: &mut Scene) -> Scene {
-    let mut island = apart(s);
+fn partition(s: &mut Scene) -> Scene {
+    let mut island = fork_scene(s);
     s.now += 3_000;
     s.lose("kyiv");
     island.now += 10_000;
-    island.must("node-1", isolated(7));
+    island.apply_ok("node-1", isolated(7));
     island
 }
 
 /// Attaches Kyiv's connector and logs in `agents` on one side, then reattaches `calls`.
-fn come(s: &mut Scene, agents: &[&str], calls: &[(&str, Option<OfferToken>)]) -> Vec<Verdict> {
+fn connect_site(
+    s: &mut Scene,
+    agents: &[&str],
+    calls: &[(&str, Option<OfferToken>)],
+) -> Vec<Verdict> {
     s.attach("edge-kyiv", "kyiv");
     for agent in agents {
         s.log_in(agent, "kyiv");
     }
     let held = |(id, token): &(&str, _)| HeldContact { contact: contact(id), token: *token };
     let contacts = calls.iter().map(held).collect();
-    match s.must("edge-kyiv", ContactCommand::Reattach { contacts }) {
+    match s.apply_ok("edge-kyiv", ContactCommand::Reattach { contacts }) {
         Reply::Verdicts(verdicts) => verdicts,
         other => panic!("{other:?}"),
     }
 }
 
 /// Returns all of an island's merge commands.
-fn parts(island: &Scene) -> Vec<ClusterCommand> {
-    let mut back = HandBack::new(&island.centre).expect("the state is in island mode");
+fn merge_commands(island: &Scene) -> Vec<ClusterCommand> {
+    let mut back = MergeBuilder::new(&island.centre).expect("the state is in island mode");
     let mut parts: Vec<_> = island.records.iter().filter_map(|record| back.add(record)).collect();
     parts.extend(back.rest());
     parts
 }
 
 /// Heals the partition and returns the site to service.
-fn mend(s: &mut Scene, island: &mut Scene) {
+fn heal(s: &mut Scene, island: &mut Scene) {
     s.now = s.now.max(island.now);
     island.now = s.now;
     s.caught_up("kyiv");
-    s.must("olena", SiteCommand::Return { site: site("kyiv"), expected: None });
-    island.must("node-1", ends());
+    s.apply_ok("olena", SiteCommand::Return { site: site("kyiv"), expected: None });
+    island.apply_ok("node-1", end_island());
 }
 
-fn give_back(s: &mut Scene, island: &mut Scene) {
-    mend(s, island);
-    for part in parts(island) {
-        s.must("node-1", part);
+fn merge(s: &mut Scene, island: &mut Scene) {
+    heal(s, island);
+    for part in merge_commands(island) {
+        s.apply_ok("node-1", part);
     }
 }
 
@@ -118,13 +122,13 @@ fn closed(s: &Scene) -> Vec<String> {
 }
 
 /// Returns how many contacts the interval statistics count as offered, by interval.
-fn counted(s: &Scene) -> Vec<(LogTime, u32)> {
+fn offered_by_interval(s: &Scene) -> Vec<(LogTime, u32)> {
     let recorded = s.records.iter().filter_map(|record| match record {
-        Record::Tally(tally) => Some(&**tally),
+        Record::Tally(stats) => Some(&**stats),
         _ => None,
     });
-    let tallies = recorded.chain([&**s.centre.tally()]);
-    let rows = tallies.flat_map(|tally| tally.rows.iter());
+    let tallies = recorded.chain([&**s.centre.interval_stats()]);
+    let rows = tallies.flat_map(|stats| stats.rows.iter());
     let queues = rows.filter(|(key, _)| key.subject == Subject::Queue);
     queues.map(|(key, sums)| (key.quarter, sums.contacts.offered)).collect()
 }
@@ -136,19 +140,19 @@ fn waiting(s: &Scene) -> u32 {
 #[test]
 fn island_keeps_conversations_and_queue_positions() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
     let (token, second) = (s.token("c1"), s.contact("c2").clone());
     let held = [("c1", Some(token)), ("c2", None)];
-    let goes_on = [Verdict::WithAgent(token), Verdict::Waiting];
+    let verdicts = [Verdict::WithAgent(token), Verdict::Waiting];
 
-    let mut island = cut(&mut s);
-    assert_eq!(come(&mut island, &["anna"], &held), goes_on);
+    let mut island = partition(&mut s);
+    assert_eq!(connect_site(&mut island, &["anna"], &held), verdicts);
     assert_eq!(island.contact("c2").place(), second.place());
-    s.pass(Millis::minutes(20));
-    island.pass(Millis::minutes(20));
+    s.advance(Millis::minutes(20));
+    island.advance(Millis::minutes(20));
     assert_eq!(
         (s.state("c1"), s.state("c2")),
         ("connected", "stranded"),
@@ -156,11 +160,11 @@ fn island_keeps_conversations_and_queue_positions() {
     );
     assert_eq!(waiting(&s), 0, "the contacts wait elsewhere");
 
-    give_back(&mut s, &mut island);
-    assert_eq!(come(&mut s, &["anna"], &held), goes_on);
-    let there = s.contact("c2");
+    merge(&mut s, &mut island);
+    assert_eq!(connect_site(&mut s, &["anna"], &held), verdicts);
+    let on_island = s.contact("c2");
     assert_eq!(
-        (there.place(), there.arrived, there.entered_queue),
+        (on_island.place(), on_island.arrived, on_island.entered_queue),
         (second.place(), second.arrived, second.entered_queue)
     );
     s.complete("c1");
@@ -172,20 +176,20 @@ fn island_keeps_conversations_and_queue_positions() {
 fn agents_logged_in_elsewhere_continue_at_their_phones_site() {
     let mut s = centre();
     for (id, name) in [("anna", "201"), ("boris", "202")] {
-        s.staff(id, "lviv", &[("billing", 1)]);
+        s.add_ready_agent(id, "lviv", &[("billing", 1)]);
         let phone = Some(phone(name, "kyiv"));
-        s.must("olena", ConfigCommand::PutPhone { agent: agent(id), phone, expected: None });
+        s.apply_ok("olena", ConfigCommand::PutPhone { agent: agent(id), phone, expected: None });
     }
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     let token = s.token("c1");
-    let (held, goes_on) = ([("c1", Some(token))], [Verdict::WithAgent(token)]);
+    let (held, verdicts) = ([("c1", Some(token))], [Verdict::WithAgent(token)]);
 
-    let mut island = cut(&mut s);
+    let mut island = partition(&mut s);
     for id in ["anna", "boris"] {
         s.lose_session(id);
     }
-    assert_eq!(come(&mut island, &["anna", "boris"], &held), goes_on);
+    assert_eq!(connect_site(&mut island, &["anna", "boris"], &held), verdicts);
     island.call("c2", "billing", "kyiv");
     assert_eq!(
         island.with("c2").as_deref(),
@@ -193,11 +197,11 @@ fn agents_logged_in_elsewhere_continue_at_their_phones_site() {
         "the agent becomes ready again automatically"
     );
     island.hang_up("c2", "kyiv");
-    s.pass(Millis::minutes(20));
-    island.pass(Millis::minutes(20));
+    s.advance(Millis::minutes(20));
+    island.advance(Millis::minutes(20));
 
-    give_back(&mut s, &mut island);
-    assert_eq!(come(&mut s, &["anna"], &held), goes_on);
+    merge(&mut s, &mut island);
+    assert_eq!(connect_site(&mut s, &["anna"], &held), verdicts);
     s.complete("c1");
     assert_eq!(closed(&s), ["c2", "c1"]);
 }
@@ -205,32 +209,32 @@ fn agents_logged_in_elsewhere_continue_at_their_phones_site() {
 #[test]
 fn joining_site_inherits_island_mode() {
     for (mut s, after) in [(centre(), Some(seconds(10))), (Scene::new(), None)] {
-        s.must("olena", crate::joining::issue(1, "odesa", acd::site::NodeRole::Voter));
-        s.must("node-1", crate::joining::redeem(1, 1, "odesa-1:7400"));
+        s.apply_ok("olena", crate::joining::issue(1, "odesa", acd::site::NodeRole::Voter));
+        s.apply_ok("node-1", crate::joining::redeem(1, 1, "odesa-1:7400"));
         assert_eq!(s.centre.site(&site("odesa")).unwrap().options.island, after);
     }
 }
 
 #[test]
 fn calls_from_before_upgrade_continue_on_island() {
-    let mut s = Scene::of_rules(3);
+    let mut s = Scene::at_level(3);
     s.put_queue(queue_config("billing"));
     s.attach("edge-kyiv", "kyiv");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.refused("node-1", isolated(7)).code(), "needs-upgrade");
-    s.must("olena", ClusterCommand::RaiseVersion { to: 4 });
-    let_serve_alone(&mut s);
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: 4 });
+    enable_island_mode(&mut s);
 
     let token = s.token("c1");
     let held = [("c1", Some(token)), ("c2", None)];
-    let goes_on = [Verdict::WithAgent(token), Verdict::Waiting];
-    let mut island = cut(&mut s);
-    assert_eq!(come(&mut island, &["anna"], &held), goes_on);
-    give_back(&mut s, &mut island);
-    assert_eq!(come(&mut s, &["anna"], &held), goes_on);
+    let verdicts = [Verdict::WithAgent(token), Verdict::Waiting];
+    let mut island = partition(&mut s);
+    assert_eq!(connect_site(&mut island, &["anna"], &held), verdicts);
+    merge(&mut s, &mut island);
+    assert_eq!(connect_site(&mut s, &["anna"], &held), verdicts);
     s.complete("c1");
     assert_eq!(s.with("c2").as_deref(), Some("anna"));
 }
@@ -241,21 +245,21 @@ fn site_awaiting_manual_return_keeps_its_callers() {
     let mut config = SiteConfig::new(site("kyiv"), label("kyiv"));
     config.return_mode = ReturnMode::ByHand;
     let options = SiteOptions { island: Some(seconds(10)), ..SiteOptions::default() };
-    s.must("olena", Put::new(WholeSite { config, options }));
+    s.apply_ok("olena", Put::new(WholeSite { config, options }));
     s.call("c1", "billing", "kyiv");
     let place = s.contact("c1").place();
-    let mut island = cut(&mut s);
-    come(&mut island, &[], &[("c1", None)]);
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &[], &[("c1", None)]);
     s.caught_up("kyiv");
-    s.pass(Millis::hours(13));
+    s.advance(Millis::hours(13));
     assert_eq!(
         (s.state("c1"), waiting(&s)),
         ("stranded", 0),
         "the site's island keeps serving the contact"
     );
 
-    give_back(&mut s, &mut island);
-    assert_eq!(come(&mut s, &[], &[("c1", None)]), [Verdict::Waiting]);
+    merge(&mut s, &mut island);
+    assert_eq!(connect_site(&mut s, &[], &[("c1", None)]), [Verdict::Waiting]);
     assert_eq!(s.contact("c1").place(), place);
 }
 
@@ -289,75 +293,75 @@ fn call_is_merged_from_every_stage() {
             |island| {
                 let command =
                     ContactCommand::RequestCallback { contact: contact("c1"), not_before: None };
-                island.must("edge-kyiv", command);
+                island.apply_ok("edge-kyiv", command);
             },
             "offered",
         ),
     ];
-    for (there, story, back) in stages {
+    for (on_island, setup, back) in stages {
         let mut s = centre();
-        s.staff("anna", "kyiv", &[("billing", 1)]);
-        let mut island = cut(&mut s);
-        come(&mut island, &["anna"], &[]);
-        if there == "queued" {
-            story(&mut island);
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+        let mut island = partition(&mut s);
+        connect_site(&mut island, &["anna"], &[]);
+        if on_island == "queued" {
+            setup(&mut island);
             called(&mut island);
         } else {
             called(&mut island);
-            story(&mut island);
+            setup(&mut island);
         }
-        assert_eq!(island.state("c1"), there);
-        island.pass(seconds(1));
-        assert_eq!(island.state("c1"), there, "an island places no callbacks");
+        assert_eq!(island.state("c1"), on_island);
+        island.advance(seconds(1));
+        assert_eq!(island.state("c1"), on_island, "an island places no callbacks");
         let token = island.contact("c1").stage.engagement().map(|with| with.token);
-        let token = token.filter(|_| ["connected", "held"].contains(&there));
+        let token = token.filter(|_| ["connected", "held"].contains(&on_island));
         let arrived = island.contact("c1").arrived;
 
-        give_back(&mut s, &mut island);
-        come(&mut s, &["anna"], &[("c1", token)]);
-        s.pass(seconds(1));
-        assert_eq!((s.state("c1"), s.contact("c1").arrived), (back, arrived), "{there}");
+        merge(&mut s, &mut island);
+        connect_site(&mut s, &["anna"], &[("c1", token)]);
+        s.advance(seconds(1));
+        assert_eq!((s.state("c1"), s.contact("c1").arrived), (back, arrived), "{on_island}");
     }
 }
 
 #[test]
 fn closed_contact_is_recorded_once_where_it_ended() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     let token = s.token("c1");
-    let mut island = cut(&mut s);
-    come(&mut island, &["anna"], &[("c1", Some(token))]);
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &["anna"], &[("c1", Some(token))]);
     island.complete("c1");
     island.call("c2", "billing", "kyiv");
     island.connect("c2");
     island.complete("c2");
-    s.pass(Millis::minutes(40));
-    island.pass(Millis::minutes(40));
+    s.advance(Millis::minutes(40));
+    island.advance(Millis::minutes(40));
 
-    give_back(&mut s, &mut island);
+    merge(&mut s, &mut island);
     assert_eq!(closed(&s), ["c1", "c2"]);
     assert_eq!(s.record("c2"), island.record("c2"));
     let morning = LogTime(MORNING / 900_000 * 900_000);
-    assert_eq!(counted(&s), [(morning, 2)]);
-    let known = s.centre.given_back_by(7).expect("the state is in island mode");
-    assert_eq!((known.whole, known.closed, known.live), (true, 2, 0));
+    assert_eq!(offered_by_interval(&s), [(morning, 2)]);
+    let merged = s.centre.merge_of(7).expect("the state is in island mode");
+    assert_eq!((merged.whole, merged.closed, merged.live), (true, 2, 0));
     assert_eq!(s.centre.island(), None);
     let is_of_islands = |command: &Command| {
         use ClusterCommand::{EndIsland, Isolated};
         matches!(command, Command::Cluster(Isolated { .. } | EndIsland { .. }))
     };
-    let acts = s.audit().into_iter().filter(|act| is_of_islands(&act.command));
-    assert_eq!(acts.count(), 2, "the start and end of island mode are audited");
+    let entries = s.audit().into_iter().filter(|entry| is_of_islands(&entry.command));
+    assert_eq!(entries.count(), 2, "the start and end of island mode are audited");
 }
 
 #[test]
 fn merge_parts_are_idempotent() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    let mut island = cut(&mut s);
-    come(&mut island, &["anna"], &[]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &["anna"], &[]);
     for number in 0..80 {
         let id = format!("c{number}");
         island.call(&id, "billing", "kyiv");
@@ -368,19 +372,20 @@ fn merge_parts_are_idempotent() {
     }
     island.call("waits", "billing", "kyiv");
     // Closed contacts are merged while the island is still serving.
-    let mut early = HandBack::new(&island.centre).expect("the state is in island mode");
+    let mut early = MergeBuilder::new(&island.centre).expect("the state is in island mode");
     let first: Vec<_> = island.records.iter().filter_map(|record| early.add(record)).collect();
     assert!(first.len() >= 2 && early.rest().is_empty());
-    mend(&mut s, &mut island);
-    let all = parts(&island);
+    heal(&mut s, &mut island);
+    let all = merge_commands(&island);
     restore(&mut island);
-    assert_eq!(parts(&island), all, "the result is the same after a restart");
+    assert_eq!(merge_commands(&island), all, "the result is the same after a restart");
     let items = |part: &ClusterCommand| match part {
         ClusterCommand::Adopt { part, items, .. } => (*part, items.clone()),
         other => panic!("{other:?}"),
     };
     assert!(first.iter().map(items).eq(all.iter().take(first.len()).map(items)));
-    let mut later = HandBack::from_part(&island.centre, 1).expect("the state is in island mode");
+    let mut later =
+        MergeBuilder::from_part(&island.centre, 1).expect("the state is in island mode");
     let recorded = island.records.iter().filter(|record| !matches!(record, Record::Tally(_)));
     let recorded = recorded.skip(items(&all[0]).1.len());
     let mut rest: Vec<_> = recorded.filter_map(|record| later.add(record)).collect();
@@ -389,20 +394,20 @@ fn merge_parts_are_idempotent() {
 
     assert_eq!(s.refused("node-1", all[1].clone()).code(), "part-missing");
     for part in &all {
-        s.must("node-1", part.clone());
+        s.apply_ok("node-1", part.clone());
         let hash = s.state_hash();
         for again in &all[..2] {
-            let known = s.centre.given_back_by(7).expect("the state is in island mode").next;
-            if items(again).0 < known {
-                s.must("node-1", again.clone());
+            let merged = s.centre.merge_of(7).expect("the state is in island mode").next;
+            if items(again).0 < merged {
+                s.apply_ok("node-1", again.clone());
             }
         }
         assert_eq!(s.state_hash(), hash);
     }
     restore(&mut s);
-    let (known, last) = (s.centre.given_back_by(7).cloned(), all.len() - 1);
-    s.must("node-1", all[last].clone());
-    assert_eq!(s.centre.given_back_by(7).cloned(), known);
+    let (merged, last) = (s.centre.merge_of(7).cloned(), all.len() - 1);
+    s.apply_ok("node-1", all[last].clone());
+    assert_eq!(s.centre.merge_of(7).cloned(), merged);
     assert_eq!((closed(&s).len(), s.state("waits")), (80, "stranded"));
     // A retry by a connector that got no reply.
     s.hang_up("c79", "kyiv");
@@ -411,89 +416,90 @@ fn merge_parts_are_idempotent() {
 #[test]
 fn island_leaves_all_other_work_to_cluster() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.staff("lesia", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("lesia", "lviv", &[("billing", 1)]);
     s.call("theirs", "billing", "lviv");
-    assert_eq!(s.refused("node-1", ends()).code(), "unknown");
-    let mut island = cut(&mut s);
+    assert_eq!(s.refused("node-1", end_island()).code(), "unknown");
+    let mut island = partition(&mut s);
     assert_eq!(
         (island.state("theirs"), closed(&island)),
         ("closed", vec![]),
         "the island has no record of the contact"
     );
-    come(&mut island, &["anna"], &[]);
+    connect_site(&mut island, &["anna"], &[]);
     let skill =
         ConfigCommand::PutSkill { skill: skill("english"), name: label("English"), expected: None };
     assert_eq!(island.refused("olena", skill).code(), "cut-off");
-    let theirs = ContactCommand::Enqueue(call("c1", "billing"));
-    assert_eq!(island.refused("edge-lviv", theirs.clone()).code(), "cut-off");
-    let chat = ContactCommand::Enqueue(other(Channel::Chat, "c1", "billing"));
+    let duplicate = ContactCommand::Enqueue(call("c1", "billing"));
+    assert_eq!(island.refused("edge-lviv", duplicate.clone()).code(), "cut-off");
+    let chat = ContactCommand::Enqueue(on_channel(Channel::Chat, "c1", "billing"));
     assert_eq!(island.refused("edge-kyiv", chat).code(), "cut-off");
-    island.must("node-1", isolated(7));
+    island.apply_ok("node-1", isolated(7));
 
-    island.must("edge-kyiv", theirs.clone());
-    island.must("olena", ends());
+    island.apply_ok("edge-kyiv", duplicate.clone());
+    island.apply_ok("olena", end_island());
     let own = island.centre.island().expect("the state is in island mode");
     assert_eq!(own.ended_by, Some(principal("olena")));
     let hash = island.centre.state_hash();
-    assert_eq!(island.try_as("edge-kyiv", theirs).unwrap_err().code(), "island-over");
-    island.must("node-1", ends());
+    assert_eq!(island.try_as("edge-kyiv", duplicate).unwrap_err().code(), "island-over");
+    island.apply_ok("node-1", end_island());
     assert_eq!(island.centre.state_hash(), hash);
 }
 
 #[test]
 fn agent_time_counts_once_when_all_sites_were_partitioned() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.pass(seconds(60));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.advance(seconds(60));
     // There is no quorum, so Kyiv is never declared lost.
-    let mut island = apart(&s);
+    let mut island = fork_scene(&s);
     island.now += 10_000;
-    island.must("node-1", isolated(7));
-    come(&mut island, &["anna"], &[]);
-    island.pass(seconds(300));
-    island.must("node-1", ends());
+    island.apply_ok("node-1", isolated(7));
+    connect_site(&mut island, &["anna"], &[]);
+    island.advance(seconds(300));
+    island.apply_ok("node-1", end_island());
 
     let (leader, gap) = (NodeId(2), Millis(island.now - s.now));
     s.now = island.now;
-    s.must("node-2", ClusterCommand::TermStarted { leader, gap });
+    s.apply_ok("node-2", ClusterCommand::TermStarted { leader, gap });
     s.lose_session("anna");
-    for part in parts(&island) {
-        s.must("node-1", part);
+    for part in merge_commands(&island) {
+        s.apply_ok("node-1", part);
     }
-    let times = s.centre.tally().times.values().map(|time| time.handling.0 + time.available.0);
+    let times =
+        s.centre.interval_stats().times.values().map(|time| time.handling.0 + time.available.0);
     assert_eq!(times.sum::<u64>(), 360_000);
 }
 
 #[test]
 fn agent_time_counts_once_across_leader_changes_while_suspect() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.pass(seconds(60));
-    s.must("node-2", SiteCommand::Suspect { site: site("kyiv") });
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.advance(seconds(60));
+    s.apply_ok("node-2", SiteCommand::Suspect { site: site("kyiv") });
     // Each gap alone is too short to start an island, but together they are long enough.
     for _ in 0..3 {
         s.now += 8_000;
-        s.must("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: seconds(8) });
+        s.apply_ok("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: seconds(8) });
     }
     s.lose_session("anna");
-    let times = s.centre.tally().times.values().map(|time| time.available.0);
+    let times = s.centre.interval_stats().times.values().map(|time| time.available.0);
     assert_eq!(times.sum::<u64>(), 60_000, "the island counts the remaining time");
 }
 
 #[test]
 fn unused_island_is_superseded_by_later_merged_one() {
     let mut s = centre();
-    let mut later = apart(&s);
-    let mut earlier = cut(&mut s);
+    let mut later = fork_scene(&s);
+    let mut earlier = partition(&mut s);
     later.now = earlier.now + 30_000;
-    later.must("node-1", isolated(8));
-    come(&mut later, &[], &[]);
+    later.apply_ok("node-1", isolated(8));
+    connect_site(&mut later, &[], &[]);
     assert!(!earlier.centre.is_passed_over(&s.centre), "the site may still be up");
-    give_back(&mut s, &mut later);
+    merge(&mut s, &mut later);
     assert!(earlier.centre.is_passed_over(&s.centre));
     assert!(!later.centre.is_passed_over(&s.centre) && !s.centre.is_passed_over(&s.centre));
-    come(&mut earlier, &[], &[]);
+    connect_site(&mut earlier, &[], &[]);
     assert!(
         !earlier.centre.is_passed_over(&s.centre),
         "the site's connector is active on the island"
@@ -501,49 +507,52 @@ fn unused_island_is_superseded_by_later_merged_one() {
     earlier.detach("edge-kyiv", "kyiv");
     assert!(earlier.centre.is_passed_over(&s.centre));
     earlier.attach("edge-lviv", "kyiv");
-    earlier.must("node-1", ends());
+    earlier.apply_ok("node-1", end_island());
     assert!(!earlier.centre.is_passed_over(&s.centre), "the island has another connector's calls");
 }
 
 #[test]
 fn island_counts_no_agent_time_before_ingress_attaches() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     let held = [("c1", Some(s.token("c1")))];
-    let mut island = cut(&mut s);
+    let mut island = partition(&mut s);
     // Until now the ingress was on another island of the same site.
-    island.pass(seconds(60));
-    come(&mut island, &["anna"], &held);
-    island.pass(seconds(20));
+    island.advance(seconds(60));
+    connect_site(&mut island, &["anna"], &held);
+    island.advance(seconds(20));
     island.complete("c1");
-    let times = island.centre.tally().times.values();
+    let times = island.centre.interval_stats().times.values();
     assert_eq!(times.map(|time| time.handling.0 + time.available.0).sum::<u64>(), 20_000);
 }
 
 #[test]
 fn next_island_continues_from_previous_one() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    let mut first = cut(&mut s);
-    come(&mut first, &["anna"], &[]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    let mut first = partition(&mut s);
+    connect_site(&mut first, &["anna"], &[]);
     first.call("c1", "billing", "kyiv");
     first.connect("c1");
     let token = first.token("c1");
-    mend(&mut s, &mut first);
+    heal(&mut s, &mut first);
     // The link fails again before anything has been merged.
-    let mut second = apart(&first);
+    let mut second = fork_scene(&first);
     second.now += 60_000;
-    second.must("node-1", isolated(8));
-    assert_eq!(come(&mut second, &["anna"], &[("c1", Some(token))]), [Verdict::WithAgent(token)]);
+    second.apply_ok("node-1", isolated(8));
+    assert_eq!(
+        connect_site(&mut second, &["anna"], &[("c1", Some(token))]),
+        [Verdict::WithAgent(token)]
+    );
     second.complete("c1");
     second.call("c2", "billing", "kyiv");
     assert!(second.token("c2") > token);
     s.lose("kyiv");
-    mend(&mut s, &mut second);
-    for part in parts(&first).into_iter().chain(parts(&second)) {
-        s.must("node-1", part);
+    heal(&mut s, &mut second);
+    for part in merge_commands(&first).into_iter().chain(merge_commands(&second)) {
+        s.apply_ok("node-1", part);
     }
     assert_eq!((closed(&s), s.state("c2")), (vec!["c1".to_owned()], "stranded"));
 }
@@ -553,9 +562,9 @@ fn island_drill_requires_island_mode() {
     let mut s = centre();
     let isolate = |city| DrillCommand::Isolate { plan: drill_of(city), expected: None };
     let config = SiteConfig::new(site("lviv"), label("lviv"));
-    s.must("olena", Put::new(WholeSite { config, options: SiteOptions::default() }));
+    s.apply_ok("olena", Put::new(WholeSite { config, options: SiteOptions::default() }));
     assert_eq!(s.refused("olena", isolate("lviv")).code(), "drill-unsafe");
-    s.must("olena", isolate("kyiv"));
+    s.apply_ok("olena", isolate("kyiv"));
     assert!(s.centre.running_drill().is_some_and(|drill| drill.island));
     restore(&mut s);
 }
@@ -563,11 +572,11 @@ fn island_drill_requires_island_mode() {
 #[test]
 fn site_not_back_after_drill_may_still_be_island() {
     let mut s = centre();
-    s.must("olena", DrillCommand::Isolate { plan: drill_of("kyiv"), expected: None });
+    s.apply_ok("olena", DrillCommand::Isolate { plan: drill_of("kyiv"), expected: None });
     s.now += 3_000;
     s.lose("kyiv");
-    s.pass(seconds(25));
-    s.must("node-1", DrillCommand::End { drill: DrillId(1), logs: vec![] });
+    s.advance(seconds(25));
+    s.apply_ok("node-1", DrillCommand::End { drill: DrillId(1), logs: vec![] });
     let drill = s.centre.drills().last().expect("a drill");
     assert!(drill.facts.lost.is_some() && drill.deviations_of_islands(&[]).is_empty());
 }
@@ -576,25 +585,25 @@ fn site_not_back_after_drill_may_still_be_island() {
 fn drill_report_covers_island_work_and_disconnected_calls() {
     for is_parted in [false, true] {
         let mut s = centre();
-        s.staff("anna", "kyiv", &[("billing", 1)]);
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
         s.call("c1", "billing", "kyiv");
         s.connect("c1");
         let held = [("c1", Some(s.token("c1")))];
         let plan = DrillPlan { overload: true, ..drill_of("kyiv") };
-        s.must("olena", DrillCommand::Isolate { plan, expected: None });
-        let mut island = cut(&mut s);
-        come(&mut island, &["anna"], &held);
-        s.pass(seconds(25));
-        give_back(&mut s, &mut island);
+        s.apply_ok("olena", DrillCommand::Isolate { plan, expected: None });
+        let mut island = partition(&mut s);
+        connect_site(&mut island, &["anna"], &held);
+        s.advance(seconds(25));
+        merge(&mut s, &mut island);
         if !is_parted {
-            come(&mut s, &["anna"], &held);
+            connect_site(&mut s, &["anna"], &held);
         }
-        s.must("node-1", DrillCommand::End { drill: DrillId(1), logs: vec![] });
+        s.apply_ok("node-1", DrillCommand::End { drill: DrillId(1), logs: vec![] });
 
         let drill = s.centre.drills().last().expect("a drill");
         let islands = s.centre.islands_of(drill);
-        let [known] = &islands[..] else { panic!("{islands:?}") };
-        assert_eq!((known.whole, known.closed, known.live), (true, 0, 1));
+        let [merged] = &islands[..] else { panic!("{islands:?}") };
+        assert_eq!((merged.whole, merged.closed, merged.live), (true, 0, 1));
         assert!(drill.deviations_of_islands(&islands).is_empty());
         assert!(
             !drill.deviations_of_islands(&[]).is_empty(),

@@ -34,8 +34,8 @@ fn retire(node: u64, fewer: bool) -> SiteCommand {
 #[test]
 fn token_is_single_use() {
     let mut s = Scene::new();
-    s.must("olena", issue(1, "lviv", NodeRole::Voter));
-    let joined = s.must("node-1", redeem(1, 5, "lviv-2:7400"));
+    s.apply_ok("olena", issue(1, "lviv", NodeRole::Voter));
+    let joined = s.apply_ok("node-1", redeem(1, 5, "lviv-2:7400"));
     assert_eq!(joined, Reply::NodeAdded { node: NodeId(4) });
     let node = s.centre.node(NodeId(4)).unwrap();
     let home = node.home.as_ref().unwrap();
@@ -49,29 +49,30 @@ fn token_is_single_use() {
 #[test]
 fn retry_with_same_key_gets_same_id_after_expiry() {
     let mut s = Scene::new();
-    s.must("olena", issue(1, "lviv", NodeRole::Voter));
-    let first = s.must("node-1", redeem(1, 5, "lviv-2:7400"));
+    s.apply_ok("olena", issue(1, "lviv", NodeRole::Voter));
+    let first = s.apply_ok("node-1", redeem(1, 5, "lviv-2:7400"));
     let hash = s.state_hash();
-    assert_eq!(s.must("node-2", redeem(1, 5, "lviv-2:7400")), first);
+    assert_eq!(s.apply_ok("node-2", redeem(1, 5, "lviv-2:7400")), first);
     assert_eq!(s.state_hash(), hash, "the state is otherwise unchanged");
-    s.pass(HOUR);
-    assert_eq!(s.must("node-2", redeem(1, 5, "lviv-2:7400")), first);
+    s.advance(HOUR);
+    assert_eq!(s.apply_ok("node-2", redeem(1, 5, "lviv-2:7400")), first);
 }
 
 #[test]
 fn expired_unknown_or_revoked_token_changes_nothing() {
     let mut s = Scene::new();
     assert_eq!(s.refused("node-1", redeem(9, 5, "a:1")), Rejection::TokenUnknown);
-    let Reply::TokenIssued { token, expires } = s.must("olena", issue(1, "lviv", NodeRole::Voter))
+    let Reply::TokenIssued { token, expires } =
+        s.apply_ok("olena", issue(1, "lviv", NodeRole::Voter))
     else {
         panic!("no token")
     };
     assert_eq!(expires, s.centre.now().plus(HOUR));
-    s.must("olena", issue(2, "lviv", NodeRole::Voter));
-    s.must("olena", SiteCommand::RevokeToken { token });
-    s.must("olena", SiteCommand::RevokeToken { token });
+    s.apply_ok("olena", issue(2, "lviv", NodeRole::Voter));
+    s.apply_ok("olena", SiteCommand::RevokeToken { token });
+    s.apply_ok("olena", SiteCommand::RevokeToken { token });
     assert_eq!(s.refused("node-1", redeem(1, 5, "a:1")), Rejection::TokenRevoked);
-    s.pass(HOUR);
+    s.advance(HOUR);
     assert!(matches!(s.refused("node-1", redeem(2, 5, "a:1")), Rejection::TokenExpired { .. }));
     assert_eq!(s.centre.last_node(), 3);
     assert_eq!(s.refused("olena", issue(2, "lviv", NodeRole::Voter)), Rejection::TokenKnown);
@@ -80,9 +81,9 @@ fn expired_unknown_or_revoked_token_changes_nothing() {
 #[test]
 fn site_is_created_when_its_first_node_joins() {
     let mut s = Scene::new();
-    s.must("olena", issue(1, "odesa", NodeRole::Witness));
+    s.apply_ok("olena", issue(1, "odesa", NodeRole::Witness));
     assert!(s.centre.site(&site("odesa")).is_none(), "the site does not exist until a node joins");
-    s.must("node-1", redeem(1, 5, "odesa:7400"));
+    s.apply_ok("node-1", redeem(1, 5, "odesa:7400"));
     let odesa = s.centre.site(&site("odesa")).unwrap();
     assert_eq!((odesa.state.word(), odesa.config.leader_priority), ("active", 0));
 }
@@ -90,17 +91,17 @@ fn site_is_created_when_its_first_node_joins() {
 #[test]
 fn address_belongs_to_one_node() {
     let mut s = Scene::new();
-    s.must("olena", issue(1, "lviv", NodeRole::Voter));
-    s.must("olena", issue(2, "lviv", NodeRole::Voter));
-    s.must("node-1", redeem(1, 5, "lviv-2:7400"));
+    s.apply_ok("olena", issue(1, "lviv", NodeRole::Voter));
+    s.apply_ok("olena", issue(2, "lviv", NodeRole::Voter));
+    s.apply_ok("node-1", redeem(1, 5, "lviv-2:7400"));
     let taken = s.refused("node-1", redeem(2, 6, "lviv-2:7400"));
     assert_eq!(taken, Rejection::AddressTaken { node: NodeId(4) });
-    s.must("olena", retire(4, false));
-    s.must("node-1", SiteCommand::RemoveNode { node: NodeId(4) });
+    s.apply_ok("olena", retire(4, false));
+    s.apply_ok("node-1", SiteCommand::RemoveNode { node: NodeId(4) });
     let removed = s.refused("node-1", redeem(1, 5, "lviv-2:7400"));
     assert_eq!(removed, Rejection::TokenUsed { node: NodeId(4) }, "a removed node cannot rejoin");
     // A node with a wiped disk joins as a new node.
-    let anew = s.must("node-1", redeem(2, 6, "lviv-2:7400"));
+    let anew = s.apply_ok("node-1", redeem(2, 6, "lviv-2:7400"));
     assert_eq!(anew, Reply::NodeAdded { node: NodeId(5) });
 }
 
@@ -111,46 +112,46 @@ fn replace(hash: u128, node: u64) -> SiteCommand {
 #[test]
 fn replacement_takes_over_site_role_and_address() {
     let mut s = Scene::new();
-    s.must("olena", issue(1, "odesa", NodeRole::Witness));
-    s.must("node-1", redeem(1, 5, "odesa:7400"));
-    s.must("olena", replace(2, 4));
+    s.apply_ok("olena", issue(1, "odesa", NodeRole::Witness));
+    s.apply_ok("node-1", redeem(1, 5, "odesa:7400"));
+    s.apply_ok("olena", replace(2, 4));
     assert!(!s.centre.node(NodeId(4)).unwrap().leaving, "an unused token changes nothing");
-    crate::ways::restore(&mut s);
+    crate::histories::restore(&mut s);
 
-    let joined = s.must("node-1", redeem(2, 6, "odesa:7400"));
+    let joined = s.apply_ok("node-1", redeem(2, 6, "odesa:7400"));
     assert_eq!(joined, Reply::NodeAdded { node: NodeId(5) });
     let [old, new] = [4, 5].map(|node| s.centre.node(NodeId(node)).unwrap());
     assert!(old.leaving);
     assert_eq!((new.site, new.role), (old.site, NodeRole::Witness));
     assert_eq!(s.centre.successor_of(NodeId(4)), Some(NodeId(5)));
-    assert_eq!(s.must("node-2", redeem(2, 6, "odesa:7400")), joined, "a retry");
+    assert_eq!(s.apply_ok("node-2", redeem(2, 6, "odesa:7400")), joined, "a retry");
 }
 
 #[test]
 fn node_is_replaced_only_once() {
     let mut s = Scene::new();
     for (hash, node) in [(1, 3), (2, 3), (3, 2)] {
-        s.must("olena", replace(hash, node));
+        s.apply_ok("olena", replace(hash, node));
     }
-    s.must("olena", issue(4, "lviv", NodeRole::Voter));
-    s.must("node-1", redeem(2, 5, "a:1"));
+    s.apply_ok("olena", issue(4, "lviv", NodeRole::Voter));
+    s.apply_ok("node-1", redeem(2, 5, "a:1"));
     assert_eq!(s.refused("node-1", redeem(1, 6, "b:1")), Rejection::TokenRevoked);
     assert_eq!(s.refused("olena", replace(5, 3)), Rejection::NodeLeaving { node: NodeId(3) });
-    s.must("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
+    s.apply_ok("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
     assert_eq!(s.refused("node-1", redeem(1, 6, "b:1")), Rejection::TokenRevoked);
 
     // Other tokens stay open.
-    s.must("node-1", redeem(3, 7, "c:1"));
-    s.must("node-1", redeem(4, 8, "d:1"));
+    s.apply_ok("node-1", redeem(3, 7, "c:1"));
+    s.apply_ok("node-1", redeem(4, 8, "d:1"));
 }
 
 #[test]
 fn replacement_cannot_take_another_members_address() {
     let mut s = Scene::new();
     assert_eq!(s.refused("olena", replace(1, 9)).code(), "unknown");
-    s.must("olena", issue(1, "lviv", NodeRole::Voter));
-    s.must("node-1", redeem(1, 5, "lviv-2:7400"));
-    s.must("olena", replace(2, 3));
+    s.apply_ok("olena", issue(1, "lviv", NodeRole::Voter));
+    s.apply_ok("node-1", redeem(1, 5, "lviv-2:7400"));
+    s.apply_ok("olena", replace(2, 3));
     let taken = s.refused("node-1", redeem(2, 6, "lviv-2:7400"));
     assert_eq!(taken, Rejection::AddressTaken { node: NodeId(4) });
     assert!(!s.centre.node(NodeId(3)).unwrap().leaving);
@@ -159,26 +160,26 @@ fn replacement_cannot_take_another_members_address() {
 #[test]
 fn moved_node_frees_its_address() {
     let mut s = Scene::new();
-    s.must("olena", issue(1, "lviv", NodeRole::Voter));
-    s.must("node-1", redeem(1, 5, "lviv-2:7400"));
+    s.apply_ok("olena", issue(1, "lviv", NodeRole::Voter));
+    s.apply_ok("node-1", redeem(1, 5, "lviv-2:7400"));
     let to = |node, address| {
         let address = Address::new(address).unwrap();
         SiteCommand::MoveNode { node: NodeId(node), address, expected: None }
     };
     // The state does not know the bootstrap node's previous address.
-    s.must("olena", to(1, "kyiv-1:7400"));
+    s.apply_ok("olena", to(1, "kyiv-1:7400"));
     assert_eq!(s.audit().pop().unwrap().inverse, None);
     let taken = s.refused("olena", to(4, "kyiv-1:7400"));
     assert_eq!(taken, Rejection::AddressTaken { node: NodeId(1) });
-    s.must("olena", to(4, "lviv-3:7400"));
+    s.apply_ok("olena", to(4, "lviv-3:7400"));
     let back = s.audit().pop().unwrap().inverse.clone().unwrap();
     assert_eq!(*back, Command::from(to(4, "lviv-2:7400")));
     let address = |s: &Scene| s.centre.node(NodeId(4)).unwrap().address().unwrap().clone();
     assert_eq!(address(&s).as_str(), "lviv-3:7400");
-    s.must("olena", issue(2, "lviv", NodeRole::Voter));
-    s.must("node-1", redeem(2, 6, "lviv-2:7400"));
+    s.apply_ok("olena", issue(2, "lviv", NodeRole::Voter));
+    s.apply_ok("node-1", redeem(2, 6, "lviv-2:7400"));
     assert_eq!(s.refused("olena", *back), Rejection::AddressTaken { node: NodeId(5) });
-    s.must("olena", retire(4, false));
+    s.apply_ok("olena", retire(4, false));
     let leaving = Rejection::NodeLeaving { node: NodeId(4) };
     assert_eq!(s.refused("olena", to(4, "lviv-4:7400")), leaving);
 }
@@ -187,27 +188,27 @@ fn moved_node_frees_its_address() {
 fn tokens_are_limited_and_oldest_ended_are_pruned_first() {
     let mut s = Scene::new();
     for hash in 0..limits::TOKENS_OPEN_MAX as u128 {
-        s.must("olena", issue(hash, "lviv", NodeRole::Voter));
+        s.apply_ok("olena", issue(hash, "lviv", NodeRole::Voter));
     }
     assert_eq!(s.refused("olena", issue(900, "lviv", NodeRole::Voter)).code(), "limit-reached");
-    s.must("node-1", redeem(0, 5, "a:1"));
+    s.apply_ok("node-1", redeem(0, 5, "a:1"));
     assert!(matches!(s.centre.tokens().next().unwrap().end, Some(TokenEnd::Used { .. })));
     for round in 1..10_u128 {
-        s.pass(HOUR);
+        s.advance(HOUR);
         for hash in 0..limits::TOKENS_OPEN_MAX as u128 {
-            s.must("olena", issue(1_000 * round + hash, "lviv", NodeRole::Voter));
+            s.apply_ok("olena", issue(1_000 * round + hash, "lviv", NodeRole::Voter));
         }
     }
-    let kept = limits::TOKENS_OPEN_MAX + limits::TOKENS_ENDED_KEPT;
-    assert_eq!(s.centre.tokens().count(), kept);
+    let retained = limits::TOKENS_OPEN_MAX + limits::TOKENS_ENDED_KEPT;
+    assert_eq!(s.centre.tokens().count(), retained);
     assert_eq!(s.refused("node-1", redeem(0, 5, "a:1")), Rejection::TokenUnknown);
 }
 
 #[test]
 fn last_voter_cannot_be_demoted_or_retired() {
     let mut s = Scene::new();
-    s.must("olena", role(2, NodeRole::Learner, true));
-    s.must("olena", role(3, NodeRole::Learner, true));
+    s.apply_ok("olena", role(2, NodeRole::Learner, true));
+    s.apply_ok("olena", role(3, NodeRole::Learner, true));
     assert_eq!(s.refused("olena", role(1, NodeRole::Learner, true)), Rejection::LastVoter);
     assert_eq!(s.refused("olena", retire(1, true)), Rejection::LastVoter);
 }
@@ -218,9 +219,9 @@ fn reducing_voters_requires_confirmation() {
     let fewer = Rejection::FewerVoters { now: 3, then: 1 };
     assert_eq!(s.refused("olena", role(2, NodeRole::Learner, false)), fewer);
     assert_eq!(s.refused("olena", retire(2, false)), fewer);
-    s.must("olena", issue(1, "lviv", NodeRole::Voter));
-    s.must("node-1", redeem(1, 5, "lviv-2:7400"));
-    s.must("olena", retire(2, false));
+    s.apply_ok("olena", issue(1, "lviv", NodeRole::Voter));
+    s.apply_ok("node-1", redeem(1, 5, "lviv-2:7400"));
+    s.apply_ok("olena", retire(2, false));
 }
 
 #[test]
@@ -233,7 +234,7 @@ fn second_membership_plan_is_stale() {
         fewer: false,
         expected: Some(seen),
     };
-    s.must("olena", plan(2));
+    s.apply_ok("olena", plan(2));
     let stale = s.refused("olena", plan(3));
     let (expected, actual) = (seen, Revision(seen.0 + 1));
     assert_eq!(stale, Rejection::StaleRevision { id: "members".into(), expected, actual });
@@ -247,14 +248,14 @@ fn witness_and_retiring_node_accept_no_clients() {
     let (lviv, dnipro) = (Scene::node_of("lviv"), Scene::node_of("dnipro"));
     let log_in = |node| AgentCommand::LogIn { agent: agent("boris"), node };
     let attach = |node| ContactCommand::Attach { ingress: principal("edge-lviv"), node };
-    s.must("boris", log_in(lviv));
-    s.must("edge-lviv", attach(lviv));
-    s.must("olena", role(lviv.0, NodeRole::Witness, false));
+    s.apply_ok("boris", log_in(lviv));
+    s.apply_ok("edge-lviv", attach(lviv));
+    s.apply_ok("olena", role(lviv.0, NodeRole::Witness, false));
     assert!(!s.centre.has_connections(lviv), "the node's connections are closed");
     assert_eq!(s.refused("boris", log_in(lviv)).code(), "wrong-node");
     assert_eq!(s.refused("edge-lviv", attach(lviv)).code(), "wrong-node");
-    s.must("boris", log_in(dnipro));
-    s.must("olena", retire(dnipro.0, true));
+    s.apply_ok("boris", log_in(dnipro));
+    s.apply_ok("olena", retire(dnipro.0, true));
     assert!(!s.centre.has_connections(dnipro));
     assert_eq!(s.refused("boris", log_in(dnipro)).code(), "wrong-node");
     let leaving = s.refused("olena", role(dnipro.0, NodeRole::Witness, true));

@@ -7,9 +7,9 @@ use acd::channel::Channel;
 use acd::command::{ConfigCommand, ContactCommand, Put, SiteCommand, WorkCommand};
 use acd::config::{QueueConfig, WholeAgent};
 use acd::event::{ContactEvent, OfferEnd};
+use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use acd::record::{self, Amended, Outcome, Record};
 use acd::time::{LogTime, Millis};
-use acd::way::{Happened, Moment, Plain};
 
 use crate::scene::*;
 
@@ -17,14 +17,14 @@ use crate::scene::*;
 fn one_agent() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s
 }
 
 /// Creates one queue, served by agents in Kyiv and Lviv.
 fn two_agents() -> Scene {
     let mut s = one_agent();
-    s.staff("boris", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("billing", 1)]);
     s
 }
 
@@ -33,16 +33,16 @@ fn call_is_offered_accepted_bridged_wrapped_up_and_closed() {
     let mut s = one_agent();
     s.call("c1", "billing", "lviv");
     assert_eq!((s.state("c1"), s.with("c1").as_deref()), ("offered", Some("anna")));
-    s.pass(seconds(3));
+    s.advance(seconds(3));
     s.accept("c1");
     assert_eq!(s.state("c1"), "accepted");
-    s.pass(seconds(2));
+    s.advance(seconds(2));
     s.bridge("c1");
     assert_eq!(s.state("c1"), "connected");
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     s.end("c1");
     assert_eq!(s.state("c1"), "wrap-up");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.complete("c1");
     let record = s.record("c1");
     assert_eq!(record.outcome, Outcome::Handled);
@@ -59,7 +59,7 @@ fn record_has_site_agent_and_disposition() {
         contact: contact("c1"),
         reference: label("s3://recordings/1"),
     };
-    s.must("edge-lviv", command);
+    s.apply_ok("edge-lviv", command);
     s.work("c1", |contact, token| WorkCommand::SetDisposition {
         contact,
         token,
@@ -84,55 +84,55 @@ fn record_has_site_agent_and_disposition() {
 
 #[test]
 fn record_history_lists_every_event_with_its_time() {
-    use Happened as H;
+    use HistoryEvent as H;
 
     let offered = |who, city| H::Offered { agent: agent(who), site: site(city) };
     let mut s = one_agent();
     s.put_queue(queue_config("sales"));
-    s.staff("boris", "lviv", &[("billing", 2)]);
-    s.staff("vira", "lviv", &[("sales", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("billing", 2)]);
+    s.add_ready_agent("vira", "lviv", &[("sales", 1)]);
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(3));
+    s.advance(seconds(3));
     s.decline("c1");
-    s.pass(seconds(2));
+    s.advance(seconds(2));
     s.connect("c1");
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     s.hold("c1");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.retrieve("c1");
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     s.consult("c1", "ask", to_agent("vira"));
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     s.transfer("c1", to_queue("sales"));
-    s.pass(seconds(2));
-    s.complete_passed_on("boris", "c1");
-    s.pass(seconds(4));
+    s.advance(seconds(2));
+    s.complete_transferred("boris", "c1");
+    s.advance(seconds(4));
     s.connect("c1");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     s.hang_up("c1", "kyiv");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.complete("c1");
 
     let record = s.record("c1");
-    let mut way = record.way.iter();
+    let mut history = record.way.iter();
     for (after, what) in [
         (0, H::Enqueued(queue("billing"))),
         (0, offered("anna", "kyiv")),
         (3, H::OfferEnded(OfferEnd::Declined)),
         (3, offered("boris", "lviv")),
-        (5, H::Plain(Plain::Connected)),
-        (65, H::Plain(Plain::Held)),
-        (75, H::Plain(Plain::Retrieved)),
+        (5, H::Plain(SimpleEvent::Connected)),
+        (65, H::Plain(SimpleEvent::Held)),
+        (75, H::Plain(SimpleEvent::Retrieved)),
         (80, H::Consulted(contact("ask"))),
         (85, H::Transferred(queue("sales"))),
         (85, offered("vira", "lviv")),
         (87, H::WrappedUp(agent("boris"))),
-        (91, H::Plain(Plain::Connected)),
-        (111, H::Plain(Plain::HungUp)),
-        (111, H::Plain(Plain::WrapUp)),
+        (91, H::Plain(SimpleEvent::Connected)),
+        (111, H::Plain(SimpleEvent::HungUp)),
+        (111, H::Plain(SimpleEvent::WrapUp)),
     ] {
-        let moment = Moment { after: seconds(after), what };
-        assert!(way.any(|told| *told == moment), "{moment:?} is not in {:?}", record.way);
+        let expected = HistoryEntry { after: seconds(after), what };
+        assert!(history.any(|event| *event == expected), "{expected:?} is not in {:?}", record.way);
     }
     assert_eq!(record.closed.since(record.arrived), seconds(121));
 }
@@ -143,9 +143,9 @@ fn csat_is_accepted_long_after_close() {
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.complete("c1");
-    s.pass(Millis::hours(2));
+    s.advance(Millis::hours(2));
     let (contact, score) = (contact("c1"), 90);
-    s.must("edge-kyiv", ContactCommand::RecordCsat { contact, score });
+    s.apply_ok("edge-kyiv", ContactCommand::RecordCsat { contact, score });
     assert_eq!(s.history("c1").last(), Some(&&ContactEvent::CsatReceived { score }));
 }
 
@@ -156,10 +156,13 @@ fn recording_reference_is_accepted_long_after_close() {
     s.connect("c1");
     s.complete("c1");
     for (later, is_taken_again) in [(seconds(1), false), (Millis::hours(2), true)] {
-        s.pass(later);
+        s.advance(later);
         let before = s.events.len();
         let (contact, reference) = (contact("c1"), label("kyiv:2026-12-21/c1-*"));
-        s.must("edge-kyiv", ContactCommand::SetRecording { contact, reference: reference.clone() });
+        s.apply_ok(
+            "edge-kyiv",
+            ContactCommand::SetRecording { contact, reference: reference.clone() },
+        );
         if is_taken_again {
             // Another contact reuses the id in the same entry.
             s.call("c1", "billing", "kyiv");
@@ -177,10 +180,10 @@ fn missed_contact_keeps_its_queue_position() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "kyiv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!((s.state("c1"), s.state("c2")), ("queued", "queued"));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona]);
-    s.staff("boris", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("billing", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("boris"), "the first in line is chosen");
 }
 
@@ -193,9 +196,9 @@ fn declined_contact_avoids_same_agent_during_cool_down() {
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
     s.decline("c1");
     assert_eq!(s.state("c1"), "queued");
-    s.pass(Millis(59_999));
+    s.advance(Millis(59_999));
     assert_eq!(s.state("c1"), "queued");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the agent who declined first is chosen");
 }
 
@@ -219,10 +222,10 @@ fn failed_bridge_keeps_position_and_avoids_same_agent() {
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "kyiv");
     s.accept("c1");
-    s.bridge_fails("c1");
+    s.fail_bridge("c1");
     assert_eq!(s.offer_ends("c1"), [OfferEnd::BridgeFailed]);
     assert_eq!((s.state("c1"), s.with("c2").as_deref()), ("queued", Some("anna")));
-    s.staff("boris", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("billing", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
 }
 
@@ -231,9 +234,9 @@ fn bridge_times_out_without_report_from_ingress() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
-    s.pass(Millis(29_999));
+    s.advance(Millis(29_999));
     assert_eq!(s.state("c1"), "accepted");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::BridgeTimeout]);
     assert_eq!(s.with("c1").as_deref(), Some("boris"), "Anna is in cooldown");
 }
@@ -245,8 +248,8 @@ fn written_contacts_are_answered_without_bridging() {
     for channel in [Channel::Chat, Channel::Email, Channel::Message] {
         let mut s = Scene::new();
         s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
-        s.staff("anna", "kyiv", &[("billing", 1)]);
-        s.enqueue(other(channel, "c1", "billing"), "kyiv");
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+        s.enqueue(on_channel(channel, "c1", "billing"), "kyiv");
         s.accept("c1");
         assert_eq!(s.state("c1"), "connected", "{channel:?}");
     }
@@ -258,15 +261,15 @@ fn hold_is_counted_separately_from_talk() {
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     for _ in 0..2 {
-        s.pass(seconds(10));
+        s.advance(seconds(10));
         s.hold("c1");
         assert_eq!(s.state("c1"), "held");
-        s.pass(seconds(7));
+        s.advance(seconds(7));
         s.retrieve("c1");
         assert_eq!(s.state("c1"), "connected");
     }
     s.hold("c1");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.complete("c1");
     assert_eq!((s.record("c1").talk, s.record("c1").hold), (seconds(20), seconds(15)));
 }
@@ -279,9 +282,9 @@ fn wrap_up_times_out_and_next_contact_is_offered() {
     s.call("c2", "billing", "kyiv");
     s.hang_up("c1", "kyiv");
     assert_eq!((s.state("c1"), s.state("c2")), ("wrap-up", "queued"));
-    s.pass(Millis(29_999));
+    s.advance(Millis(29_999));
     assert_eq!(s.state("c2"), "queued");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!((s.state("c1"), s.state("c2")), ("closed", "offered"));
     assert_eq!(s.record("c1").outcome, Outcome::Handled);
 }
@@ -296,7 +299,7 @@ fn agent_wrap_up_time_overrides_queue() {
         Put::new(anna)
     };
     let is_busy = |s: &Scene| s.centre.agent(&agent("anna")).unwrap().is_busy();
-    s.must("olena", put(seconds(90)));
+    s.apply_ok("olena", put(seconds(90)));
     for id in ["ended", "passed-on"] {
         s.call(id, "billing", "kyiv");
         s.connect(id);
@@ -304,12 +307,12 @@ fn agent_wrap_up_time_overrides_queue() {
             "ended" => s.end(id),
             _ => s.transfer(id, to_queue("loans")),
         }
-        s.pass(seconds(89));
+        s.advance(seconds(89));
         assert!(is_busy(&s), "{id}");
-        s.pass(seconds(1));
+        s.advance(seconds(1));
         assert!(!is_busy(&s), "{id}");
     }
-    s.must("olena", put(Millis::ZERO));
+    s.apply_ok("olena", put(Millis::ZERO));
     s.call("last", "billing", "kyiv");
     s.connect("last");
     s.end("last");
@@ -320,7 +323,7 @@ fn agent_wrap_up_time_overrides_queue() {
 fn contact_closes_immediately_in_queue_without_wrap_up() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.end("c1");
@@ -332,7 +335,7 @@ fn conversation_is_orphaned_after_maximum_handle_time() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.pass(Millis::hours(12));
+    s.advance(Millis::hours(12));
     assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
 }
 
@@ -345,18 +348,18 @@ fn transfer_keeps_arrival_and_restarts_steps() {
     s.call("c1", "billing", "kyiv");
     let arrived = s.contact("c1").arrived;
     s.connect("c1");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     s.call("c2", "loans", "kyiv");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     s.transfer("c1", to_queue("loans"));
     assert_eq!((s.state("c1"), s.contact("c1").step), ("queued", 0));
     assert_eq!((s.contact("c1").arrived, s.contact("c1").transfers), (arrived, 1));
     assert_eq!(s.contact("c2").step, 1);
-    s.staff("boris", "lviv", &[("loans", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("loans", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("boris"), "the earliest arrival is served first");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.connect("c1");
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     s.complete("c1");
     assert_eq!(s.record("c1").talk, seconds(65), "talk time covers both agents");
 }
@@ -427,10 +430,10 @@ fn connected_consultation_outlives_parent() {
 }
 
 /// Anna is talking to a customer in Lviv and has started a consultation that is not answered yet.
-fn asked_in_lviv() -> Scene {
+fn consulting_in_lviv() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
     s.consult("c1", "ask", to_queue("billing"));
@@ -439,8 +442,8 @@ fn asked_in_lviv() -> Scene {
 
 #[test]
 fn forced_drain_also_ends_consultation() {
-    let mut s = asked_in_lviv();
-    s.must(
+    let mut s = consulting_in_lviv();
+    s.apply_ok(
         "olena",
         SiteCommand::Drain {
             site: site("lviv"),
@@ -451,18 +454,18 @@ fn forced_drain_also_ends_consultation() {
             expected: None,
         },
     );
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!(s.record("c1").outcome, Outcome::Cut);
     assert_eq!(s.record("ask").outcome, Outcome::ConsultOver);
 }
 
 #[test]
 fn flush_also_ends_consultation() {
-    let mut s = asked_in_lviv();
+    let mut s = consulting_in_lviv();
     s.not_ready("anna", "lunch");
     s.transfer("c1", to_queue("billing"));
     let (queue, until) = (queue("billing"), LogTime(s.now + 60_000));
-    s.must("olena", ConfigCommand::CloseQueue { queue, until, flush: true, expected: None });
+    s.apply_ok("olena", ConfigCommand::CloseQueue { queue, until, flush: true, expected: None });
     assert_eq!(s.record("c1").outcome, Outcome::Flushed);
     assert_eq!(s.record("ask").outcome, Outcome::ConsultOver);
 }

@@ -16,7 +16,7 @@ fn priority(n: u32) -> Priority {
 }
 
 /// Creates a centre with the given queue.
-fn with(config: QueueConfig) -> Scene {
+fn scene_with(config: QueueConfig) -> Scene {
     let mut s = Scene::new();
     s.put_queue(config);
     s
@@ -24,21 +24,21 @@ fn with(config: QueueConfig) -> Scene {
 
 /// Creates a centre with one queue that uses `strategy` and has no wrap-up.
 fn by(strategy: Strategy) -> Scene {
-    with(QueueConfig { strategy, wrap_up: Millis::ZERO, ..queue_config("billing") })
+    scene_with(QueueConfig { strategy, wrap_up: Millis::ZERO, ..queue_config("billing") })
 }
 
 /// Adds an agent in Kyiv with French at level `n`.
-fn speaks_french(s: &mut Scene, id: &str, n: u32) {
+fn add_french_speaker(s: &mut Scene, id: &str, n: u32) {
     let skills = vec![(skill("french"), level(n))];
-    s.hire(AgentConfig { skills, ..roster_entry(id, "kyiv", &[("billing", 1)]) });
+    s.add_ready_agent_with(AgentConfig { skills, ..roster_entry(id, "kyiv", &[("billing", 1)]) });
 }
 
 /// Enqueues, answers and completes a call of `talk` seconds, and returns its agent.
-fn serve(s: &mut Scene, id: &str, talk: u64) -> String {
+fn serve(s: &mut Scene, id: &str, talk_s: u64) -> String {
     s.call(id, "billing", "kyiv");
     s.connect(id);
     let agent = s.with(id).unwrap();
-    s.pass(seconds(talk));
+    s.advance(seconds(talk_s));
     s.complete(id);
     agent
 }
@@ -47,10 +47,10 @@ fn serve(s: &mut Scene, id: &str, talk: u64) -> String {
 
 #[test]
 fn grade_takes_precedence_over_idle_time() {
-    let mut s = with(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 2)]);
-    s.pass(seconds(100));
-    s.staff("boris", "lviv", &[("billing", 1)]);
+    let mut s = scene_with(queue_config("billing"));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 2)]);
+    s.advance(seconds(100));
+    s.add_ready_agent("boris", "lviv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     assert_eq!((s.with("c1").as_deref(), s.reason("c1").grade), (Some("boris"), grade(1)));
     s.call("c2", "billing", "kyiv");
@@ -60,8 +60,8 @@ fn grade_takes_precedence_over_idle_time() {
 #[test]
 fn longest_idle_orders_by_time_of_becoming_available() {
     let mut s = by(Strategy::LongestIdle);
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.staff("boris", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     assert_eq!(serve(&mut s, "c1", 60), "anna");
     assert_eq!(serve(&mut s, "c2", 1), "boris");
     assert_eq!(serve(&mut s, "c3", 1), "anna", "Anna has been idle longer than Boris");
@@ -70,9 +70,9 @@ fn longest_idle_orders_by_time_of_becoming_available() {
 #[test]
 fn least_occupied_orders_by_todays_occupancy() {
     let mut s = by(Strategy::LeastOccupied);
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.staff("boris", "kyiv", &[("billing", 1)]);
-    s.pass(seconds(10));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
+    s.advance(seconds(10));
     assert_eq!(serve(&mut s, "c1", 100), "anna");
     assert_eq!(serve(&mut s, "c2", 10), "boris");
     assert_eq!(serve(&mut s, "c3", 10), "boris", "anna has worked more");
@@ -86,9 +86,9 @@ fn most_skilled_orders_by_levels_of_required_skills() {
     s.put_skill("french");
     let strategy = Strategy::MostSkilled;
     s.put_queue(QueueConfig { steps, strategy, ..queue_config("billing") });
-    speaks_french(&mut s, "anna", 4);
-    speaks_french(&mut s, "boris", 9);
-    speaks_french(&mut s, "clara", 2);
+    add_french_speaker(&mut s, "anna", 4);
+    add_french_speaker(&mut s, "boris", 9);
+    add_french_speaker(&mut s, "clara", 2);
     s.call("c1", "billing", "kyiv");
     assert_eq!((s.with("c1").as_deref(), s.reason("c1").key), (Some("boris"), 9));
     s.call("c2", "billing", "kyiv");
@@ -101,7 +101,7 @@ fn most_skilled_orders_by_levels_of_required_skills() {
 fn round_robin_orders_by_last_offer() {
     let mut s = by(Strategy::RoundRobin);
     for id in ["anna", "boris", "clara"] {
-        s.staff(id, "kyiv", &[("billing", 1)]);
+        s.add_ready_agent(id, "kyiv", &[("billing", 1)]);
     }
     let mut turns = Vec::new();
     for n in 0..6u64 {
@@ -115,48 +115,48 @@ fn round_robin_orders_by_last_offer() {
 
 #[test]
 fn freed_agent_serves_better_graded_queue_first() {
-    let mut s = with(queue_config("billing"));
+    let mut s = scene_with(queue_config("billing"));
     s.put_queue(queue_config("loans"));
     s.call("old", "billing", "kyiv");
-    s.pass(seconds(300));
+    s.advance(seconds(300));
     s.call("new", "loans", "kyiv");
-    s.staff("anna", "kyiv", &[("billing", 2), ("loans", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 2), ("loans", 1)]);
     assert_eq!(s.with("new").as_deref(), Some("anna"));
 }
 
 #[test]
 fn earlier_arrival_wins_across_queues_of_equal_grade() {
-    let mut s = with(queue_config("billing"));
+    let mut s = scene_with(queue_config("billing"));
     s.put_queue(queue_config("loans"));
     s.call("c1", "loans", "kyiv");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     s.call("c2", "billing", "kyiv");
-    s.staff("anna", "kyiv", &[("billing", 1), ("loans", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1), ("loans", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
 
 #[test]
 fn simultaneous_arrivals_are_ordered_by_sequence_number() {
-    let mut s = with(queue_config("billing"));
+    let mut s = scene_with(queue_config("billing"));
     for id in ["z", "y", "a"] {
         s.call(id, "billing", "kyiv");
     }
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     assert_eq!(s.with("z").as_deref(), Some("anna"));
 }
 
 #[test]
 fn head_start_advances_contact_by_exactly_its_duration() {
     let head_starts = vec![(priority(2), HeadStart::By(seconds(90)))];
-    let mut s = with(QueueConfig { head_starts, ..queue_config("billing") });
+    let mut s = scene_with(QueueConfig { head_starts, ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     s.call("c2", "billing", "kyiv");
-    s.pass(Millis(89_999));
+    s.advance(Millis(89_999));
     s.enqueue(Enqueue { priority: priority(2), ..call("best", "billing") }, "kyiv");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the lower number breaks a tie");
-    s.staff("boris", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     assert_eq!(
         s.with("best").as_deref(),
         Some("boris"),
@@ -167,25 +167,25 @@ fn head_start_advances_contact_by_exactly_its_duration() {
 #[test]
 fn strict_priority_always_comes_first() {
     let head_starts = vec![(priority(9), HeadStart::Strict)];
-    let mut s = with(QueueConfig { head_starts, ..queue_config("billing") });
+    let mut s = scene_with(QueueConfig { head_starts, ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis::days(30));
+    s.advance(Millis::days(30));
     s.enqueue(Enqueue { priority: priority(9), ..call("best", "billing") }, "kyiv");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     assert_eq!(s.with("best").as_deref(), Some("anna"));
 }
 
 #[test]
 fn head_start_survives_requeue_and_transfer() {
     let head_starts = vec![(priority(2), HeadStart::By(seconds(90)))];
-    let mut s = with(QueueConfig { head_starts, ..queue_config("billing") });
+    let mut s = scene_with(QueueConfig { head_starts, ..queue_config("billing") });
     s.put_queue(queue_config("loans"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.enqueue(Enqueue { priority: priority(2), ..call("c1", "billing") }, "kyiv");
     let place = s.contact("c1").place();
     s.decline("c1");
     assert_eq!(s.contact("c1").place(), place);
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     s.connect("c1");
     s.transfer("c1", to_queue("loans"));
     assert_eq!(s.contact("c1").place(), place);
@@ -196,18 +196,18 @@ fn head_start_survives_requeue_and_transfer() {
 #[test]
 fn contact_requirements_apply_in_every_step() {
     let mut s =
-        with(QueueConfig { steps: vec![step_at(0), step_at(10)], ..queue_config("billing") });
+        scene_with(QueueConfig { steps: vec![step_at(0), step_at(10)], ..queue_config("billing") });
     s.put_skill("french");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.enqueue(
         Enqueue { requirements: requires(&[("french", 5)]), ..call("c1", "billing") },
         "kyiv",
     );
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!(s.state("c1"), "queued");
-    speaks_french(&mut s, "boris", 4);
+    add_french_speaker(&mut s, "boris", 4);
     assert_eq!(s.state("c1"), "queued");
-    speaks_french(&mut s, "boris", 5);
+    add_french_speaker(&mut s, "boris", 5);
     assert_eq!(
         s.with("c1").as_deref(),
         Some("boris"),
@@ -217,9 +217,9 @@ fn contact_requirements_apply_in_every_step() {
 
 #[test]
 fn agent_added_to_queue_is_offered_waiting_contact() {
-    let mut s = with(queue_config("billing"));
+    let mut s = scene_with(queue_config("billing"));
     s.put_queue(queue_config("loans"));
-    s.staff("anna", "kyiv", &[("loans", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("loans", 1)]);
     s.call("c1", "billing", "kyiv");
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
@@ -229,8 +229,8 @@ fn agent_added_to_queue_is_offered_waiting_contact() {
 
 #[test]
 fn agent_who_declined_first_contact_gets_second() {
-    let mut s = with(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    let mut s = scene_with(queue_config("billing"));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "kyiv");
     s.decline("c1");
@@ -239,9 +239,9 @@ fn agent_who_declined_first_contact_gets_second() {
 
 #[test]
 fn declined_contact_skips_to_next_agent() {
-    let mut s = with(queue_config("billing"));
+    let mut s = scene_with(queue_config("billing"));
     for id in ["anna", "boris", "clara"] {
-        s.staff(id, "kyiv", &[("billing", 1)]);
+        s.add_ready_agent(id, "kyiv", &[("billing", 1)]);
     }
     s.call("c1", "billing", "kyiv");
     s.decline("c1");
@@ -251,25 +251,25 @@ fn declined_contact_skips_to_next_agent() {
 
 #[test]
 fn cool_down_applies_to_one_agent_and_contact() {
-    let mut s = with(QueueConfig { cool_down: seconds(10), ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    let mut s = scene_with(QueueConfig { cool_down: seconds(10), ..queue_config("billing") });
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.decline("c1");
     assert_eq!(s.state("c1"), "queued");
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.with("c2").as_deref(), Some("anna"));
     s.hang_up("c2", "kyiv");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
 
 #[test]
 fn offer_records_its_step() {
     let steps = vec![Step { sites: vec![site("lviv")], ..step_at(0) }, step_at(10)];
-    let mut s = with(QueueConfig { steps, ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    let mut s = scene_with(QueueConfig { steps, ..queue_config("billing") });
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     assert_eq!(s.reason("c1").step, 1);
     assert!(s.history("c1").contains(&&ContactEvent::StepReached { step: 1 }));
 }
@@ -278,11 +278,11 @@ fn offer_records_its_step() {
 fn best_of_simultaneously_freed_agents_gets_contact() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("second", "lviv", &[("billing", 2)]);
-    s.staff("first", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("second", "lviv", &[("billing", 2)]);
+    s.add_ready_agent("first", "lviv", &[("billing", 1)]);
     s.suspect("lviv");
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "queued");
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
     assert_eq!(s.with("c1").as_deref(), Some("first"), "the longest-idle agent is not chosen");
 }

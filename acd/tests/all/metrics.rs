@@ -14,7 +14,7 @@ use crate::scene::*;
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s
 }
 
@@ -63,15 +63,15 @@ fn answered_call_counts_once_for_queue_site_and_agent() {
     let mut s = scene();
     s.call("c1", "billing", "lviv");
     assert_eq!(counts(&queue_day(&s, "billing")), [], "counted when waiting ends");
-    s.pass(seconds(4));
+    s.advance(seconds(4));
     s.connect("c1");
     let answered = [("offered", 1), ("answered", 1), ("answered in target", 1)];
     assert_eq!(counts(&queue_day(&s, "billing")), answered);
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     s.hold("c1");
-    s.pass(seconds(7));
+    s.advance(seconds(7));
     s.end("c1");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.complete("c1");
     let all = [&answered[..], &[("handled", 1)]].concat();
     let day = queue_day(&s, "billing");
@@ -91,7 +91,7 @@ fn abandon_counts_with_its_wait_at_media_site() {
     s.put_queue(queue_config("billing"));
     for (id, wait) in [("short", 4_999), ("in-target", 5_000), ("late", 20_001)] {
         s.call(id, "billing", "lviv");
-        s.pass(Millis(wait));
+        s.advance(Millis(wait));
         s.hang_up(id, "lviv");
     }
     let day = queue_day(&s, "billing");
@@ -106,11 +106,11 @@ fn abandon_counts_with_its_wait_at_media_site() {
 fn rona_does_not_count_as_second_offered() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!(counts(&queue_day(&s, "billing")), [("rona", 1)]);
     assert_eq!((agent_day(&s, "anna").rona, site_day(&s, "kyiv").rona), (1, 1));
-    s.staff("boris", "lviv", &[("billing", 1)]);
-    s.pass(seconds(5));
+    s.add_ready_agent("boris", "lviv", &[("billing", 1)]);
+    s.advance(seconds(5));
     s.connect("c1");
     assert_eq!(counts(&queue_day(&s, "billing")), [("offered", 1), ("answered", 1), ("rona", 1)]);
     assert_eq!(queue_day(&s, "billing").wait_ms, 25_000, "ring time counts as wait time");
@@ -129,7 +129,7 @@ fn decline_counts_for_declining_agent() {
 fn hang_up_during_offer_counts_only_as_abandoned() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.hang_up("c1", "kyiv");
     let abandoned = [("offered", 1), ("abandoned", 1), ("abandoned in target", 1)];
     assert_eq!(counts(&queue_day(&s, "billing")), abandoned);
@@ -140,10 +140,10 @@ fn hang_up_during_offer_counts_only_as_abandoned() {
 fn transfer_ends_one_wait_and_starts_another() {
     let mut s = scene();
     s.put_queue(queue_config("loans"));
-    s.staff("boris", "lviv", &[("loans", 1)]);
+    s.add_ready_agent("boris", "lviv", &[("loans", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     s.transfer("c1", to_queue("loans"));
     let from = [
         ("offered", 1),
@@ -154,9 +154,9 @@ fn transfer_ends_one_wait_and_starts_another() {
     ];
     assert_eq!(counts(&queue_day(&s, "billing")), from);
     assert_eq!(counts(&queue_day(&s, "loans")), []);
-    s.pass(seconds(8));
+    s.advance(seconds(8));
     s.connect("c1");
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     s.complete("c1");
     let loans = queue_day(&s, "loans");
     assert_eq!((loans.answered, loans.wait_ms, loans.talk_ms), (1, 8_000, 5_000));
@@ -171,10 +171,10 @@ fn overflow_is_offered_in_both_queues_and_answered_in_one() {
     let overflow = Overflow::Queue(queue("general"));
     s.put_queue(QueueConfig { wait_max: seconds(60), overflow, ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!(counts(&queue_day(&s, "billing")), [("offered", 1), ("overflowed", 1)]);
     assert_eq!(counts(&queue_day(&s, "general")), []);
-    s.staff("anna", "kyiv", &[("general", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("general", 1)]);
     s.connect("c1");
     let general = queue_day(&s, "general");
     assert_eq!((general.offered, general.answered, general.wait_ms), (1, 1, 0));
@@ -187,7 +187,7 @@ fn planned_closure_does_not_lower_service_level() {
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
     let (queue, until) = (queue("billing"), LogTime(s.now + 3_600_000));
-    s.must("olena", ConfigCommand::CloseQueue { queue, until, flush: true, expected: None });
+    s.apply_ok("olena", ConfigCommand::CloseQueue { queue, until, flush: true, expected: None });
     s.call("c3", "billing", "kyiv");
     let day = queue_day(&s, "billing");
     assert_eq!((day.offered, day.answered_in_target, day.rejected, day.closed), (3, 1, 2, 2));
@@ -197,48 +197,54 @@ fn planned_closure_does_not_lower_service_level() {
 
 #[test]
 fn overflow_from_closed_queue_does_not_lower_service_level() {
-    for (rules, closed) in [(3, 0), (4, 1)] {
-        let mut s = Scene::of_rules(rules);
+    for (level, closed) in [(3, 0), (4, 1)] {
+        let mut s = Scene::at_level(level);
         s.put_queue(queue_config("sales"));
-        let elsewhere = Overflow::Queue(queue("sales"));
-        s.put_queue(QueueConfig { closed: elsewhere, ..queue_config("billing") });
+        let overflow = Overflow::Queue(queue("sales"));
+        s.put_queue(QueueConfig { closed: overflow, ..queue_config("billing") });
         let (queue, until) = (queue("billing"), LogTime(s.now + 3_600_000));
-        s.must("olena", ConfigCommand::CloseQueue { queue, until, flush: false, expected: None });
-        s.pass(seconds(1));
+        s.apply_ok(
+            "olena",
+            ConfigCommand::CloseQueue { queue, until, flush: false, expected: None },
+        );
+        s.advance(seconds(1));
         s.call("c1", "billing", "kyiv");
         let day = queue_day(&s, "billing");
-        assert_eq!((day.overflowed, day.closed), (1, closed), "feature level {rules}");
+        assert_eq!((day.overflowed, day.closed), (1, closed), "feature level {level}");
         assert_eq!(day.served(), 1 - closed);
         s.hang_up("c1", "kyiv");
-        let tally = s.centre.tally().rows.iter().map(|(_, sums)| sums.contacts.closed);
-        assert_eq!(tally.max(), Some(closed), "feature level {rules}");
+        let stats = s.centre.interval_stats().rows.iter().map(|(_, sums)| sums.contacts.closed);
+        assert_eq!(stats.max(), Some(closed), "feature level {level}");
         // A long history is counted chunk by chunk.
-        s.staff("anna", "kyiv", &[("sales", 1)]);
+        s.add_ready_agent("anna", "kyiv", &[("sales", 1)]);
         s.call("c2", "billing", "kyiv");
         s.connect("c2");
         for _ in 0..limits::PASSAGE_MOMENTS {
             s.hold("c2");
             s.retrieve("c2");
         }
-        assert!(s.contact("c2").way.passages().is_some());
-        let tally = s.centre.tally().rows.iter().map(|(_, sums)| sums.contacts.closed);
-        assert_eq!(tally.max(), Some(2 * closed), "feature level {rules}");
+        assert!(s.contact("c2").way.chunk_summary().is_some());
+        let stats = s.centre.interval_stats().rows.iter().map(|(_, sums)| sums.contacts.closed);
+        assert_eq!(stats.max(), Some(2 * closed), "feature level {level}");
     }
 }
 
 #[test]
 fn closed_counter_is_unused_before_level_4() {
-    for (rules, expected) in [(3, 0), (4, 1)] {
-        let mut s = Scene::of_rules(rules);
+    for (level, expected) in [(3, 0), (4, 1)] {
+        let mut s = Scene::at_level(level);
         s.put_queue(queue_config("billing"));
         let (queue, until) = (queue("billing"), LogTime(s.now + 3_600_000));
-        s.must("olena", ConfigCommand::CloseQueue { queue, until, flush: false, expected: None });
-        s.pass(seconds(1));
+        s.apply_ok(
+            "olena",
+            ConfigCommand::CloseQueue { queue, until, flush: false, expected: None },
+        );
+        s.advance(seconds(1));
         s.call("c1", "billing", "kyiv");
         let closed = |counters: &QueueCounters| counters.closed;
-        assert_eq!(closed(&queue_day(&s, "billing")), expected, "feature level {rules}");
-        let tally = s.centre.tally().rows.iter().map(|(_, sums)| closed(&sums.contacts));
-        assert_eq!(tally.max(), Some(expected), "feature level {rules}");
+        assert_eq!(closed(&queue_day(&s, "billing")), expected, "feature level {level}");
+        let stats = s.centre.interval_stats().rows.iter().map(|(_, sums)| closed(&sums.contacts));
+        assert_eq!(stats.max(), Some(expected), "feature level {level}");
     }
 }
 
@@ -248,7 +254,7 @@ fn full_queue_and_maximum_wait_count_as_rejected() {
     s.put_queue(QueueConfig { length_max: 1, wait_max: seconds(9), ..queue_config("billing") });
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "kyiv");
-    s.pass(seconds(9));
+    s.advance(seconds(9));
     assert_eq!(counts(&queue_day(&s, "billing")), [("offered", 2), ("rejected", 2)]);
 }
 
@@ -258,7 +264,7 @@ fn callback_is_counted_and_keeps_waiting() {
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
     let contact = contact("c1");
-    s.must("edge-kyiv", ContactCommand::RequestCallback { contact, not_before: None });
+    s.apply_ok("edge-kyiv", ContactCommand::RequestCallback { contact, not_before: None });
     assert_eq!(counts(&queue_day(&s, "billing")), [("callbacks", 1)]);
 }
 
@@ -270,8 +276,8 @@ fn given_up_contact_counts_as_lost_not_abandoned() {
     s.call("c1", "billing", "lviv");
     s.detach("edge-lviv", "lviv");
     s.call("c2", "billing", "kyiv");
-    s.must("olena", ContactCommand::Remove { contact: contact("c2") });
-    s.pass(Millis::minutes(5));
+    s.apply_ok("olena", ContactCommand::Remove { contact: contact("c2") });
+    s.advance(Millis::minutes(5));
     assert_eq!(counts(&queue_day(&s, "billing")), [("offered", 2), ("lost", 2)]);
 }
 
@@ -282,7 +288,7 @@ fn answer(s: &mut Scene, prefix: &str, calls: usize, wait: u64) {
     for n in 0..calls {
         let id = format!("{prefix}{n}");
         s.call(&id, "billing", "kyiv");
-        s.pass(seconds(wait));
+        s.advance(seconds(wait));
         s.connect(&id);
         s.complete(&id);
     }
@@ -296,10 +302,10 @@ fn four_service_levels_match_published_example() {
     for n in 0..10 {
         let id = format!("abandoned{n}");
         s.call(&id, "billing", "kyiv");
-        s.pass(seconds(2));
+        s.advance(seconds(2));
         s.hang_up(&id, "kyiv");
     }
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     answer(&mut s, "in", 70, 2);
     answer(&mut s, "late", 20, 3);
     let level = |s: &Scene| {
@@ -311,7 +317,7 @@ fn four_service_levels_match_published_example() {
     for n in 0..5 {
         let id = format!("gave-up{n}");
         s.call(&id, "billing", "kyiv");
-        s.pass(seconds(3));
+        s.advance(seconds(3));
         s.hang_up(&id, "kyiv");
     }
     assert_eq!(level(&s), [Some(737), Some(667), Some(762), Some(778)]);
@@ -321,16 +327,16 @@ fn four_service_levels_match_published_example() {
 #[test]
 fn handling_time_and_occupancy() {
     let mut s = scene();
-    s.pass(seconds(100));
+    s.advance(seconds(100));
     for id in ["c1", "c2"] {
         s.call(id, "billing", "kyiv");
-        s.pass(seconds(5));
+        s.advance(seconds(5));
         s.connect(id);
-        s.pass(seconds(60));
+        s.advance(seconds(60));
         s.hold(id);
-        s.pass(seconds(15));
+        s.advance(seconds(15));
         s.end(id);
-        s.pass(seconds(20));
+        s.advance(seconds(20));
         s.complete(id);
     }
     assert_eq!(queue_day(&s, "billing").aht_ms().scaled(1), Some(95_000), "60 + 15 + 20 s");
@@ -346,11 +352,11 @@ fn handling_time_and_occupancy() {
 #[test]
 fn break_time_is_neither_handling_nor_available() {
     let mut s = scene();
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.not_ready("anna", "lunch");
-    s.pass(seconds(1_000));
-    s.ready("anna");
-    s.pass(seconds(10));
+    s.advance(seconds(1_000));
+    s.set_ready("anna");
+    s.advance(seconds(10));
     s.log_out("anna");
     let anna = agent_day(&s, "anna");
     assert_eq!((anna.handling_ms, anna.available_ms), (0, 20_000));
@@ -361,19 +367,19 @@ fn break_time_is_neither_handling_nor_available() {
 #[test]
 fn wait_counts_in_interval_in_which_it_ended() {
     let mut s = scene();
-    s.pass(Millis(limits::INTERVAL.0 - 5_000));
+    s.advance(Millis(limits::INTERVAL.0 - 5_000));
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.connect("c1");
     let block = |s: &Scene| {
         let queue = s.centre.queue(&queue("billing")).unwrap();
         queue.metrics.at(LogTime(s.now), s.centre.settings())
     };
     assert_eq!((block(&s).previous.offered, block(&s).interval.offered), (0, 1));
-    s.pass(limits::INTERVAL);
+    s.advance(limits::INTERVAL);
     assert_eq!((block(&s).previous.offered, block(&s).interval.offered), (1, 0));
     assert_eq!(block(&s).today.offered, 1);
-    s.pass(Millis::days(1));
+    s.advance(Millis::days(1));
     assert_eq!(block(&s).today.offered, 0, "counters reset on a new day");
 }
 
@@ -382,7 +388,7 @@ fn leaderless_gap_counts_as_waiting_time() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.now += 30_000;
-    s.must("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: seconds(30) });
+    s.apply_ok("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: seconds(30) });
     s.connect("c1");
     let day = queue_day(&s, "billing");
     assert_eq!((day.answered_in_target, day.wait_ms), (0, 30_000));
@@ -392,8 +398,8 @@ fn leaderless_gap_counts_as_waiting_time() {
 fn email_is_counted_like_calls() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.enqueue(other(Channel::Email, "m1", "billing"), "kyiv");
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.enqueue(on_channel(Channel::Email, "m1", "billing"), "kyiv");
     s.accept("m1");
     s.complete("m1");
     let day = queue_day(&s, "billing");

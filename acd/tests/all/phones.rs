@@ -3,7 +3,7 @@
 use acd::agent::Presence;
 use acd::channel::Channel;
 use acd::command::{
-    AgentCommand, BridgeFailure, ConfigCommand, ContactCommand, Overhearing, Put, SiteCommand,
+    AgentCommand, BridgeFailure, ConfigCommand, ContactCommand, MonitorMode, Put, SiteCommand,
     Submission,
 };
 use acd::config::{Phone, QueueConfig, WholeQueue};
@@ -12,15 +12,15 @@ use acd::ids::SessionEpoch;
 use acd::rejection::Rejection;
 use acd::roles::Role;
 
-use crate::callbacks::{ask_for_callback, fail};
+use crate::callbacks::{fail, request_callback};
 use crate::scene::*;
 
 fn put_phone(id: &str, phone: Option<Phone>) -> ConfigCommand {
     ConfigCommand::PutPhone { agent: agent(id), phone, expected: None }
 }
 
-fn use_phone(s: &Scene, id: &str, phone: Option<Phone>, alone: bool) -> AgentCommand {
-    AgentCommand::UsePhone { agent: agent(id), epoch: s.epoch(id), phone, alone }
+fn use_phone(s: &Scene, id: &str, phone: Option<Phone>, phone_only: bool) -> AgentCommand {
+    AgentCommand::UsePhone { agent: agent(id), epoch: s.epoch(id), phone, alone: phone_only }
 }
 
 fn in_use(id: &str, in_use: bool) -> AgentCommand {
@@ -32,27 +32,27 @@ fn scene() -> Scene {
     let mut s = Scene::new();
     let (cool_down, wrap_up) = (seconds(0), seconds(0));
     s.put_queue(QueueConfig { cool_down, wrap_up, ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.must("olena", put_phone("anna", Some(phone("201", "kyiv"))));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.apply_ok("olena", put_phone("anna", Some(phone("201", "kyiv"))));
     s
 }
 
 /// Like `scene`, but Anna works by phone alone.
-fn by_phone_alone() -> Scene {
+fn phone_only_scene() -> Scene {
     let mut s = scene();
-    let alone = use_phone(&s, "anna", None, true);
-    s.must("desk", alone);
+    let phone_only = use_phone(&s, "anna", None, true);
+    s.apply_ok("desk", phone_only);
     s
 }
 
 /// Returns the phones rung for a contact, each with the event that triggered the ring.
-fn rung(s: &Scene, id: &str) -> Vec<String> {
+fn phones_rung(s: &Scene, id: &str) -> Vec<String> {
     let history = s.history(id);
     let mut rung = Vec::new();
     for (at, what) in history.iter().enumerate() {
         let ContactEvent::Ring { token, phone, answers, .. } = what else { continue };
-        let beside = if *answers { history[at - 1] } else { history[at + 1] };
-        let of = match beside {
+        let adjacent = if *answers { history[at - 1] } else { history[at + 1] };
+        let of = match adjacent {
             ContactEvent::Offered { token, .. } => ("offered", token),
             ContactEvent::Accepted { token, .. } => ("accepted", token),
             other => panic!("{other:?}"),
@@ -67,48 +67,48 @@ fn rung(s: &Scene, id: &str) -> Vec<String> {
 fn phone_rings_after_agent_accepts() {
     let mut s = scene();
     s.call("c1", "billing", "lviv");
-    assert!(rung(&s, "c1").is_empty());
+    assert!(phones_rung(&s, "c1").is_empty());
     s.accept("c1");
-    assert_eq!(rung(&s, "c1"), ["201@kyiv accepted"]);
+    assert_eq!(phones_rung(&s, "c1"), ["201@kyiv accepted"]);
     s.bridge("c1");
     s.complete("c1");
-    s.must("olena", put_phone("anna", None));
+    s.apply_ok("olena", put_phone("anna", None));
     s.call("c2", "billing", "lviv");
     s.connect("c2");
-    assert!(rung(&s, "c2").is_empty(), "no phone rings");
+    assert!(phones_rung(&s, "c2").is_empty(), "no phone rings");
 }
 
 #[test]
 fn phone_only_agent_accepts_by_answering() {
-    let mut s = by_phone_alone();
+    let mut s = phone_only_scene();
     s.call("c1", "billing", "lviv");
-    assert_eq!(rung(&s, "c1"), ["201@kyiv offered"]);
+    assert_eq!(phones_rung(&s, "c1"), ["201@kyiv offered"]);
     s.connect("c1");
-    assert_eq!(rung(&s, "c1").len(), 1, "the phone rings once per offer");
+    assert_eq!(phones_rung(&s, "c1").len(), 1, "the phone rings once per offer");
 }
 
 #[test]
 fn only_calls_ring_phone() {
-    let mut s = by_phone_alone();
+    let mut s = phone_only_scene();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
-    s.enqueue(other(Channel::Chat, "chat", "billing"), "kyiv");
+    s.enqueue(on_channel(Channel::Chat, "chat", "billing"), "kyiv");
     s.connect_chat("chat");
-    assert!(rung(&s, "chat").is_empty());
+    assert!(phones_rung(&s, "chat").is_empty());
     s.complete("chat");
-    s.enqueue(other(Channel::Callback, "back", "billing"), "kyiv");
-    assert_eq!(rung(&s, "back"), ["201@kyiv offered"]);
+    s.enqueue(on_channel(Channel::Callback, "back", "billing"), "kyiv");
+    assert_eq!(phones_rung(&s, "back"), ["201@kyiv offered"]);
 }
 
 #[test]
 fn session_phone_applies_until_agent_is_offline() {
     let mut s = scene();
     let at_home = use_phone(&s, "anna", Some(phone("+380501112233", "lviv")), true);
-    s.must("anna", at_home);
+    s.apply_ok("anna", at_home);
     s.lose_session("anna");
     s.log_in("anna", "dnipro");
     s.call("c1", "billing", "kyiv");
     assert_eq!(
-        rung(&s, "c1"),
+        phones_rung(&s, "c1"),
         ["+380501112233@lviv offered"],
         "a new session takes over the offer"
     );
@@ -116,23 +116,23 @@ fn session_phone_applies_until_agent_is_offline() {
     s.complete("c1");
     s.log_out("anna");
     s.log_in("anna", "kyiv");
-    s.ready("anna");
+    s.set_ready("anna");
     s.call("c2", "billing", "kyiv");
     s.accept("c2");
-    assert_eq!(rung(&s, "c2"), ["201@kyiv accepted"]);
+    assert_eq!(phones_rung(&s, "c2"), ["201@kyiv accepted"]);
 }
 
 #[test]
 fn answer_mode_cannot_change_during_offer() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
-    let alone = use_phone(&s, "anna", None, true);
-    assert_eq!(s.refused("anna", alone.clone()).code(), "agent-busy");
+    let phone_only = use_phone(&s, "anna", None, true);
+    assert_eq!(s.refused("anna", phone_only.clone()).code(), "agent-busy");
     let elsewhere = use_phone(&s, "anna", Some(phone("7", "lviv")), false);
-    s.must("anna", elsewhere);
+    s.apply_ok("anna", elsewhere);
     s.accept("c1");
-    s.must("anna", alone);
-    assert_eq!(rung(&s, "c1"), ["7@lviv accepted"]);
+    s.apply_ok("anna", phone_only);
+    assert_eq!(phones_rung(&s, "c1"), ["7@lviv accepted"]);
 }
 
 /// Anna works in Lviv and has accepted a call, so her phone is ringing.
@@ -154,12 +154,12 @@ fn accepted_call_stays_with_phone_after_session_loss() {
     assert_eq!((s.state("c1"), s.with("c1").as_deref()), ("connected", Some("anna")));
     let mut s = accepted();
     s.lose_session("anna");
-    s.bridge_fails("c1");
+    s.fail_bridge("c1");
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("queued", vec![OfferEnd::BridgeFailed]));
     // The result is never reported.
     let mut s = accepted();
     s.lose_session("anna");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("queued", vec![OfferEnd::BridgeTimeout]));
 }
 
@@ -176,7 +176,7 @@ fn accepted_call_is_requeued_on_site_loss_or_logout() {
         |s| {
             // A supervisor logs her out.
             s.lose_session("anna");
-            s.must("olena", AgentCommand::ForceLogOut { agent: agent("anna") });
+            s.apply_ok("olena", AgentCommand::ForceLogOut { agent: agent("anna") });
         },
     ];
     for leave in leaves {
@@ -192,23 +192,23 @@ fn phone_requires_existing_site_and_agent() {
     let odesa = || Some(phone("201", "odesa"));
     assert_eq!(s.refused("olena", put_phone("anna", odesa())).code(), "unknown");
     assert_eq!(s.refused("olena", put_phone("nobody", None)).code(), "unknown");
-    let there = use_phone(&s, "anna", odesa(), false);
-    assert_eq!(s.refused("anna", there).code(), "unknown");
+    let use_remote = use_phone(&s, "anna", odesa(), false);
+    assert_eq!(s.refused("anna", use_remote).code(), "unknown");
     let stale = SessionEpoch(s.epoch("anna").0 - 1);
     let late =
         AgentCommand::UsePhone { agent: agent("anna"), epoch: stale, phone: None, alone: true };
     assert_eq!(s.refused("anna", late).code(), "stale-session");
-    s.staff("boris", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     let without = use_phone(&s, "boris", None, true);
     assert_eq!(s.refused("boris", without).code(), "invalid-config");
-    s.must(
+    s.apply_ok(
         "olena",
         SiteCommand::Put {
             config: acd::config::SiteConfig::new(site("odesa"), label("Odesa")),
             expected: None,
         },
     );
-    s.must("olena", put_phone("anna", odesa()));
+    s.apply_ok("olena", put_phone("anna", odesa()));
     let delete = SiteCommand::Delete { site: site("odesa"), expected: None };
     assert_eq!(s.refused("olena", delete).code(), "in-use");
 }
@@ -217,7 +217,7 @@ fn phone_requires_existing_site_and_agent() {
 
 #[test]
 fn unanswered_phone_counts_as_rona() {
-    let mut s = by_phone_alone();
+    let mut s = phone_only_scene();
     s.call("c1", "billing", "kyiv");
     let place = s.contact("c1").place();
     let token = s.token("c1");
@@ -228,17 +228,17 @@ fn unanswered_phone_counts_as_rona() {
     let today = s.centre.queue(&queue("billing")).unwrap().metrics.today;
     assert_eq!(today.rona, 1);
     let (contact, why) = (contact("c1"), BridgeFailure::AgentNoAnswer);
-    s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
+    s.apply_ok("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
 }
 
 #[test]
 fn phone_rings_for_next_caller_with_ring_again() {
-    let mut s = by_phone_alone();
+    let mut s = phone_only_scene();
     let (cool_down, wrap_up) = (seconds(60), seconds(0));
     let config = QueueConfig { cool_down, wrap_up, ..queue_config("billing") };
     let mut queue = WholeQueue::from(config);
     queue.options.ring_again = true;
-    s.must("olena", Put::new(queue));
+    s.apply_ok("olena", Put::new(queue));
     s.call("c1", "billing", "kyiv");
     let place = s.contact("c1").place();
     fail(&mut s, "c1", BridgeFailure::AgentNoAnswer);
@@ -246,25 +246,25 @@ fn phone_rings_for_next_caller_with_ring_again() {
     assert_eq!((s.state("c1"), s.contact("c1").place()), ("queued", place));
     s.call("c2", "billing", "kyiv");
     assert_eq!((s.state("c1"), s.state("c2")), ("queued", "offered"), "c1 is in cooldown");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!(*s.presence("anna"), Presence::Ready);
     assert_eq!(s.offer_ends("c2"), [OfferEnd::Rona]);
-    s.pass(seconds(40));
+    s.advance(seconds(40));
     assert_eq!(s.state("c1"), "offered");
 }
 
 #[test]
 fn off_or_unreachable_phone_gets_no_more_callers() {
-    let mut s = by_phone_alone();
+    let mut s = phone_only_scene();
     s.call("c1", "billing", "kyiv");
     fail(&mut s, "c1", BridgeFailure::AgentPhoneOff);
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::PhoneOff));
     s.hang_up("c1", "kyiv");
-    s.ready("anna");
+    s.set_ready("anna");
     s.call("c2", "billing", "lviv");
     let (id, why) = (contact("c2"), BridgeFailure::AgentSiteUnreachable);
     let report = ContactCommand::BridgeFailedBecause { contact: id, token: s.token("c2"), why };
-    s.must("edge-lviv", report);
+    s.apply_ok("edge-lviv", report);
     assert_eq!((s.state("c2"), s.presence("anna")), ("queued", &Presence::Ready));
     s.call("c3", "billing", "kyiv");
     assert_eq!(s.state("c3"), "offered", "the agent is reachable from that site");
@@ -272,26 +272,26 @@ fn off_or_unreachable_phone_gets_no_more_callers() {
 
 #[test]
 fn unreachable_remote_phone_does_not_block_agents_site() {
-    let mut s = by_phone_alone();
-    s.staff("borys", "kyiv", &[("billing", 2)]);
+    let mut s = phone_only_scene();
+    s.add_ready_agent("borys", "kyiv", &[("billing", 2)]);
     // Anna's home site is down: her desktop continues through Kyiv, but her phone does not.
-    s.must("olena", put_phone("anna", Some(phone("201", "lviv"))));
+    s.apply_ok("olena", put_phone("anna", Some(phone("201", "lviv"))));
     s.call("c1", "billing", "dnipro");
     let (id, why) = (contact("c1"), BridgeFailure::AgentSiteUnreachable);
     let report = ContactCommand::BridgeFailedBecause { contact: id, token: s.token("c1"), why };
-    s.must("edge-dnipro", report);
+    s.apply_ok("edge-dnipro", report);
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::PhoneOff));
     assert_eq!(s.state("c1"), "offered", "offered to Borys because Kyiv is reachable");
 }
 
 #[test]
 fn undialled_callback_uses_no_attempt() {
-    let mut s = by_phone_alone();
+    let mut s = phone_only_scene();
     s.not_ready("anna", "lunch");
     s.call("c1", "billing", "kyiv");
-    ask_for_callback(&mut s, "c1");
-    s.ready("anna");
-    s.bridge_fails("c1");
+    request_callback(&mut s, "c1");
+    s.set_ready("anna");
+    s.fail_bridge("c1");
     assert_eq!(s.contact("c1").callback().attempts, 0);
     assert_eq!(s.offer_ends("c1"), [OfferEnd::BridgeFailed]);
 }
@@ -310,12 +310,12 @@ fn desktop_offer_cannot_fail_before_acceptance() {
 #[test]
 fn agent_on_other_call_gets_no_offers() {
     let mut s = scene();
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "queued");
-    s.must("desk", in_use("anna", true));
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", false));
     assert_eq!(s.state("c1"), "offered");
 }
 
@@ -324,15 +324,15 @@ fn offer_failing_on_busy_phone_does_not_penalise_agent() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     fail(&mut s, "c1", BridgeFailure::AgentNoAnswer);
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", false));
     assert_eq!(s.state("c1"), "offered");
     // For a phone-only agent, a busy phone declines the offer.
-    let mut s = by_phone_alone();
+    let mut s = phone_only_scene();
     s.call("c1", "billing", "kyiv");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     s.decline("c1");
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::BridgeFailed]);
@@ -343,14 +343,14 @@ fn other_call_state_is_deferred_while_agent_is_busy() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     assert_eq!(*s.presence("anna"), Presence::Ready);
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", false));
     s.call("c2", "billing", "kyiv");
     s.complete("c1");
     assert_eq!(s.state("c2"), "offered");
     s.connect("c2");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     s.complete("c2");
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
 }
@@ -360,26 +360,26 @@ fn end_of_other_call_keeps_other_not_ready_reasons() {
     let mut s = scene();
     s.not_ready("anna", "lunch");
     for is_in_use in [true, false] {
-        s.must("desk", in_use("anna", is_in_use));
+        s.apply_ok("desk", in_use("anna", is_in_use));
         assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::Said(label("lunch"))));
     }
-    s.ready("anna");
-    s.must("desk", in_use("anna", true));
+    s.set_ready("anna");
+    s.apply_ok("desk", in_use("anna", true));
     s.not_ready("anna", "lunch");
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", false));
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::Said(label("lunch"))));
 }
 
 #[test]
 fn other_call_can_end_while_session_is_lost() {
     let mut s = scene();
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     s.lose_session("anna");
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", false));
     s.log_in("anna", "kyiv");
     assert_eq!(*s.presence("anna"), Presence::Ready);
     s.lose_session("anna");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     s.log_in("anna", "kyiv");
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
 }
@@ -389,11 +389,11 @@ fn transfer_waits_for_colleague_on_other_call() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.staff("borys", "kyiv", &[("billing", 1)]);
-    s.must("desk", in_use("borys", true));
+    s.add_ready_agent("borys", "kyiv", &[("billing", 1)]);
+    s.apply_ok("desk", in_use("borys", true));
     s.transfer("c1", to_agent("borys"));
     assert_eq!(s.state("c1"), "queued", "Anna is available");
-    s.must("desk", in_use("borys", false));
+    s.apply_ok("desk", in_use("borys", false));
     assert_eq!(s.with("c1").as_deref(), Some("borys"));
 }
 
@@ -402,7 +402,7 @@ fn on_another_call() -> Scene {
     let mut s = scene();
     s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));
     s.attach("edge-kyiv", "kyiv");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     s
 }
 
@@ -411,39 +411,39 @@ fn agent_cannot_become_ready_during_other_call() {
     let other_call = Presence::NotReady(NotReadyReason::OtherCall);
     let mut s = on_another_call();
     s.call("c1", "billing", "kyiv");
-    s.ready("anna");
+    s.set_ready("anna");
     s.not_ready("anna", "lunch");
-    s.ready("anna");
+    s.set_ready("anna");
     assert_eq!((s.presence("anna"), s.state("c1")), (&other_call, "queued"));
     // The call continues across a logout and login.
     s.log_out("anna");
     s.log_in("anna", "kyiv");
-    s.ready("anna");
+    s.set_ready("anna");
     assert_eq!((s.presence("anna"), s.state("c1")), (&other_call, "queued"));
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", false));
     assert_eq!((s.presence("anna"), s.state("c1")), (&Presence::Ready, "offered"));
 }
 
 #[test]
 fn other_call_started_before_login_counts() {
     let mut s = on_another_call();
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", false));
     s.log_out("anna");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     s.log_in("anna", "kyiv");
-    s.ready("anna");
+    s.set_ready("anna");
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
 }
 
 #[test]
 fn busy_agent_requesting_ready_enters_other_call_when_free() {
     let mut s = on_another_call();
-    s.must("desk", in_use("anna", false));
+    s.apply_ok("desk", in_use("anna", false));
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.must("desk", in_use("anna", true));
+    s.apply_ok("desk", in_use("anna", true));
     s.not_ready("anna", "lunch");
-    s.ready("anna");
+    s.set_ready("anna");
     s.complete("c1");
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::OtherCall));
 }
@@ -452,23 +452,23 @@ fn busy_agent_requesting_ready_enters_other_call_when_free() {
 fn agent_at_other_phone_or_without_connector_can_become_ready() {
     let mut s = on_another_call();
     let elsewhere = use_phone(&s, "anna", Some(phone("7", "kyiv")), false);
-    s.must("anna", elsewhere);
-    s.ready("anna");
+    s.apply_ok("anna", elsewhere);
+    s.set_ready("anna");
     assert_eq!(*s.presence("anna"), Presence::Ready);
     let mut s = on_another_call();
     s.detach("edge-kyiv", "kyiv");
-    s.ready("anna");
+    s.set_ready("anna");
     assert_eq!(*s.presence("anna"), Presence::Ready);
 }
 
 // -- Supervisors ----------------------------------------------------------------------------------
 
 #[test]
-fn a_supervisor_listens_to_a_conversation_and_says_why() {
+fn supervisor_monitors_with_reason() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
     let listen = |reason: Option<&str>| {
-        let (contact, phone, how) = (contact("c1"), phone("7001", "lviv"), Overhearing::Whisper);
+        let (contact, phone, how) = (contact("c1"), phone("7001", "lviv"), MonitorMode::Whisper);
         let command = ContactCommand::Overhear { contact, phone, how };
         let reason = reason.map(label);
         Submission { reason, ..Submission::new(principal("olena"), command.into()) }
@@ -482,12 +482,12 @@ fn a_supervisor_listens_to_a_conversation_and_says_why() {
     s.hold("c1");
     s.submit(listen(Some("training"))).unwrap();
     s.retrieve("c1");
-    let told = ContactEvent::Overheard {
+    let event = ContactEvent::Overheard {
         principal: principal("olena"),
         phone: phone("7001", "lviv"),
-        how: Overhearing::Whisper,
+        how: MonitorMode::Whisper,
     };
-    assert_eq!(s.history("c1").iter().filter(|what| ***what == told).count(), 2);
+    assert_eq!(s.history("c1").iter().filter(|what| ***what == event).count(), 2);
     let audited = s.audit().pop().unwrap();
     assert_eq!((&audited.reason, &audited.inverse), (&Some(label("training")), &None));
 }

@@ -11,7 +11,7 @@ use std::{env, fs, io};
 use acd::command::Enqueue;
 use acd::config::{AgentConfig, QueueConfig, ServiceTarget, SkillLevel};
 use acd::record::Record;
-use acd::report::{Report, Row, Scale, Subject};
+use acd::report::{Report, ReportSpec, Row, Subject};
 use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
@@ -19,7 +19,7 @@ use crate::scene::*;
 const TARGET_S: u64 = 20;
 const HALF_HOUR_S: u64 = 1_800;
 /// A skill that no agent has, required by calls that were abandoned in the data.
-const NOBODY: &str = "nobody";
+const UNSTAFFED_SKILL: &str = "nobody";
 
 /// A call that reached a queue. All times are in seconds, relative to the start of its day.
 struct Call {
@@ -102,10 +102,10 @@ fn agents(calls: &[Call]) -> Vec<Option<String>> {
 
 /// Replays one day and returns its interval statistics and start time.
 fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
-    enum Step {
-        Arrives,
-        IsAnswered,
-        Ends,
+    enum ReplayStep {
+        Arrival,
+        Answer,
+        End,
     }
 
     let mut s = Scene::new();
@@ -118,7 +118,7 @@ fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
     }
     let queues: Vec<_> = queues.into_iter().collect();
     let agents = agents(calls);
-    s.put_skill(NOBODY);
+    s.put_skill(UNSTAFFED_SKILL);
     let mut hired: Vec<_> = agents.iter().flatten().collect();
     hired.sort();
     hired.dedup();
@@ -126,34 +126,34 @@ fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
         // Give each agent a unique skill, so that no other agent gets their calls.
         s.put_skill(id);
         let skills = vec![(skill(id), SkillLevel::new(1).unwrap())];
-        s.hire(AgentConfig { skills, ..roster_entry(id, "kyiv", &queues) });
+        s.add_ready_agent_with(AgentConfig { skills, ..roster_entry(id, "kyiv", &queues) });
         s.not_ready(id, "another call");
     }
     let mut steps = Vec::new();
     for (at, call) in calls.iter().enumerate() {
-        steps.push((call.arrived, 0, at, Step::Arrives));
+        steps.push((call.arrived, 0, at, ReplayStep::Arrival));
         if call.served.is_some() {
-            steps.push((call.waited_until(), 1, at, Step::IsAnswered));
+            steps.push((call.waited_until(), 1, at, ReplayStep::Answer));
         }
-        steps.push((call.ended(), 2, at, Step::Ends));
+        steps.push((call.ended(), 2, at, ReplayStep::End));
     }
     steps.sort_by_key(|(time, order, at, _)| (*time, *order, *at));
     let day = Millis::days(1).0;
     let midnight = LogTime((s.now / day + 1) * day);
     for (time, _, at, step) in steps {
         let now = midnight.plus(seconds(time));
-        s.pass(now.since(LogTime(s.now)));
+        s.advance(now.since(LogTime(s.now)));
         let (id, agent) = (format!("call-{at}"), agents[at].as_deref());
         match step {
-            Step::Arrives => {
-                let requirements = requires(&[(agent.unwrap_or(NOBODY), 1)]);
+            ReplayStep::Arrival => {
+                let requirements = requires(&[(agent.unwrap_or(UNSTAFFED_SKILL), 1)]);
                 s.enqueue(Enqueue { requirements, ..call(&id, &calls[at].queue) }, "kyiv");
             }
-            Step::IsAnswered => {
-                s.ready(agent.unwrap());
+            ReplayStep::Answer => {
+                s.set_ready(agent.unwrap());
                 s.connect(&id);
             }
-            Step::Ends => {
+            ReplayStep::End => {
                 s.hang_up(&id, "kyiv");
                 if let Some(agent) = agent {
                     s.not_ready(agent, "another call");
@@ -161,9 +161,9 @@ fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
             }
         }
     }
-    let is_tally = |record: &&Record| matches!(record, Record::Tally(_));
-    let mut tallies: Vec<_> = s.records.iter().filter(is_tally).cloned().collect();
-    tallies.push(Record::Tally(Box::new((**s.centre.tally()).clone())));
+    let is_stats = |record: &&Record| matches!(record, Record::Tally(_));
+    let mut tallies: Vec<_> = s.records.iter().filter(is_stats).cloned().collect();
+    tallies.push(Record::Tally(Box::new((**s.centre.interval_stats()).clone())));
     (tallies, midnight)
 }
 
@@ -173,9 +173,9 @@ fn report(
     from: LogTime,
     every: Option<Millis>,
 ) -> Vec<(u64, String, Row)> {
-    let scale = Scale { every, ..Scale::default() };
+    let scale = ReportSpec { every, ..ReportSpec::default() };
     let mut report = Report::new(subject, from..from.plus(Millis::days(2)), scale);
-    tallies.iter().for_each(|tally| report.add(tally));
+    tallies.iter().for_each(|stats| report.add(stats));
     let rows = report.into_rows().into_iter();
     rows.map(|((at, id), row)| (at.since(from).0 / 1_000, id, row)).collect()
 }
@@ -219,7 +219,7 @@ fn reports_match_real_call_data() {
             }
         }
         let queues = report(&tallies, Subject::Queue, midnight, Some(seconds(HALF_HOUR_S)));
-        let told = queues.iter().map(|(from, id, row)| {
+        let reported = queues.iter().map(|(from, id, row)| {
             let is = &row.contacts;
             let counts = [is.offered, is.answered, is.answered_in_target, is.abandoned];
             let [offered, answered, in_target, abandoned] = counts.map(u64::from);
@@ -228,7 +228,7 @@ fn reports_match_real_call_data() {
             let figures = [offered, answered, in_target, abandoned, waited, longest, talked];
             ((*from, id.as_str()), figures)
         });
-        assert_eq!(told.collect::<BTreeMap<_, _>>(), expected, "{date}");
+        assert_eq!(reported.collect::<BTreeMap<_, _>>(), expected, "{date}");
 
         let mut expected = BTreeMap::<&str, (u64, u64)>::new();
         for (server, served) in calls.iter().filter_map(|call| call.served.as_ref()) {
@@ -236,13 +236,13 @@ fn reports_match_real_call_data() {
             *sum = (sum.0 + 1, sum.1 + served);
         }
         let agents = report(&tallies, Subject::Agent, midnight, None);
-        let mut told = BTreeMap::<&str, (u64, u64)>::new();
+        let mut reported = BTreeMap::<&str, (u64, u64)>::new();
         for (_, id, row) in agents.iter().filter(|(_, _, row)| row.contacts.answered > 0) {
-            let sum = told.entry(id.split_once('.').unwrap().0).or_default();
+            let sum = reported.entry(id.split_once('.').unwrap().0).or_default();
             let is = &row.contacts;
             *sum = (sum.0 + u64::from(is.answered), sum.1 + is.talk_ms / 1_000);
             assert_eq!(row.time.handling.0, is.talk_ms, "{date}: {id} had one call at a time");
         }
-        assert_eq!(told, expected, "{date}");
+        assert_eq!(reported, expected, "{date}");
     }
 }

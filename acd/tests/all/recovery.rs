@@ -16,10 +16,10 @@ use acd::{Centre, FIRST_EPOCH};
 use crate::scene::*;
 
 fn recovered(epoch: u64, node: u64, at: &str) -> ClusterCommand {
-    recovered_by(epoch, node, at, false)
+    recovered_with_ca(epoch, node, at, false)
 }
 
-fn recovered_by(epoch: u64, node: u64, at: &str, new_authority: bool) -> ClusterCommand {
+fn recovered_with_ca(epoch: u64, node: u64, at: &str, new_authority: bool) -> ClusterCommand {
     ClusterCommand::Recovered {
         epoch,
         node: NodeId(node),
@@ -44,7 +44,7 @@ fn redeem(hash: u128) -> SiteCommand {
 fn busy() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
     s.attach("edge-kyiv", "kyiv");
     s
 }
@@ -52,9 +52,9 @@ fn busy() -> Scene {
 #[test]
 fn recovery_keeps_one_node_and_skips_node_ids() {
     let mut s = Scene::new();
-    s.must("olena", token(1, "lviv"));
+    s.apply_ok("olena", token(1, "lviv"));
     let before = s.centre.members_revision();
-    s.must("node-1", recovered(7, 1, "kyiv"));
+    s.apply_ok("node-1", recovered(7, 1, "kyiv"));
     let members: Vec<_> = s.centre.members().map(|(node, site)| (node.id.0, site)).collect();
     assert_eq!(members, [(1, &site("kyiv"))]);
     let node = s.centre.node(NodeId(1)).unwrap();
@@ -68,8 +68,8 @@ fn recovery_keeps_one_node_and_skips_node_ids() {
     // The open token is revoked, and a new token yields a node id that was never used.
     assert!(matches!(s.centre.tokens().next().unwrap().end, Some(TokenEnd::Revoked { .. })));
     assert_eq!(s.refused("node-1", redeem(1)), Rejection::TokenRevoked);
-    s.must("olena", token(2, "lviv"));
-    assert_eq!(s.must("node-1", redeem(2)), Reply::NodeAdded { node: NodeId(1_004) });
+    s.apply_ok("olena", token(2, "lviv"));
+    assert_eq!(s.apply_ok("node-1", redeem(2)), Reply::NodeAdded { node: NodeId(1_004) });
     assert_eq!(s.refused("node-2", ClusterCommand::Tick).code(), "not-permitted");
 }
 
@@ -81,7 +81,7 @@ fn recovery_disconnects_clients_and_keeps_queue_positions() {
     s.call("c2", "billing", "kyiv");
     s.connect("c1");
     let arrival = s.contact("c2").place();
-    s.must("node-1", recovered(7, 1, "kyiv"));
+    s.apply_ok("node-1", recovered(7, 1, "kyiv"));
     assert!(matches!(s.presence("anna"), acd::agent::Presence::Unreachable { .. }));
     assert_eq!(s.state("c1"), "connected", "the talk path may be up");
     assert_eq!(s.state("c2"), "stranded", "the contact's ingress has no stream to any node");
@@ -94,11 +94,11 @@ fn restored_cluster_starts_with_new_node() {
     let mut s = Scene::new();
     let node = s.centre.node_to_begin_with();
     assert_eq!(node, NodeId(1_004));
-    s.must("node-1004", recovered(7, 1_004, "odesa"));
+    s.apply_ok("node-1004", recovered(7, 1_004, "odesa"));
     let members: Vec<_> = s.centre.members().map(|(node, site)| (node.id.0, site)).collect();
     assert_eq!(members, [(1_004, &site("odesa"))]);
     assert_eq!((s.centre.last_node(), s.site_state("odesa")), (1_004, "active"));
-    s.must("node-1004", ClusterCommand::Tick);
+    s.apply_ok("node-1004", ClusterCommand::Tick);
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn only_recovering_node_can_submit_recovery() {
         assert_eq!(s.refused(who, recovered(7, node, "kyiv")).code(), "not-permitted", "{who}");
     }
     assert_eq!(s.refused("node-1", recovered(7, 9, "kyiv")).code(), "unknown");
-    let late = s.entry(vec![
+    let late = s.apply_entry(vec![
         acd::command::Submission::new(principal("node-1"), ClusterCommand::Tick.into()),
         acd::command::Submission::new(principal("node-1"), recovered(7, 1, "kyiv").into()),
     ]);
@@ -120,16 +120,19 @@ fn only_recovering_node_can_submit_recovery() {
 #[test]
 fn recovery_is_audited_and_changes_epoch_and_hash() {
     let (mut s, mut other) = (Scene::new(), Scene::new());
-    s.must("node-1", recovered(7, 1, "kyiv"));
-    other.must("node-1", recovered(8, 1, "kyiv"));
+    s.apply_ok("node-1", recovered(7, 1, "kyiv"));
+    other.apply_ok("node-1", recovered(8, 1, "kyiv"));
     assert_eq!((s.centre.epoch(), other.centre.epoch()), (7, 8));
     assert_ne!(s.centre.state_hash(), other.centre.state_hash());
     let audit = s.audit();
-    let act = audit.last().unwrap();
-    assert_eq!((act.principal.as_str(), &act.refused, &act.inverse), ("node-1", &None, &None));
+    let entry = audit.last().unwrap();
+    assert_eq!(
+        (entry.principal.as_str(), &entry.refused, &entry.inverse),
+        ("node-1", &None, &None)
+    );
     // Repeating the command changes nothing.
     let hash = s.state_hash();
-    s.must("node-1", recovered(7, 1, "kyiv"));
+    s.apply_ok("node-1", recovered(7, 1, "kyiv"));
     assert_eq!(s.state_hash(), hash);
 }
 
@@ -137,7 +140,7 @@ fn recovery_is_audited_and_changes_epoch_and_hash() {
 fn snapshot_preserves_epoch() {
     let mut s = Scene::new();
     s.centre.leave_out_numbers();
-    s.must("node-1", recovered(7, 1, "kyiv"));
+    s.apply_ok("node-1", recovered(7, 1, "kyiv"));
     let mut bytes = Vec::new();
     s.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
     let restored = Centre::restore(&bytes).unwrap();
@@ -150,18 +153,21 @@ fn downtime_after_recovery_counts_as_gap() {
     let mut s = busy();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.must("node-1", recovered(7, 1, "kyiv"));
+    s.apply_ok("node-1", recovered(7, 1, "kyiv"));
     s.events.clear();
     // The node starts two days later. As leader it begins a term and records the downtime as a gap.
     s.now += Millis::days(2).0;
-    s.must("node-1", ClusterCommand::TermStarted { leader: NodeId(1), gap: Millis::days(2) });
+    s.apply_ok("node-1", ClusterCommand::TermStarted { leader: NodeId(1), gap: Millis::days(2) });
     assert!(matches!(s.presence("anna"), acd::agent::Presence::Unreachable { .. }));
     assert_eq!(s.state("c1"), "connected", "the call was not ended by a timeout");
     let lost = |event: &Event| matches!(event, Event::NodeLost { .. });
     assert!(!s.events.iter().any(lost));
     // Clients that reconnect can continue.
     s.log_in("anna", "kyiv");
-    s.must("node-1", ContactCommand::Attach { ingress: principal("edge-kyiv"), node: NodeId(1) });
+    s.apply_ok(
+        "node-1",
+        ContactCommand::Attach { ingress: principal("edge-kyiv"), node: NodeId(1) },
+    );
 }
 
 #[test]
@@ -169,18 +175,18 @@ fn new_ca_invalidates_previously_listed_certificates() {
     for new_authority in [false, true] {
         let mut s = Scene::new();
         let (serial, expires) = (5, LogTime(s.centre.now().0 + 86_400_000));
-        let holder = principal("olena");
+        let subject = principal("olena");
         let issue = IdentityCommand::Issue {
-            principal: holder.clone(),
+            principal: subject.clone(),
             serial,
             expires,
             instead: true,
             expected: None,
         };
-        s.must("olena", issue);
-        assert!(!s.centre.admits(&holder, 6));
-        s.must("node-1", recovered_by(7, 1, "kyiv", new_authority));
-        assert_eq!(s.centre.admits(&holder, 6), new_authority);
+        s.apply_ok("olena", issue);
+        assert!(!s.centre.admits(&subject, 6));
+        s.apply_ok("node-1", recovered_with_ca(7, 1, "kyiv", new_authority));
+        assert_eq!(s.centre.admits(&subject, 6), new_authority);
     }
 }
 
@@ -188,16 +194,16 @@ fn new_ca_invalidates_previously_listed_certificates() {
 fn recovery_ends_running_drill() {
     // Recover during the simulated failure of the surviving site and of another site, and after the
     // failure while the drill is still open.
-    for (city, passed, is_aborted) in [("kyiv", 1, true), ("lviv", 1, true), ("kyiv", 30, false)] {
+    for (site, passed, is_aborted) in [("kyiv", 1, true), ("lviv", 1, true), ("kyiv", 30, false)] {
         let mut s = busy();
-        s.staff("boris", "kyiv", &[("billing", 1)]);
-        let plan = DrillPlan { overload: true, ..drill_of(city) };
-        s.must("olena", DrillCommand::Start { plan, expected: None });
-        s.pass(seconds(passed));
+        s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
+        let plan = DrillPlan { overload: true, ..drill_of(site) };
+        s.apply_ok("olena", DrillCommand::Start { plan, expected: None });
+        s.advance(seconds(passed));
         s.events.clear();
-        s.must("node-1", recovered(7, 1, "kyiv"));
+        s.apply_ok("node-1", recovered(7, 1, "kyiv"));
         let drill = s.centre.drills().last().unwrap();
-        assert_eq!(drill.ended, Some(LogTime(s.now)), "{city}");
+        assert_eq!(drill.ended, Some(LogTime(s.now)), "{site}");
         assert!(s.centre.running_drill().is_none());
         let by = drill.aborted.as_ref().map(|aborted| (aborted.by.as_str(), aborted.why.as_str()));
         assert_eq!(by, is_aborted.then_some(("node-1", "the cluster began anew")));
@@ -206,8 +212,8 @@ fn recovery_ends_running_drill() {
         assert!(s.events.iter().any(|event| matches!(event, Event::DrillEnded { .. })));
         s.centre.check_invariants().unwrap();
         // Nodes can join and leave again.
-        s.must("olena", token(2, "lviv"));
-        s.must("node-1", redeem(2));
+        s.apply_ok("olena", token(2, "lviv"));
+        s.apply_ok("node-1", redeem(2));
     }
 }
 
@@ -235,7 +241,7 @@ fn recovery_removes_omitted_contacts_in_any_stage() {
         s.centre.leave_out(|live| live.id.as_str() != "c3");
         s.centre.check_invariants().unwrap();
         assert_eq!((s.centre.counts().0, s.state("c3")), (1, "offered"));
-        s.must("node-1", recovered(7, 1, "kyiv"));
+        s.apply_ok("node-1", recovered(7, 1, "kyiv"));
         assert!(s.records.iter().all(|record| !matches!(record, acd::record::Record::Contact(_))));
     }
 }
@@ -247,8 +253,8 @@ fn offer_tokens_are_not_reused_after_recovery() {
     let known = s.token("c1").0;
     s.centre.leave_out_numbers();
     s.centre.check_invariants().unwrap();
-    s.must("node-1", recovered(7, 1, "kyiv"));
-    s.staff("borys", "kyiv", &[("billing", 1)]);
+    s.apply_ok("node-1", recovered(7, 1, "kyiv"));
+    s.add_ready_agent("borys", "kyiv", &[("billing", 1)]);
     s.attach("edge-kyiv", "kyiv");
     s.call("c2", "billing", "kyiv");
     assert!(s.token("c2").0 > known + NUMBERS_LEFT_OUT);

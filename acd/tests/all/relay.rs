@@ -17,7 +17,7 @@ fn anna_in_kyiv(mut s: Scene) -> Scene {
 
 fn make_dnipro_a_witness(s: &mut Scene) {
     let (node, role) = (Scene::node_of("dnipro"), NodeRole::Witness);
-    s.must("olena", SiteCommand::SetNodeRole { node, role, fewer: false, expected: None });
+    s.apply_ok("olena", SiteCommand::SetNodeRole { node, role, fewer: false, expected: None });
 }
 
 fn session_site(s: &Scene) -> &SiteId {
@@ -46,7 +46,7 @@ fn relayed_agent_is_offered_only_contacts_of_the_lost_site() {
         s.call("local", "billing", "kyiv");
 
         s.log_in("anna", "dnipro");
-        s.ready("anna");
+        s.set_ready("anna");
         assert_eq!(*session_site(&s), site("kyiv"));
         s.connect("local");
         assert_eq!(s.with("local").as_deref(), Some("anna"));
@@ -56,7 +56,7 @@ fn relayed_agent_is_offered_only_contacts_of_the_lost_site() {
         assert_eq!(s.state("remote"), "queued");
 
         s.caught_up("kyiv");
-        s.must("olena", SiteCommand::Return { site: site("kyiv"), expected: None });
+        s.apply_ok("olena", SiteCommand::Return { site: site("kyiv"), expected: None });
         assert_eq!(s.with("remote").as_deref(), Some("anna"));
     }
 }
@@ -78,7 +78,7 @@ fn witness_relays_only_for_a_lost_undrained_site_at_level_5() {
     };
     let failures: [fn(&mut Scene); 3] = [|s| s.lose("kyiv"), |s| s.suspect("kyiv"), drained];
     for (level, fail) in [4, 5, 5].into_iter().zip(failures) {
-        let mut s = anna_in_kyiv(Scene::of_rules(level));
+        let mut s = anna_in_kyiv(Scene::at_level(level));
         make_dnipro_a_witness(&mut s);
         fail(&mut s);
         s.attach("edge-kyiv", "lviv");

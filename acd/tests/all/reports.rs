@@ -1,6 +1,6 @@
 //! Reports computed from the records alone match the dashboard counters.
 
-mod calls_of_agents;
+mod outbound_calls;
 
 use std::collections::BTreeMap;
 
@@ -12,14 +12,14 @@ use acd::limits;
 use acd::metrics::interval_start;
 use acd::record::{AgentRecord, AgentState, Record};
 use acd::report::{
-    AgentTime, Counter, Number, RepeatCounters, Repeats, Report, Row, Scale, Subject, Sums, Tally,
-    Visit,
+    AgentTime, Counter, IntervalStats, QueueVisit, RepeatCounters, Repeats, Report, ReportFigure,
+    ReportSpec, Row, Subject, Sums,
 };
 use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::{ask_for_callback, fail};
+use crate::callbacks::{fail, request_callback};
 use crate::scene::*;
 
 /// Simulates a few hours of two queues at two sites, covering every kind of outcome. No contact is
@@ -31,38 +31,38 @@ fn busy_day() -> (Scene, Vec<Record>) {
         let (wrap_up, cool_down) = (seconds(30), seconds(0));
         s.put_queue(QueueConfig { channels, wrap_up, cool_down, ..queue_config(id) });
     }
-    s.staff("anna", "kyiv", &[("billing", 1), ("sales", 2)]);
-    s.staff("borys", "lviv", &[("sales", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1), ("sales", 2)]);
+    s.add_ready_agent("borys", "lviv", &[("sales", 1)]);
     let mut contacts = Vec::new();
     for round in 0..4_u64 {
         let id = |n: u64| format!("c{round}-{n}");
         contacts.extend((0..6).map(id));
         // Answered after a wait, briefly held, ended by the customer, then wrapped up.
         s.call(&id(0), "billing", "lviv");
-        s.pass(seconds(3 + 5 * round));
+        s.advance(seconds(3 + 5 * round));
         s.connect(&id(0));
-        s.pass(seconds(40));
+        s.advance(seconds(40));
         s.hold(&id(0));
-        s.pass(seconds(11));
+        s.advance(seconds(11));
         s.retrieve(&id(0));
-        s.pass(seconds(5));
+        s.advance(seconds(5));
         s.hang_up(&id(0), "lviv");
-        s.pass(seconds(7));
+        s.advance(seconds(7));
         s.complete(&id(0));
         // Declined, transferred from hold to the other queue, and ended by the agent there.
         s.call(&id(1), "billing", "kyiv");
         s.decline(&id(1));
         s.connect(&id(1));
-        s.pass(seconds(20));
+        s.advance(seconds(20));
         s.hold(&id(1));
-        s.pass(seconds(2));
+        s.advance(seconds(2));
         s.transfer(&id(1), to_queue("sales"));
-        s.pass(seconds(10));
-        s.complete_passed_on("anna", &id(1));
+        s.advance(seconds(10));
+        s.complete_transferred("anna", &id(1));
         s.connect(&id(1));
-        s.pass(seconds(60));
+        s.advance(seconds(60));
         s.end(&id(1));
-        s.pass(seconds(30));
+        s.advance(seconds(30));
         // No agent is ready: one caller abandons immediately, one after a while, and one requests a
         // callback.
         s.not_ready("anna", "lunch");
@@ -70,23 +70,23 @@ fn busy_day() -> (Scene, Vec<Record>) {
         s.call(&id(2), "sales", "kyiv");
         s.call(&id(3), "sales", "kyiv");
         s.call(&id(4), "billing", "kyiv");
-        s.pass(seconds(2));
+        s.advance(seconds(2));
         s.hang_up(&id(2), "kyiv");
-        s.pass(seconds(600));
+        s.advance(seconds(600));
         s.hang_up(&id(3), "kyiv");
-        ask_for_callback(&mut s, &id(4));
-        s.pass(seconds(300));
-        s.ready("anna");
+        request_callback(&mut s, &id(4));
+        s.advance(seconds(300));
+        s.set_ready("anna");
         s.connect(&id(4));
-        s.pass(seconds(15));
+        s.advance(seconds(15));
         s.complete(&id(4));
         // RONA: the agent who misses the offer gets no further offers.
         s.call(&id(5), "billing", "dnipro");
-        s.pass(seconds(20));
-        s.ready("anna");
+        s.advance(seconds(20));
+        s.set_ready("anna");
         s.connect(&id(5));
         s.complete(&id(5));
-        s.ready("borys");
+        s.set_ready("borys");
     }
     s.log_out("anna");
     s.log_out("borys");
@@ -103,16 +103,16 @@ fn busy_day() -> (Scene, Vec<Record>) {
 pub fn report(s: &Scene, records: &[Record], subject: Subject, every: Option<Millis>) -> Report {
     let targets = s.centre.tables().queues().map(|q| (q.id().clone(), q.config.target)).collect();
     let settings = s.centre.settings().clone();
-    let scale = Scale { every, settings, targets, ..Scale::default() };
+    let scale = ReportSpec { every, settings, targets, ..ReportSpec::default() };
     let mut report = Report::new(subject, LogTime(0)..LogTime(u64::MAX), scale);
     records.iter().for_each(|record| report.add(record));
     report
 }
 
 /// Returns the interval statistics accumulated so far, including the current interval.
-pub fn tallies(s: &Scene) -> Vec<Record> {
+pub fn stats_records(s: &Scene) -> Vec<Record> {
     let written = s.records.iter().filter(|record| matches!(record, Record::Tally(_))).cloned();
-    written.chain([Record::Tally(Box::new((**s.centre.tally()).clone()))]).collect()
+    written.chain([Record::Tally(Box::new((**s.centre.interval_stats()).clone()))]).collect()
 }
 
 /// Returns the rows of a single-interval report, keyed by id.
@@ -156,7 +156,7 @@ fn drill_down_lists_contacts_behind_each_counter() {
         for ((from, id), row) in report.rows() {
             for (at, counter) in COUNTERS.into_iter().enumerate() {
                 let queues = s.centre.tables().queues();
-                let number = Number {
+                let number = ReportFigure {
                     counter,
                     queue: (subject == Subject::Queue).then(|| queue(id)),
                     agent: (subject == Subject::Agent).then(|| agent(id)),
@@ -190,7 +190,7 @@ fn agent_report_shows_activity_and_ready_time() {
         let counted = s.centre.agent(&agent(id)).unwrap().metrics.today;
         let row = &agents[id];
         let is = &row.contacts;
-        let told = (is.answered, is.handled, is.transferred, is.declined, is.rona);
+        let actual = (is.answered, is.handled, is.transferred, is.declined, is.rona);
         let counts = (
             counted.answered,
             counted.handled,
@@ -198,7 +198,7 @@ fn agent_report_shows_activity_and_ready_time() {
             counted.declined,
             counted.rona,
         );
-        assert_eq!(told, counts, "{id}");
+        assert_eq!(actual, counts, "{id}");
         let spent = (is.talk_ms, is.hold_ms, is.wrap_up_ms);
         assert_eq!(spent, (counted.talk_ms, counted.hold_ms, counted.wrap_up_ms), "{id}");
         assert!(row.not_ready["lunch"] >= seconds(4 * 602), "{id}");
@@ -214,7 +214,7 @@ fn agent_report_shows_activity_and_ready_time() {
 #[test]
 fn interval_statistics_and_records_yield_same_reports() {
     let (s, records) = busy_day();
-    let tallies = tallies(&s);
+    let tallies = stats_records(&s);
     // One record per 15-minute interval, except for intervals in which nothing ended.
     assert!(tallies.len() > 5, "{}", tallies.len());
     for subject in [Subject::Queue, Subject::Agent, Subject::Site] {
@@ -237,14 +237,14 @@ fn interval_statistics_and_records_yield_same_reports() {
 fn abandon_while_ringing_counts_for_queue_not_agent() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     assert_eq!(s.state("c1"), "offered");
     s.hang_up("c1", "lviv");
     let target = ServiceTarget { percent: 80, within: seconds(5), short_abandon: seconds(0) };
-    let mut tally = Tally::default();
-    tally.add_contact(s.record("c1"), |_| target);
-    let rows = tally.rows.sorted().into_iter();
+    let mut stats = IntervalStats::default();
+    stats.add_contact(s.record("c1"), |_| target);
+    let rows = stats.rows.sorted().into_iter();
     let rows: Vec<_> = rows.map(|(key, sums)| (key.id.as_str(), sums.contacts.abandoned)).collect();
     assert_eq!(rows, [("billing", 1), ("lviv", 1)]);
 }
@@ -255,24 +255,24 @@ fn transferring_agent_keeps_full_wrap_up_after_customer_leaves() {
     for id in ["billing", "sales"] {
         s.put_queue(QueueConfig { wrap_up: seconds(60), ..queue_config(id) });
     }
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.staff("borys", "lviv", &[("sales", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("borys", "lviv", &[("sales", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     s.transfer("c1", to_queue("sales"));
     s.connect("c1");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.hang_up("c1", "kyiv");
     s.complete("c1");
     assert_eq!(s.state("c1"), "closed");
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     let counted = s.centre.agent(&agent("anna")).unwrap().metrics.today;
     assert_eq!(counted.wrap_up_ms, 60_000);
     for (subject, id) in
         [(Subject::Agent, "anna"), (Subject::Queue, "billing"), (Subject::Site, "kyiv")]
     {
-        let rows = by_id(&report(&s, &tallies(&s), subject, None));
+        let rows = by_id(&report(&s, &stats_records(&s), subject, None));
         let counted = (rows[id].contacts.handled, rows[id].contacts.wrap_up_ms);
         assert_eq!(counted, (1, 60_000), "{id}");
     }
@@ -285,15 +285,15 @@ fn double_transfer_uses_wrap_up_of_queue_that_has_one() {
         let (wrap_up, cool_down) = (seconds(wrap_up), seconds(0));
         s.put_queue(QueueConfig { wrap_up, cool_down, ..queue_config(id) });
     }
-    s.staff("anna", "kyiv", &[("billing", 1), ("sales", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1), ("sales", 1)]);
     s.call("c1", "billing", "kyiv");
     for next in ["sales", "billing"] {
         s.connect("c1");
-        s.pass(seconds(20));
+        s.advance(seconds(20));
         s.transfer("c1", to_queue(next));
     }
-    s.pass(seconds(5));
-    s.complete_passed_on("anna", "c1");
+    s.advance(seconds(5));
+    s.complete_transferred("anna", "c1");
     s.connect("c1");
     s.complete("c1");
     let records = [Record::Contact(Box::new(s.record("c1").clone()))];
@@ -309,23 +309,23 @@ fn double_transfer_uses_wrap_up_of_queue_that_has_one() {
 fn callback_counts_at_requesting_site() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { cool_down: seconds(0), ..queue_config("billing") });
-    for city in ["kyiv", "lviv"] {
-        let connector = format!("edge-{city}");
-        s.grant(&connector, &[Role::Ingress, Role::Gateway], Some(city));
-        s.attach(&connector, city);
+    for site in ["kyiv", "lviv"] {
+        let connector = format!("edge-{site}");
+        s.grant(&connector, &[Role::Ingress, Role::Gateway], Some(site));
+        s.attach(&connector, site);
     }
     s.call("c1", "billing", "kyiv");
-    ask_for_callback(&mut s, "c1");
-    s.staff("anna", "dnipro", &[("billing", 1)]);
+    request_callback(&mut s, "c1");
+    s.add_ready_agent("anna", "dnipro", &[("billing", 1)]);
     s.accept("c1");
     fail(&mut s, "c1", BridgeFailure::NoLine);
     assert_eq!(s.contact("c1").ingress.as_str(), "edge-lviv");
-    s.pass(limits::NO_LINE_FOR);
+    s.advance(limits::NO_LINE_FOR);
     s.connect("c1");
     s.complete("c1");
     let records = [Record::Contact(Box::new(s.record("c1").clone()))];
     let sites = by_id(&report(&s, &records, Subject::Site, None));
-    let callbacks = |city: &str| sites.get(city).map_or(0, |row| row.contacts.callbacks);
+    let callbacks = |site: &str| sites.get(site).map_or(0, |row| row.contacts.callbacks);
     assert_eq!((callbacks("kyiv"), callbacks("lviv")), (1, 0));
 }
 
@@ -335,22 +335,23 @@ fn activity_days_before_close_counts_in_its_own_interval() {
     for id in ["billing", "sales"] {
         s.put_queue(QueueConfig { channels: all_channels(), ..queue_config(id) });
     }
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.enqueue(other(Channel::Email, "mail", "billing"), "kyiv");
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.enqueue(on_channel(Channel::Email, "mail", "billing"), "kyiv");
     let first_quarter = interval_start(s.centre.now());
     s.connect_chat("mail");
     s.transfer("mail", to_queue("sales"));
-    s.pass(Millis::days(3));
+    s.advance(Millis::days(3));
     s.hang_up("mail", "kyiv");
-    s.pass(Millis::minutes(15));
+    s.advance(Millis::minutes(15));
     assert!(s.record("mail").is_late(s.centre.now()));
     let tallies = s.records.iter().filter_map(|record| match record {
-        Record::Tally(tally) if !tally.rows.is_empty() => Some(tally),
+        Record::Tally(stats) if !stats.rows.is_empty() => Some(stats),
         _ => None,
     });
-    let (late, others): (Vec<_>, Vec<_>) = tallies.partition(|tally| tally.is_late(s.centre.now()));
-    let is_first = |tally: &Tally| tally.rows.iter().all(|(key, _)| key.quarter == first_quarter);
-    assert!(late.iter().all(|tally| is_first(tally)));
+    let (late, others): (Vec<_>, Vec<_>) = tallies.partition(|stats| stats.is_late(s.centre.now()));
+    let is_first =
+        |stats: &IntervalStats| stats.rows.iter().all(|(key, _)| key.quarter == first_quarter);
+    assert!(late.iter().all(|stats| is_first(stats)));
     assert_eq!(
         (late.len(), others.len()),
         (2, 1),
@@ -361,7 +362,7 @@ fn activity_days_before_close_counts_in_its_own_interval() {
 #[test]
 fn reported_occupancy_matches_dashboard() {
     let (s, _) = busy_day();
-    let agents = by_id(&report(&s, &tallies(&s), Subject::Agent, None));
+    let agents = by_id(&report(&s, &stats_records(&s), Subject::Agent, None));
     for id in ["anna", "borys"] {
         let counted = s.centre.agent(&agent(id)).unwrap().metrics.today;
         let AgentTime { handling, available } = agents[id].time;
@@ -386,24 +387,24 @@ fn days_and_weeks_have_one_row_across_dst_change() {
         ended: tuesday,
         set_by: None,
     };
-    let hours = |scale: Scale| {
+    let hours = |scale: ReportSpec| {
         let settings = Settings { day_starts: vec![sunday, monday, tuesday], ..scale.settings };
-        let scale = Scale { settings, ..scale };
+        let scale = ReportSpec { settings, ..scale };
         let mut report = Report::new(Subject::Agent, sunday..tuesday, scale);
         report.add(&Record::Agent(Box::new(ready.clone())));
         let rows = report.into_rows().into_iter();
         rows.map(|((from, _), row)| (from, row.ready.0 / HOUR)).collect::<Vec<_>>()
     };
-    let every = |every| Scale { every: Some(every), ..Scale::default() };
+    let every = |every| ReportSpec { every: Some(every), ..ReportSpec::default() };
     assert_eq!(hours(every(Millis::days(1))), [(sunday, 25), (monday, 24)]);
     assert_eq!(hours(every(Millis::hours(1))).len(), 49);
     let after = |hours| sunday.plus(Millis::hours(hours));
     let halves = [(sunday, 12), (after(12), 13), (monday, 12), (after(37), 12)];
     assert_eq!(hours(every(Millis::hours(12))), halves);
     let weeks = vec![LogTime(sunday.0 - 6 * 24 * HOUR), monday, monday.plus(Millis::days(7))];
-    assert_eq!(hours(Scale { weeks, ..Scale::default() }), [(sunday, 25), (monday, 24)]);
+    assert_eq!(hours(ReportSpec { weeks, ..ReportSpec::default() }), [(sunday, 25), (monday, 24)]);
     let parts = vec![sunday, after(13), monday, after(37), tuesday];
-    let by_the_clock = Scale { parts, ..every(Millis::hours(12)) };
+    let by_the_clock = ReportSpec { parts, ..every(Millis::hours(12)) };
     assert_eq!(hours(by_the_clock), [(sunday, 13), (after(13), 12), (monday, 12), (after(37), 12)]);
 }
 
@@ -413,7 +414,7 @@ fn report_compares_with_earlier_period() {
 
     let (s, records) = busy_day();
     let of = |range| {
-        let scale = Scale { every: Some(Millis::minutes(15)), ..Scale::default() };
+        let scale = ReportSpec { every: Some(Millis::minutes(15)), ..ReportSpec::default() };
         let mut report = Report::new(Subject::Queue, range, scale);
         records.iter().for_each(|record| report.add(record));
         report
@@ -453,12 +454,12 @@ fn repeat_contacts_count_against_first_contact_resolution() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.put_queue(queue_config("sales"));
-    s.staff("anna", "kyiv", &[("billing", 1), ("sales", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1), ("sales", 1)]);
     let start = s.centre.now();
     let mut ids = Vec::new();
     let mut come = |s: &mut Scene, from: &str, to: &str, is_answered: bool| {
         let id = format!("c{}", ids.len());
-        let attributes = Attributes::default().behind("from", from).unwrap();
+        let attributes = Attributes::default().with_prepended("from", from).unwrap();
         s.enqueue(Enqueue { attributes, ..call(&id, to) }, "kyiv");
         if is_answered {
             s.connect(&id);
@@ -474,23 +475,23 @@ fn repeat_contacts_count_against_first_contact_resolution() {
     come(&mut s, "+380441111111", "billing", true);
     come(&mut s, "+380442222222", "billing", true);
     come(&mut s, "anonymous", "billing", true);
-    s.pass(DAY);
+    s.advance(DAY);
     come(&mut s, "+380441111111", "billing", true);
     // A call to another queue is not a repeat contact.
     come(&mut s, "+380442222222", "sales", true);
     come(&mut s, "anonymous", "billing", true);
     // Eight days after the previous contact.
-    s.pass(Millis::days(8));
+    s.advance(Millis::days(8));
     come(&mut s, "+380441111111", "billing", true);
     let now = s.centre.now();
 
-    let scale = Scale { every: Some(DAY), ..Scale::default() };
+    let scale = ReportSpec { every: Some(DAY), ..ReportSpec::default() };
     let mut report = Report::new(Subject::Queue, LogTime(0)..LogTime(u64::MAX), scale);
     for id in ["billing", "sales"] {
         let mut repeats = Repeats::new(&report, Millis::days(7), now);
         let records = ids.iter().map(|id| s.record(id));
         let of_queue = records.filter(|record| record.queues().contains(&&queue(id)));
-        of_queue.filter_map(Visit::of).for_each(|visit| repeats.add(visit));
+        of_queue.filter_map(QueueVisit::of).for_each(|visit| repeats.add(visit));
         assert!(!repeats.has_too_many_customers());
         repeats.finish(&queue(id), &mut report);
     }
@@ -516,20 +517,20 @@ fn repeat_contacts_count_against_first_contact_resolution() {
 fn changing_service_target_does_not_affect_past_statistics() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     s.connect("c1");
     s.complete("c1");
     let target = ServiceTarget { percent: 80, within: seconds(5), short_abandon: seconds(1) };
     s.put_queue(QueueConfig { target, ..queue_config("billing") });
-    s.pass(Millis::minutes(15));
+    s.advance(Millis::minutes(15));
     let contact = [Record::Contact(Box::new(s.record("c1").clone()))];
-    for records in [&tallies(&s)[..], &contact] {
+    for records in [&stats_records(&s)[..], &contact] {
         let queues = by_id(&report(&s, records, Subject::Queue, None));
         assert_eq!(queues["billing"].contacts.answered_in_target, 1);
     }
-    let behind = Number {
+    let drill_down = ReportFigure {
         counter: |sums| sums.contacts.answered_in_target,
         queue: Some(queue("billing")),
         agent: None,
@@ -537,14 +538,14 @@ fn changing_service_target_does_not_affect_past_statistics() {
         time: LogTime(0)..LogTime(u64::MAX),
         targets: BTreeMap::from([(queue("billing"), target)]),
     };
-    assert!(behind.counts(s.record("c1")), "the drill-down still includes the contact");
+    assert!(drill_down.counts(s.record("c1")), "the drill-down still includes the contact");
 }
 
 #[test]
 fn contacts_are_counted_once_from_upgrade_onwards() {
-    let mut s = Scene::of_rules(2);
+    let mut s = Scene::at_level(2);
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     let serve = |s: &mut Scene, id: &str| {
         s.call(id, "billing", "kyiv");
         s.connect(id);
@@ -552,18 +553,19 @@ fn contacts_are_counted_once_from_upgrade_onwards() {
         s.complete(id);
     };
     serve(&mut s, "before");
-    s.must("olena", ClusterCommand::RaiseVersion { to: 3 });
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: 3 });
     serve(&mut s, "in-that-moment");
-    assert!(s.centre.tally().rows.is_empty(), "the contact is distinguished by its time");
-    s.pass(Millis(1));
+    assert!(s.centre.interval_stats().rows.is_empty(), "the contact is distinguished by its time");
+    s.advance(Millis(1));
     serve(&mut s, "after");
-    let since = s.centre.tally().since;
+    let since = s.centre.interval_stats().since;
     let older = s.records.iter().filter(|record| match record {
         Record::Contact(record) => record.closed < since,
         _ => false,
     });
     assert_eq!(older.count(), 2);
-    let all = s.centre.tally().rows.values().map(|sums| sums.contacts.answered).sum::<u32>();
+    let all =
+        s.centre.interval_stats().rows.values().map(|sums| sums.contacts.answered).sum::<u32>();
     assert_eq!(all, 3, "one row each for the queue, the agent and the site");
 }
 

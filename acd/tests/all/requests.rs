@@ -1,5 +1,6 @@
 //! Administrative requests are deduplicated by request id and audited regardless of outcome.
 
+use acd::audit_log::{AuditTrail, AuditVerifier, AuditViolation, ShortenedTrail};
 use acd::codec::{decode_record, encode_record};
 use acd::command::{
     ClusterCommand, Command, ConfigCommand, LeaderChoice, Request, SiteCommand, Submission,
@@ -12,7 +13,6 @@ use acd::record::{AuditRecord, Record};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::time::{LogTime, Millis};
-use acd::trail::{AuditTrail, Broken, Followed, ShortenedTrail};
 
 use crate::scene::*;
 
@@ -21,7 +21,12 @@ fn put_skill(id: &str, name: &str) -> Command {
 }
 
 /// Submits a command as Olena with the given request id and issue time.
-fn ask(s: &mut Scene, id: u128, issued_at: u64, command: Command) -> Result<Reply, Rejection> {
+fn submit_request(
+    s: &mut Scene,
+    id: u128,
+    issued_at: u64,
+    command: Command,
+) -> Result<Reply, Rejection> {
     let mut submission = Submission::new(principal("olena"), command);
     submission.request =
         Some(Request { id: RequestId(id), issued_at: LogTime(issued_at), elevation: None });
@@ -32,11 +37,11 @@ fn ask(s: &mut Scene, id: u128, issued_at: u64, command: Command) -> Result<Repl
 fn repeated_request_runs_once_and_returns_first_reply() {
     let mut s = Scene::new();
     let now = s.now;
-    let first = ask(&mut s, 1, now, put_skill("french", "French"));
+    let first = submit_request(&mut s, 1, now, put_skill("french", "French"));
     assert_eq!(first, Ok(Reply::Revised { revision: Revision(1) }));
-    s.pass(Millis::minutes(9));
-    assert_eq!(ask(&mut s, 1, now, put_skill("french", "French")), first);
-    let again = ask(&mut s, 2, now, put_skill("french", "French"));
+    s.advance(Millis::minutes(9));
+    assert_eq!(submit_request(&mut s, 1, now, put_skill("french", "French")), first);
+    let again = submit_request(&mut s, 2, now, put_skill("french", "French"));
     assert_eq!(again, Ok(Reply::Revised { revision: Revision(2) }), "treated as a new request");
 }
 
@@ -44,21 +49,21 @@ fn repeated_request_runs_once_and_returns_first_reply() {
 fn request_is_deduplicated_despite_different_issue_times() {
     let mut s = Scene::new();
     let now = s.now;
-    let first = ask(&mut s, 1, now, put_skill("french", "French"));
+    let first = submit_request(&mut s, 1, now, put_skill("french", "French"));
     s.events.clear();
-    assert_eq!(ask(&mut s, 1, now + 1_000, put_skill("french", "French")), first);
+    assert_eq!(submit_request(&mut s, 1, now + 1_000, put_skill("french", "French")), first);
     let is_audit = |event: &Event| matches!(event, Event::Audit(_));
     assert!(!s.events.iter().any(is_audit), "the action is already in the audit log");
 }
 
 #[test]
 fn request_is_deduplicated_across_upgrade() {
-    let mut s = Scene::of_rules(2);
+    let mut s = Scene::at_level(2);
     let raise = || ClusterCommand::RaiseVersion { to: 3 }.into();
     let now = s.now;
-    let first = ask(&mut s, 1, now, raise());
+    let first = submit_request(&mut s, 1, now, raise());
     assert_eq!(first, Ok(Reply::Done));
-    assert_eq!(ask(&mut s, 1, now, raise()), first);
+    assert_eq!(submit_request(&mut s, 1, now, raise()), first);
 }
 
 #[test]
@@ -66,9 +71,9 @@ fn retry_returns_original_rejection_even_if_now_valid() {
     let mut s = Scene::new();
     let now = s.now;
     let delete = ConfigCommand::DeleteSkill { skill: skill("french"), expected: None };
-    let first = ask(&mut s, 1, now, delete.clone().into()).unwrap_err();
+    let first = submit_request(&mut s, 1, now, delete.clone().into()).unwrap_err();
     s.put_skill("french");
-    let again = ask(&mut s, 1, now, delete.into()).unwrap_err();
+    let again = submit_request(&mut s, 1, now, delete.into()).unwrap_err();
     assert!(matches!(again, Rejection::FirstAnswer { .. }));
     assert_eq!((again.code(), again.to_string()), (first.code(), first.to_string()));
 }
@@ -77,8 +82,8 @@ fn retry_returns_original_rejection_even_if_now_valid() {
 fn request_id_cannot_be_reused_for_another_command() {
     let mut s = Scene::new();
     let now = s.now;
-    ask(&mut s, 1, now, put_skill("french", "French")).unwrap();
-    let other = ask(&mut s, 1, now, put_skill("german", "German"));
+    submit_request(&mut s, 1, now, put_skill("french", "French")).unwrap();
+    let other = submit_request(&mut s, 1, now, put_skill("german", "German"));
     assert_eq!(other, Err(Rejection::RequestReused));
     let mut stolen = Submission::new(principal("olena"), put_skill("french", "French"));
     stolen.request = Some(Request { id: RequestId(1), issued_at: LogTime(now), elevation: None });
@@ -91,13 +96,13 @@ fn request_id_cannot_be_reused_for_another_command() {
 fn request_older_than_window_is_rejected() {
     let mut s = Scene::new();
     let issued = s.now;
-    ask(&mut s, 1, issued, put_skill("french", "French")).unwrap();
-    s.pass(limits::REQUEST_WINDOW);
-    assert!(ask(&mut s, 1, issued, put_skill("french", "French")).is_ok());
-    s.pass(Millis(1));
-    let old = ask(&mut s, 1, issued, put_skill("french", "French"));
+    submit_request(&mut s, 1, issued, put_skill("french", "French")).unwrap();
+    s.advance(limits::REQUEST_WINDOW);
+    assert!(submit_request(&mut s, 1, issued, put_skill("french", "French")).is_ok());
+    s.advance(Millis(1));
+    let old = submit_request(&mut s, 1, issued, put_skill("french", "French"));
     assert_eq!(old, Err(Rejection::RequestTooOld));
-    let new = ask(&mut s, 2, issued, put_skill("french", "French"));
+    let new = submit_request(&mut s, 2, issued, put_skill("french", "French"));
     assert_eq!(new, Err(Rejection::RequestTooOld), "the request is indistinguishable from a retry");
 }
 
@@ -105,7 +110,7 @@ fn request_older_than_window_is_rejected() {
 fn request_from_future_is_rejected() {
     let mut s = Scene::new();
     let future = s.now + limits::REQUEST_WINDOW.0 + 1;
-    let answer = ask(&mut s, 1, future, put_skill("french", "French"));
+    let answer = submit_request(&mut s, 1, future, put_skill("french", "French"));
     assert_eq!(answer, Err(Rejection::RequestFromFuture));
 }
 
@@ -118,7 +123,7 @@ fn flood(s: &mut Scene, command: impl Fn(u64) -> Command) -> Vec<Result<Reply, R
         submission.request = Some(Request { id, issued_at, elevation: None });
         submission
     });
-    s.entry(many.collect())
+    s.apply_entry(many.collect())
 }
 
 /// Renames a skill whose revision is `revision`.
@@ -133,11 +138,11 @@ fn fenced_changes_are_unlimited_and_never_repeated() {
     let (now, count) = (s.now, limits::REQUESTS_MAX as u64);
     let answers = flood(&mut s, rename);
     assert!(answers.iter().all(Result::is_ok));
-    crate::ways::restore(&mut s);
-    assert!(ask(&mut s, count.into(), now, rename(count)).is_ok());
-    assert_eq!(ask(&mut s, 1, now, rename(1)), answers[1]);
+    crate::histories::restore(&mut s);
+    assert!(submit_request(&mut s, count.into(), now, rename(count)).is_ok());
+    assert_eq!(submit_request(&mut s, 1, now, rename(1)), answers[1]);
     assert!(s.centre.first_answer(RequestId(0)).is_none(), "the oldest response was evicted");
-    assert_eq!(ask(&mut s, 0, now, rename(0)).unwrap_err().code(), "stale-revision");
+    assert_eq!(submit_request(&mut s, 0, now, rename(0)).unwrap_err().code(), "stale-revision");
 }
 
 #[test]
@@ -146,9 +151,13 @@ fn bulk_work_does_not_block_emergency_actions() {
     let now = s.now;
     let answers = flood(&mut s, |_| put_skill("french", "French"));
     let failover = SiteCommand::DeclareLost { site: site("lviv"), expected: None };
-    assert!(ask(&mut s, u128::MAX, now, failover.into()).is_ok());
-    assert!(ask(&mut s, u128::MAX - 1, now, put_skill("german", "German")).is_ok());
-    assert_eq!(ask(&mut s, 0, now, put_skill("french", "French")), answers[0], "not evicted");
+    assert!(submit_request(&mut s, u128::MAX, now, failover.into()).is_ok());
+    assert!(submit_request(&mut s, u128::MAX - 1, now, put_skill("german", "German")).is_ok());
+    assert_eq!(
+        submit_request(&mut s, 0, now, put_skill("french", "French")),
+        answers[0],
+        "not evicted"
+    );
 }
 
 #[test]
@@ -158,26 +167,29 @@ fn exhausted_quota_rejects_rather_than_forgets() {
     let issue = |hash| crate::joining::issue(hash, "lviv", acd::site::NodeRole::Voter).into();
     // All but the first are rejected, and those rejections are remembered too.
     let answers = flood(&mut s, |_| issue(1));
-    assert_eq!(ask(&mut s, u128::MAX, now, issue(2)).unwrap_err().code(), "limit-reached");
-    assert_eq!(ask(&mut s, 0, now, issue(1)), answers[0]);
-    s.pass(Millis(limits::REQUEST_WINDOW.0 + 1));
+    assert_eq!(
+        submit_request(&mut s, u128::MAX, now, issue(2)).unwrap_err().code(),
+        "limit-reached"
+    );
+    assert_eq!(submit_request(&mut s, 0, now, issue(1)), answers[0]);
+    s.advance(Millis(limits::REQUEST_WINDOW.0 + 1));
     let later = s.now;
-    assert!(ask(&mut s, u128::MAX, later, issue(2)).is_ok());
+    assert!(submit_request(&mut s, u128::MAX, later, issue(2)).is_ok());
 }
 
 #[test]
 fn level_4_table_is_shared_and_rejects_when_full() {
-    let mut s = Scene::of_rules(4);
+    let mut s = Scene::at_level(4);
     let now = s.now;
     let answers = flood(&mut s, |_| put_skill("french", "French"));
     assert!(answers.iter().all(Result::is_ok));
-    let full = ask(&mut s, u128::MAX, now, put_skill("french", "French"));
+    let full = submit_request(&mut s, u128::MAX, now, put_skill("french", "French"));
     assert_eq!(full.unwrap_err().code(), "limit-reached");
-    assert_eq!(ask(&mut s, 0, now, put_skill("french", "French")), answers[0]);
-    s.pass(Millis(limits::REQUEST_WINDOW.0 + 1));
+    assert_eq!(submit_request(&mut s, 0, now, put_skill("french", "French")), answers[0]);
+    s.advance(Millis(limits::REQUEST_WINDOW.0 + 1));
     let later = s.now;
     // Each log entry expires a bounded number of requests.
-    assert!(ask(&mut s, u128::MAX, later, put_skill("french", "French")).is_ok());
+    assert!(submit_request(&mut s, u128::MAX, later, put_skill("french", "French")).is_ok());
 }
 
 #[test]
@@ -188,7 +200,7 @@ fn unauthorised_request_does_not_consume_its_id() {
     submission.request = Some(request);
     assert_eq!(s.submit(submission).unwrap_err().code(), "not-permitted");
     let now = s.now;
-    assert!(ask(&mut s, 7, now, put_skill("french", "French")).is_ok());
+    assert!(submit_request(&mut s, 7, now, put_skill("french", "French")).is_ok());
 }
 
 // -- Audit ----------------------------------------------------------------------------------------
@@ -225,43 +237,44 @@ fn rejected_actions_are_audited() {
 fn retry_adds_no_audit_entry() {
     let mut s = Scene::new();
     let now = s.now;
-    ask(&mut s, 1, now, put_skill("french", "French")).unwrap();
-    let acts = s.audit().len();
-    ask(&mut s, 1, now, put_skill("french", "French")).unwrap();
-    assert_eq!(s.audit().len(), acts);
+    submit_request(&mut s, 1, now, put_skill("french", "French")).unwrap();
+    let entries = s.audit().len();
+    submit_request(&mut s, 1, now, put_skill("french", "French")).unwrap();
+    assert_eq!(s.audit().len(), entries);
 }
 
 #[test]
 fn customer_and_agent_commands_are_not_audited() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    let acts = s.audit().len();
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    let entries = s.audit().len();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.complete("c1");
-    assert_eq!(s.audit().len(), acts);
+    assert_eq!(s.audit().len(), entries);
     let agent = agent("anna");
-    s.must("olena", acd::command::AgentCommand::ForceLogOut { agent });
-    assert_eq!(s.audit().len(), acts + 1);
+    s.apply_ok("olena", acd::command::AgentCommand::ForceLogOut { agent });
+    assert_eq!(s.audit().len(), entries + 1);
 }
 
 #[test]
 fn leadership_transfer_is_audited_with_its_outcome() {
     let mut s = Scene::new();
-    let wish = |to, stays| ClusterCommand::TransferLeader { to, stays };
+    let transfer =
+        |to, rejection_reason| ClusterCommand::TransferLeader { to, stays: rejection_reason };
     let node = |n| LeaderChoice::Node(NodeId(n));
-    assert_eq!(s.must("olena", wish(node(1), None)), Reply::Done);
+    assert_eq!(s.apply_ok("olena", transfer(node(1), None)), Reply::Done);
     let why = "node 1 does not answer";
-    let refused = s.refused("olena", wish(node(1), Some(label(why))));
+    let refused = s.refused("olena", transfer(node(1), Some(label(why))));
     assert_eq!(
         (refused.code(), refused.to_string()),
         ("leader-stays", format!("the leader stays: {why}"))
     );
-    assert_eq!(s.refused("olena", wish(node(9), Some(label(why)))).code(), "unknown");
-    let nowhere = LeaderChoice::NotSite(site("nowhere"));
-    assert_eq!(s.refused("olena", wish(nowhere, None)).code(), "unknown");
-    assert_eq!(s.refused("node-1", wish(node(1), None)).code(), "not-permitted");
+    assert_eq!(s.refused("olena", transfer(node(9), Some(label(why)))).code(), "unknown");
+    let unknown_site = LeaderChoice::NotSite(site("nowhere"));
+    assert_eq!(s.refused("olena", transfer(unknown_site, None)).code(), "unknown");
+    assert_eq!(s.refused("node-1", transfer(node(1), None)).code(), "not-permitted");
     let audited = s.events.iter().filter_map(|event| match event {
         Event::Audit(record) => match &record.command {
             Command::Cluster(ClusterCommand::TransferLeader { .. }) => {
@@ -292,11 +305,15 @@ fn leader_choice_matches_nodes_and_sites() {
 // -- Hash chain -----------------------------------------------------------------------------------
 
 /// Submits an administrative command with `way` as its authentication origin.
-fn ask_by(s: &mut Scene, way: &str, command: impl Into<Command>) -> Result<Reply, Rejection> {
+fn submit_with_origin(
+    s: &mut Scene,
+    origin: &str,
+    command: impl Into<Command>,
+) -> Result<Reply, Rejection> {
     let request = Request { id: RequestId(1), issued_at: LogTime(s.now), elevation: None };
     s.submit(Submission {
         request: Some(request),
-        way: Some(label(way)),
+        way: Some(label(origin)),
         ..Submission::new(principal("olena"), command.into())
     })
 }
@@ -304,67 +321,68 @@ fn ask_by(s: &mut Scene, way: &str, command: impl Into<Command>) -> Result<Reply
 #[test]
 fn audit_records_origin_and_retry_may_use_another() {
     let mut s = Scene::new();
-    let first = ask_by(&mut s, "certificate 07 from 10.0.0.1", put_skill("french", "French"));
+    let first =
+        submit_with_origin(&mut s, "certificate 07 from 10.0.0.1", put_skill("french", "French"));
     assert_eq!(first, Ok(Reply::Revised { revision: Revision(1) }));
-    let acts = s.audit().len();
-    assert_eq!(s.audit()[acts - 1].way, Some(label("certificate 07 from 10.0.0.1")));
-    assert_eq!(ask_by(&mut s, "by SSH", put_skill("french", "French")), first);
-    assert_eq!(s.audit().len(), acts, "a retry adds no audit entry");
+    let entries = s.audit().len();
+    assert_eq!(s.audit()[entries - 1].way, Some(label("certificate 07 from 10.0.0.1")));
+    assert_eq!(submit_with_origin(&mut s, "by SSH", put_skill("french", "French")), first);
+    assert_eq!(s.audit().len(), entries, "a retry adds no audit entry");
 }
 
 #[test]
 fn audit_entries_lack_origin_and_link_before_level_4() {
-    let mut s = Scene::of_rules(3);
-    ask_by(&mut s, "by SSH", put_skill("french", "French")).unwrap();
-    let act = s.audit().pop().unwrap().clone();
-    assert_eq!((act.way, act.link), (None, None));
-    assert_eq!(s.centre.trail(), &AuditTrail::default());
+    let mut s = Scene::at_level(3);
+    submit_with_origin(&mut s, "by SSH", put_skill("french", "French")).unwrap();
+    let entry = s.audit().pop().unwrap().clone();
+    assert_eq!((entry.way, entry.link), (None, None));
+    assert_eq!(s.centre.audit_trail(), &AuditTrail::default());
 }
 
 /// Verifies `acts` against the chain head in the state and returns the breaks found.
-fn wrong(s: &Scene, acts: &[AuditRecord]) -> Vec<Broken> {
-    let mut followed = Followed::default();
-    let mut wrong: Vec<_> = acts.iter().filter_map(|act| followed.take(act)).collect();
-    wrong.extend(followed.end(s.centre.trail().last.unwrap()));
-    wrong
+fn chain_breaks(s: &Scene, entries: &[AuditRecord]) -> Vec<AuditViolation> {
+    let mut followed = AuditVerifier::default();
+    let mut breaks: Vec<_> = entries.iter().filter_map(|entry| followed.take(entry)).collect();
+    breaks.extend(followed.end(s.centre.audit_trail().last.unwrap()));
+    breaks
 }
 
 #[test]
 fn removed_or_modified_audit_entries_are_detected() {
     let mut s = Scene::new();
     for name in ["French", "Italian", "Polish"] {
-        s.must("olena", put_skill("language", name));
+        s.apply_ok("olena", put_skill("language", name));
     }
     s.refused("desk", put_skill("language", "Greek"));
-    let acts: Vec<AuditRecord> = s.audit().into_iter().cloned().collect();
-    let (end, last) = (acts.len(), s.centre.trail().last.unwrap().number);
-    assert_eq!(wrong(&s, &acts), []);
-    assert_eq!(wrong(&s, &acts[3..]), [], "the oldest entries may be deleted");
+    let entries: Vec<AuditRecord> = s.audit().into_iter().cloned().collect();
+    let (end, last) = (entries.len(), s.centre.audit_trail().last.unwrap().number);
+    assert_eq!(chain_breaks(&s, &entries), []);
+    assert_eq!(chain_breaks(&s, &entries[3..]), [], "the oldest entries may be deleted");
     // Round-trip through the storage format.
-    let stored = |act: &AuditRecord| {
-        let bytes = encode_record(&Record::Audit(Box::new(act.clone())));
-        let Record::Audit(act) = decode_record(bytes.into()).unwrap() else { unreachable!() };
-        *act
+    let stored = |entry: &AuditRecord| {
+        let bytes = encode_record(&Record::Audit(Box::new(entry.clone())));
+        let Record::Audit(entry) = decode_record(bytes.into()).unwrap() else { unreachable!() };
+        *entry
     };
-    assert_eq!(wrong(&s, &acts.iter().map(stored).collect::<Vec<_>>()), []);
+    assert_eq!(chain_breaks(&s, &entries.iter().map(stored).collect::<Vec<_>>()), []);
 
-    let without = |at: usize| [&acts[..at], &acts[at + 1..]].concat();
-    assert_eq!(wrong(&s, &without(end - 3)), [Broken::Missing(last - 2, last - 2)]);
-    assert_eq!(wrong(&s, &without(end - 1)), [Broken::Missing(last, last)]);
+    let without = |at: usize| [&entries[..at], &entries[at + 1..]].concat();
+    assert_eq!(chain_breaks(&s, &without(end - 3)), [AuditViolation::Missing(last - 2, last - 2)]);
+    assert_eq!(chain_breaks(&s, &without(end - 1)), [AuditViolation::Missing(last, last)]);
     let changed = |change: fn(&mut AuditRecord)| {
-        let mut acts = acts.clone();
-        change(&mut acts[end - 2]);
-        acts
+        let mut entries = entries.clone();
+        change(&mut entries[end - 2]);
+        entries
     };
     let changes: [fn(&mut AuditRecord); 5] = [
-        |act| act.principal = principal("vera"),
-        |act| act.command = put_skill("language", "Czech"),
-        |act| act.at = LogTime(act.at.0 + 1),
-        |act| act.reason = Some(label("they asked for it")),
-        |act| act.refused = Some(Rejection::RequestReused),
+        |entry| entry.principal = principal("vera"),
+        |entry| entry.command = put_skill("language", "Czech"),
+        |entry| entry.at = LogTime(entry.at.0 + 1),
+        |entry| entry.reason = Some(label("they asked for it")),
+        |entry| entry.refused = Some(Rejection::RequestReused),
     ];
     for change in changes {
-        assert_eq!(wrong(&s, &changed(change)), [Broken::Changed(last - 1)]);
+        assert_eq!(chain_breaks(&s, &changed(change)), [AuditViolation::Changed(last - 1)]);
     }
 }
 
@@ -373,13 +391,13 @@ fn shortening_audit_retention_is_recorded_permanently() {
     let mut s = Scene::new();
     for days in [Some(400), None, Some(30), Some(60)] {
         let keep = Retention { audit: days.map(Millis::days), ..Retention::default() };
-        s.must("olena", ConfigCommand::PutRetention { keep, expected: None });
+        s.apply_ok("olena", ConfigCommand::PutRetention { keep, expected: None });
     }
-    let shortened = |kept| ShortenedTrail {
+    let shortened = |retention| ShortenedTrail {
         at: LogTime(s.now),
         principal: principal("olena"),
-        kept: Millis::days(kept),
+        kept: Millis::days(retention),
         before: None,
     };
-    assert_eq!(s.centre.trail().shortened, [shortened(400), shortened(30)]);
+    assert_eq!(s.centre.audit_trail().shortened, [shortened(400), shortened(30)]);
 }

@@ -1,11 +1,11 @@
 //! Authorisation: checks every command against every role.
 
 use acd::channel::Medium;
-use acd::command::{BridgeFailure, ListenerPhone, Overhearing, Put};
+use acd::command::{BridgeFailure, ListenerPhone, MonitorMode, Put};
 use acd::config::{
-    Calendar, CallbackRules, CardPage, CardRules, CardUrl, ChoiceList, LookUp, Object, PhoneNumber,
-    PrincipalOptions, Retention, Settings, SiteConfig, WebUrl, WholePrincipal, WholeQueue,
-    WholeSite,
+    Calendar, CallbackRules, CardPage, CardUrl, CodeList, LookUp, Object, PhoneNumber,
+    PrincipalOptions, Retention, ScreenPopRules, Settings, SiteConfig, WebUrl, WholePrincipal,
+    WholeQueue, WholeSite,
 };
 use acd::ids::{AlarmId, CalendarId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
 use acd::island::Island;
@@ -20,7 +20,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-const PEOPLE: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
+const USER_ROLES: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
 
 /// Defines one row per command: a pattern, a sample, and the roles that each permit it. A command
 /// without a row fails to compile.
@@ -40,8 +40,8 @@ macro_rules! table {
 
 use acd::command::{
     AgentCommand as A, ClusterCommand as L, ConfigCommand as G, ContactCommand as K,
-    DrillCommand as D, DutyCommand as Y, IdentityCommand as I, LeaderChoice, SiteCommand as S,
-    WorkCommand as W,
+    DrillCommand as D, IdentityCommand as I, LeaderChoice, OperationsCommand as Y,
+    SiteCommand as S, WorkCommand as W,
 };
 use acd::command::{Command, Command as C, Submission};
 
@@ -150,7 +150,7 @@ table! {
     C::Contact(K::Move { .. }) => K::Move { contact: c1(), to: billing() } => [Supervisor];
     C::Contact(K::Remove { .. }) => K::Remove { contact: c1() } => [Supervisor];
     C::Contact(K::Overhear { .. }) =>
-        K::Overhear { contact: c1(), phone: phone("7001", "kyiv"), how: Overhearing::Listen }
+        K::Overhear { contact: c1(), phone: phone("7001", "kyiv"), how: MonitorMode::Listen }
         => [Supervisor];
     C::Contact(K::PlayRecording { .. }) =>
         K::PlayRecording { contact: c1(), recording: label("kyiv:x"), phone: phone("7001", "kyiv") }
@@ -345,7 +345,7 @@ table! {
     C::Identity(I::Revoke { .. }) =>
         I::Revoke { principal: principal("desk"), serial: None, expected: None } => [Admin];
     C::Config(G::PutPrincipal { .. }) => G::PutPrincipal {
-        principal: principal("x"), roles: Roles::of(&PEOPLE), site: None, expected: None,
+        principal: principal("x"), roles: Roles::of(&USER_ROLES), site: None, expected: None,
     } => [Admin];
     C::Config(G::PutScope { .. }) => G::PutScope {
         principal: principal("desk"), scope: Scope::default(), expected: None,
@@ -369,7 +369,7 @@ table! {
             [Operator, Admin];
     C::Config(G::Put(Put { object: Object::Principal(_) | Object::Settings(_), .. })) =>
         Put::new(WholePrincipal {
-            id: principal("x"), roles: Roles::of(&PEOPLE), site: None, scope: Scope::default(),
+            id: principal("x"), roles: Roles::of(&USER_ROLES), site: None, scope: Scope::default(),
             options: PrincipalOptions::default(),
         }) => [Admin];
     C::Config(G::Put(_)) => Put::new(WholeQueue::from(queue_config("new"))) => [Supervisor];
@@ -378,23 +378,23 @@ table! {
     C::Config(G::PutTeams { .. }) =>
         G::PutTeams { agent: anna(), teams: vec![], expected: None } => [Supervisor];
     C::Config(G::PutChoice { .. }) =>
-        G::PutChoice { config: break_of("lunch"), expected: None } => [Supervisor];
+        G::PutChoice { config: break_reason("lunch"), expected: None } => [Supervisor];
     C::Config(G::DeleteChoice { .. }) => G::DeleteChoice {
-        list: ChoiceList::Breaks, choice: break_of("lunch").id, expected: None,
+        list: CodeList::Breaks, choice: break_reason("lunch").id, expected: None,
     } => [Supervisor];
     C::Config(G::PutRecording { .. }) =>
         G::PutRecording { queue: billing(), rules: None, expected: None } => [Supervisor];
     C::Config(G::PutCallbacks { .. }) => G::PutCallbacks {
         queue: billing(), rules: CallbackRules::default(), expected: None,
     } => [Supervisor];
-    C::Config(G::PutCard { rules: CardRules { page: None, look_up: None }, .. }) => G::PutCard {
-        queue: billing(), rules: CardRules::default(), expected: None,
+    C::Config(G::PutCard { rules: ScreenPopRules { page: None, look_up: None }, .. }) => G::PutCard {
+        queue: billing(), rules: ScreenPopRules::default(), expected: None,
     } => [Supervisor];
-    C::Config(G::PutCard { rules: CardRules { page: Some(_), .. }, .. }) => G::PutCard {
-        queue: billing(), rules: CardRules { page: Some(page()), look_up: None }, expected: None,
+    C::Config(G::PutCard { rules: ScreenPopRules { page: Some(_), .. }, .. }) => G::PutCard {
+        queue: billing(), rules: ScreenPopRules { page: Some(page()), look_up: None }, expected: None,
     } => [Admin];
-    C::Config(G::PutCard { rules: CardRules { look_up: Some(_), .. }, .. }) => G::PutCard {
-        queue: billing(), rules: CardRules { page: None, look_up: Some(look_up()) }, expected: None,
+    C::Config(G::PutCard { rules: ScreenPopRules { look_up: Some(_), .. }, .. }) => G::PutCard {
+        queue: billing(), rules: ScreenPopRules { page: None, look_up: Some(look_up()) }, expected: None,
     } => [Admin];
     C::Config(G::PutWebhook { .. }) => G::PutWebhook {
         config: webhook("crm"), secret: None, expected: None,
@@ -407,7 +407,7 @@ table! {
 }
 
 /// Returns the name of a principal that has only this role.
-fn holder(role: Role) -> &'static str {
+fn principal_with(role: Role) -> &'static str {
     match role {
         Viewer => "has-viewer",
         Supervisor => "has-supervisor",
@@ -425,9 +425,9 @@ fn holder(role: Role) -> &'static str {
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     for role in [Viewer, Supervisor, Operator, Admin, Ingress, Gateway, Listener, Wallboard] {
-        s.grant(holder(role), &[role], Some("kyiv"));
+        s.grant(principal_with(role), &[role], Some("kyiv"));
     }
     s
 }
@@ -438,7 +438,7 @@ fn every_command_requires_one_of_its_roles() {
     for command in samples() {
         for role in Role::ALL {
             let mut centre = s.centre.clone();
-            let submission = Submission::new(principal(holder(role)), command.clone());
+            let submission = Submission::new(principal(principal_with(role)), command.clone());
             let outcome = centre.apply(s.index + 1, LogTime(s.now), submission, &mut Vec::new());
             let refused = match outcome {
                 Err(Rejection::NotPermitted { .. } | Rejection::AlreadyInitialised) => true,
@@ -447,8 +447,8 @@ fn every_command_requires_one_of_its_roles() {
             if !refused {
                 centre.check_invariants().unwrap();
             }
-            let may = allowed(&command).contains(&role);
-            assert_eq!(!refused, may, "{role:?}: {command:?}");
+            let is_allowed = allowed(&command).contains(&role);
+            assert_eq!(!refused, is_allowed, "{role:?}: {command:?}");
         }
     }
 }
@@ -476,7 +476,7 @@ fn rejection_names_required_roles() {
 fn role_revocation_applies_to_next_command() {
     let mut s = scene();
     let delete = G::DeletePrincipal { principal: principal("has-operator"), expected: None };
-    let answers = s.entry(vec![
+    let answers = s.apply_entry(vec![
         Submission::new(principal("olena"), delete.into()),
         Submission::new(principal("has-operator"), drain("lviv").into()),
     ]);
@@ -488,7 +488,7 @@ fn role_revocation_applies_to_next_command() {
 fn revoking_own_role_takes_effect() {
     let mut s = scene();
     let delete = |who: &str| G::DeletePrincipal { principal: principal(who), expected: None };
-    s.must("has-admin", delete("has-admin"));
+    s.apply_ok("has-admin", delete("has-admin"));
     assert_eq!(s.refused("has-admin", delete("has-operator")).code(), "not-permitted");
 }
 
@@ -496,7 +496,7 @@ fn revoking_own_role_takes_effect() {
 fn deleted_agent_loses_agent_role() {
     let mut s = scene();
     s.log_out("anna");
-    s.must("olena", G::DeleteAgent { agent: anna(), expected: None });
+    s.apply_ok("olena", G::DeleteAgent { agent: anna(), expected: None });
     let log_in = A::LogIn { agent: anna(), node: NODE };
     assert_eq!(s.refused("anna", log_in).code(), "not-permitted");
 }
@@ -526,5 +526,5 @@ fn node_principal_requires_canonical_number() {
 #[test]
 fn first_operator_has_all_human_roles() {
     let s = Scene::new();
-    assert_eq!(s.centre.roles_of(&principal("olena")), Roles::of(&PEOPLE));
+    assert_eq!(s.centre.roles_of(&principal("olena")), Roles::of(&USER_ROLES));
 }

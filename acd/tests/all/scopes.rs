@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use acd::codec::encode_submission;
 use acd::command::{
-    AgentCommand, Command, ConfigCommand, ContactCommand, DutyCommand, IdentityCommand, Request,
-    Submission,
+    AgentCommand, Command, ConfigCommand, ContactCommand, IdentityCommand, OperationsCommand,
+    Request, Submission,
 };
 use acd::ids::{AlarmId, QueueId, RequestId, SiteId, TeamId};
 use acd::roles::{Role, Roles};
@@ -38,7 +38,7 @@ fn set_ready(id: &str) -> AgentCommand {
 }
 
 /// Submits an IdP assertion for Vira, with a role and a scope for each of her groups.
-fn vouch(s: &mut Scene, groups: &[(Role, Scope)]) {
+fn submit_assertion(s: &mut Scene, groups: &[(Role, Scope)]) {
     let roles = groups.iter().fold(Roles::NONE, |roles, (role, _)| roles.with(*role));
     let limit = |(role, scope): &(Role, Scope)| RoleLimit {
         roles: Roles::of(&[*role]),
@@ -46,7 +46,10 @@ fn vouch(s: &mut Scene, groups: &[(Role, Scope)]) {
     };
     let limits = groups.iter().map(limit).collect();
     let until = LogTime(s.now).plus(Millis::minutes(1));
-    s.must("node-1", IdentityCommand::Vouch { principal: principal("vira"), roles, limits, until });
+    s.apply_ok(
+        "node-1",
+        IdentityCommand::Vouch { principal: principal("vira"), roles, limits, until },
+    );
 }
 
 /// Creates a scene: Anna serves billing in Kyiv, Borys serves loans in Lviv on the night team, and
@@ -56,10 +59,10 @@ fn scene() -> Scene {
     for id in ["billing", "loans"] {
         s.put_queue(queue_config(id));
     }
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.staff("borys", "lviv", &[("loans", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("borys", "lviv", &[("loans", 1)]);
     let (agent, teams) = (agent("borys"), vec![team("night")]);
-    s.must("olena", ConfigCommand::PutTeams { agent, teams, expected: None });
+    s.apply_ok("olena", ConfigCommand::PutTeams { agent, teams, expected: None });
     s.grant("vera", &[Role::Supervisor], None);
     s
 }
@@ -72,25 +75,25 @@ fn supervisor_manages_only_agents_in_scope() {
         (teams(&["night"]), "borys", "anna"),
         (sites(&["kyiv"]), "anna", "borys"),
     ] {
-        s.must("olena", limit("vera", scope));
-        s.must("vera", set_ready(within));
+        s.apply_ok("olena", limit("vera", scope));
+        s.apply_ok("vera", set_ready(within));
         assert_eq!(s.refused("vera", set_ready(beyond)).code(), "out-of-scope");
     }
     let both = Scope { queues: vec![queue("billing")], ..teams(&["night"]) };
-    s.must("olena", limit("vera", both));
-    s.must("vera", set_ready("anna"));
-    s.must("vera", set_ready("borys"));
-    s.must("olena", limit("vera", Scope::default()));
-    s.must("vera", set_ready("anna"));
+    s.apply_ok("olena", limit("vera", both));
+    s.apply_ok("vera", set_ready("anna"));
+    s.apply_ok("vera", set_ready("borys"));
+    s.apply_ok("olena", limit("vera", Scope::default()));
+    s.apply_ok("vera", set_ready("anna"));
 }
 
 #[test]
 fn agent_scope_follows_home_site() {
     let mut s = scene();
     s.log_in("anna", "dnipro");
-    s.must("olena", limit("vera", sites(&["kyiv"])));
-    s.must("vera", set_ready("anna"));
-    s.must("olena", limit("vera", sites(&["dnipro"])));
+    s.apply_ok("olena", limit("vera", sites(&["kyiv"])));
+    s.apply_ok("vera", set_ready("anna"));
+    s.apply_ok("olena", limit("vera", sites(&["dnipro"])));
     assert_eq!(s.refused("vera", set_ready("anna")).code(), "out-of-scope");
 }
 
@@ -102,12 +105,12 @@ fn supervisor_manages_contacts_of_own_queues_and_agents() {
     for (id, queue) in [("b1", "billing"), ("b2", "billing"), ("l1", "loans"), ("l2", "loans")] {
         s.call(id, queue, "kyiv");
     }
-    s.must("olena", limit("vera", queues(&["billing"])));
+    s.apply_ok("olena", limit("vera", queues(&["billing"])));
     assert_eq!(s.refused("vera", remove("l2")).code(), "out-of-scope");
     assert_eq!(s.refused("vera", to("b2", "loans")).code(), "out-of-scope");
     assert_eq!(s.refused("vera", remove("b9")).code(), "unknown");
-    s.must("vera", remove("b2"));
-    s.must("olena", limit("vera", teams(&["night"])));
+    s.apply_ok("vera", remove("b2"));
+    s.apply_ok("olena", limit("vera", teams(&["night"])));
     assert_eq!(
         s.refused("vera", remove("l2")).code(),
         "out-of-scope",
@@ -132,7 +135,7 @@ fn supervisor_cannot_move_agents_out_of_foreign_scope() {
     };
     let an_hour = Some(Millis::hours(1));
     let both = Scope { sites: vec![site("lviv")], ..queues(&["billing", "sales"]) };
-    s.must("olena", limit("vera", both));
+    s.apply_ok("olena", limit("vera", both));
     for duration in [an_hour, None] {
         for (ids, home) in [
             (&[("billing", 2)][..], None),
@@ -142,20 +145,20 @@ fn supervisor_cannot_move_agents_out_of_foreign_scope() {
             let refused = s.refused("vera", serve(ids, home, duration));
             assert_eq!(refused.code(), "out-of-scope", "{ids:?} {home:?}");
         }
-        s.must("vera", serve(&[("sales", 2), ("loans", 3)], Some("kyiv"), duration));
+        s.apply_ok("vera", serve(&[("sales", 2), ("loans", 3)], Some("kyiv"), duration));
     }
     // Another user has temporarily assigned Anna to loans at a different grade.
-    s.must("olena", serve(&[("sales", 2), ("loans", 1)], None, an_hour));
+    s.apply_ok("olena", serve(&[("sales", 2), ("loans", 1)], None, an_hour));
     assert_eq!(s.refused("vera", serve(&[("loans", 3)], None, an_hour)).code(), "out-of-scope");
-    s.must("vera", serve(&[("loans", 1)], None, an_hour));
-    s.must("olena", limit("vera", sites(&["kyiv"])));
-    s.must("vera", serve(&[], None, None));
+    s.apply_ok("vera", serve(&[("loans", 1)], None, an_hour));
+    s.apply_ok("olena", limit("vera", sites(&["kyiv"])));
+    s.apply_ok("vera", serve(&[], None, None));
 
     // Anna is assigned to Lviv for an hour. Lviv may reassign her temporarily, but not permanently.
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1), ("loans", 3)]));
-    s.must("olena", serve(&[("billing", 1)], Some("lviv"), an_hour));
-    s.must("olena", limit("vera", sites(&["lviv"])));
-    s.must("vera", serve(&[], None, an_hour));
+    s.apply_ok("olena", serve(&[("billing", 1)], Some("lviv"), an_hour));
+    s.apply_ok("olena", limit("vera", sites(&["lviv"])));
+    s.apply_ok("vera", serve(&[], None, an_hour));
     assert_eq!(s.refused("vera", serve(&[], Some("lviv"), None)).code(), "out-of-scope");
 }
 
@@ -172,34 +175,34 @@ fn supervisor_can_recall_temporarily_moved_agents() {
     let an_hour = Some(Millis::hours(1));
     let back = || ConfigCommand::EndMove { agent: agent("anna"), expected: None };
     for scope in [queues(&["billing"]), sites(&["kyiv"])] {
-        s.must("olena", limit("vera", scope.clone()));
-        s.must("olena", lend(&[("loans", 1)], "lviv", an_hour));
-        s.must("vera", set_ready("anna"));
-        s.must("vera", back());
-        s.must("olena", lend(&[("loans", 1)], "lviv", an_hour));
-        s.must("vera", lend(&[("billing", 1)], "kyiv", None));
+        s.apply_ok("olena", limit("vera", scope.clone()));
+        s.apply_ok("olena", lend(&[("loans", 1)], "lviv", an_hour));
+        s.apply_ok("vera", set_ready("anna"));
+        s.apply_ok("vera", back());
+        s.apply_ok("olena", lend(&[("loans", 1)], "lviv", an_hour));
+        s.apply_ok("vera", lend(&[("billing", 1)], "kyiv", None));
     }
-    s.must("vera", lend(&[], "kyiv", an_hour));
-    s.must("vera", lend(&[("billing", 1)], "kyiv", an_hour));
+    s.apply_ok("vera", lend(&[], "kyiv", an_hour));
+    s.apply_ok("vera", lend(&[("billing", 1)], "kyiv", an_hour));
 }
 
 #[test]
 fn retry_returns_first_reply_even_if_now_out_of_scope() {
     let mut s = scene();
-    s.must("olena", limit("vera", queues(&["billing"])));
+    s.apply_ok("olena", limit("vera", queues(&["billing"])));
     let (queues, home_site) = (Vec::new(), None);
     let agent = agent("anna");
     let leave =
         ConfigCommand::MoveAgent { agent, queues, home_site, duration: None, expected: None };
     let issued_at = LogTime(s.now);
-    let mut ask = |id| {
+    let mut submit = |id| {
         let request = Some(Request { id: RequestId(id), issued_at, elevation: None });
         s.submit(Submission { request, ..Submission::new(principal("vera"), leave.clone().into()) })
     };
-    let first = ask(1);
+    let first = submit(1);
     assert!(first.is_ok(), "{first:?}");
-    assert_eq!(ask(1), first);
-    assert_eq!(ask(2).unwrap_err().code(), "out-of-scope");
+    assert_eq!(submit(1), first);
+    assert_eq!(submit(2).unwrap_err().code(), "out-of-scope");
 }
 
 #[test]
@@ -220,9 +223,9 @@ fn centre_wide_commands_require_unscoped_principal() {
         expected: None,
     };
     s.grant("vera", &[Role::Supervisor, Role::Operator], None);
-    s.must("olena", limit("vera", queues(&["billing"])));
-    s.must("vera", close("billing"));
-    s.must("vera", serve(&[("billing", 2)]));
+    s.apply_ok("olena", limit("vera", queues(&["billing"])));
+    s.apply_ok("vera", close("billing"));
+    s.apply_ok("vera", serve(&[("billing", 2)]));
     let alarm = AlarmId::new("site-lost:lviv").unwrap();
     let put = ConfigCommand::PutQueue { config: queue_config("billing"), expected: None };
     let put_agent = roster_entry("anna", "kyiv", &[]);
@@ -232,7 +235,7 @@ fn centre_wide_commands_require_unscoped_principal() {
         put.into(),
         ConfigCommand::PutAgent { config: put_agent, expected: None }.into(),
         drain("kyiv").into(),
-        DutyCommand::AcknowledgeAlarm { alarm }.into(),
+        OperationsCommand::AcknowledgeAlarm { alarm }.into(),
     ];
     for command in beyond {
         assert_eq!(s.refused("vera", command.clone()).code(), "out-of-scope", "{command:?}");
@@ -242,7 +245,7 @@ fn centre_wide_commands_require_unscoped_principal() {
 #[test]
 fn scoped_client_enqueues_only_to_its_queues() {
     let mut s = scene();
-    s.must("olena", limit("edge-kyiv", queues(&["billing"])));
+    s.apply_ok("olena", limit("edge-kyiv", queues(&["billing"])));
     s.call("c1", "billing", "kyiv");
     let enqueue = ContactCommand::Enqueue(call("c2", "loans"));
     assert_eq!(s.refused("edge-kyiv", enqueue.clone()).code(), "out-of-scope");
@@ -260,9 +263,9 @@ fn scoped_client_enqueues_only_to_its_queues() {
 fn scope_does_not_restrict_admins_or_agents_own_work() {
     let mut s = scene();
     assert_eq!(s.refused("olena", limit("olena", queues(&["billing"]))).code(), "invalid-config");
-    s.must("olena", limit("vera", queues(&["billing"])));
+    s.apply_ok("olena", limit("vera", queues(&["billing"])));
     s.grant("vera", &[Role::Supervisor, Role::Admin], None);
-    s.must("vera", set_ready("borys"));
+    s.apply_ok("vera", set_ready("borys"));
     s.grant("vera", &[Role::Supervisor], None);
     assert_eq!(
         s.refused("vera", set_ready("borys")).code(),
@@ -270,23 +273,23 @@ fn scope_does_not_restrict_admins_or_agents_own_work() {
         "the value is retained"
     );
     s.grant("anna", &[Role::Supervisor], None);
-    s.must("olena", limit("anna", queues(&["loans"])));
+    s.apply_ok("olena", limit("anna", queues(&["loans"])));
     s.not_ready("anna", "lunch");
-    s.ready("anna");
+    s.set_ready("anna");
 }
 
 #[test]
 fn role_scope_is_union_of_granting_groups() {
     let mut s = scene();
     let (viewer, supervisor) = (Role::Viewer, Role::Supervisor);
-    vouch(&mut s, &[(supervisor, sites(&["kyiv"]))]);
-    s.must("vira", set_ready("anna"));
+    submit_assertion(&mut s, &[(supervisor, sites(&["kyiv"]))]);
+    s.apply_ok("vira", set_ready("anna"));
     assert_eq!(s.refused("vira", set_ready("borys")).code(), "out-of-scope");
-    vouch(&mut s, &[(supervisor, sites(&["kyiv"])), (supervisor, teams(&["night"]))]);
-    s.must("vira", set_ready("anna"));
-    s.must("vira", set_ready("borys"));
+    submit_assertion(&mut s, &[(supervisor, sites(&["kyiv"])), (supervisor, teams(&["night"]))]);
+    s.apply_ok("vira", set_ready("anna"));
+    s.apply_ok("vira", set_ready("borys"));
     // One group grants unscoped read access; another grants management of one team.
-    vouch(&mut s, &[(viewer, Scope::default()), (supervisor, teams(&["night"]))]);
+    submit_assertion(&mut s, &[(viewer, Scope::default()), (supervisor, teams(&["night"]))]);
     assert_eq!(s.refused("vira", set_ready("anna")).code(), "out-of-scope");
     let limit_of = |role| {
         let limit = s.centre.limit_of(&principal("vira"), Roles::of(&[role]));
@@ -296,21 +299,24 @@ fn role_scope_is_union_of_granting_groups() {
     assert_eq!(limit_of(supervisor), Some(teams(&["night"])));
     // A directly granted role is not limited by group scopes.
     s.grant("vira", &[supervisor], None);
-    s.must("vira", set_ready("anna"));
+    s.apply_ok("vira", set_ready("anna"));
 }
 
 #[test]
 fn personal_scope_overrides_group_scopes() {
     let mut s = scene();
     s.grant("vira", &[], None);
-    s.must("olena", limit("vira", queues(&["loans"])));
+    s.apply_ok("olena", limit("vira", queues(&["loans"])));
     for scope in [Scope::default(), sites(&["kyiv"])] {
-        vouch(&mut s, &[(Role::Supervisor, scope)]);
-        s.must("vira", set_ready("borys"));
+        submit_assertion(&mut s, &[(Role::Supervisor, scope)]);
+        s.apply_ok("vira", set_ready("borys"));
         assert_eq!(s.refused("vira", set_ready("anna")).code(), "out-of-scope");
     }
-    vouch(&mut s, &[(Role::Supervisor, sites(&["lviv"])), (Role::Admin, Scope::default())]);
-    s.must("vira", set_ready("anna"));
+    submit_assertion(
+        &mut s,
+        &[(Role::Supervisor, sites(&["lviv"])), (Role::Admin, Scope::default())],
+    );
+    s.apply_ok("vira", set_ready("anna"));
 }
 
 #[test]
@@ -318,8 +324,8 @@ fn deleting_scoped_queue_does_not_lift_scope() {
     let mut s = scene();
     s.put_queue(queue_config("old"));
     assert_eq!(s.refused("olena", limit("vera", queues(&["none"]))).code(), "unknown");
-    s.must("olena", limit("vera", queues(&["old"])));
+    s.apply_ok("olena", limit("vera", queues(&["old"])));
     let (queue, successor) = (queue("old"), None);
-    s.must("olena", ConfigCommand::DeleteQueue { queue, successor, expected: None });
+    s.apply_ok("olena", ConfigCommand::DeleteQueue { queue, successor, expected: None });
     assert_eq!(s.refused("vera", set_ready("anna")).code(), "out-of-scope");
 }

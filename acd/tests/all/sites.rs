@@ -17,13 +17,13 @@ use crate::scene::*;
 fn anna_in_lviv() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
     s
 }
 
-fn return_mode(s: &mut Scene, city: &str, return_mode: ReturnMode) {
+fn set_return_mode(s: &mut Scene, city: &str, return_mode: ReturnMode) {
     let config = SiteConfig { return_mode, ..SiteConfig::new(site(city), label(city)) };
-    s.must("olena", SiteCommand::Put { config, expected: None });
+    s.apply_ok("olena", SiteCommand::Put { config, expected: None });
 }
 
 fn revision(s: &Scene, city: &str) -> Revision {
@@ -36,7 +36,7 @@ fn revision(s: &Scene, city: &str) -> Revision {
 fn suspect_site_keeps_existing_offers_but_gets_no_more() {
     let mut s = anna_in_lviv();
     s.call("c1", "billing", "lviv");
-    s.staff("bohdan", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("bohdan", "lviv", &[("billing", 1)]);
     s.suspect("lviv");
     assert_eq!(s.site_state("lviv"), "suspect");
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the offer remains valid");
@@ -46,7 +46,7 @@ fn suspect_site_keeps_existing_offers_but_gets_no_more() {
     s.connect("c1");
     s.complete("c1");
     assert_eq!(s.state("c2"), "queued");
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
     assert_eq!((s.site_state("lviv"), s.with("c2").as_deref()), ("active", Some("bohdan")));
 }
 
@@ -54,7 +54,7 @@ fn suspect_site_keeps_existing_offers_but_gets_no_more() {
 fn heartbeat_alone_does_not_restore_lost_site() {
     let mut s = anna_in_lviv();
     s.lose("lviv");
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
     s.suspect("lviv");
     assert_eq!(s.site_state("lviv"), "lost");
 }
@@ -86,11 +86,11 @@ fn site_is_off_as_planned_once_drained_and_idle() {
 fn offers_of_lost_site_are_requeued_immediately_in_order() {
     let mut s = anna_in_lviv();
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.call("c2", "billing", "kyiv");
     s.lose("lviv");
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("queued", vec![OfferEnd::AgentLost]));
-    s.staff("boris", "dnipro", &[("billing", 1)]);
+    s.add_ready_agent("boris", "dnipro", &[("billing", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("boris"), "before c2");
 }
 
@@ -128,20 +128,20 @@ fn site_loss_strands_contacts_only_without_another_stream() {
 #[test]
 fn operator_can_declare_site_lost() {
     let mut s = anna_in_lviv();
-    s.must("olena", SiteCommand::DeclareLost { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::DeclareLost { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "lost");
     assert!(matches!(s.presence("anna"), Presence::Unreachable { .. }));
 }
 
 #[test]
 fn declaring_already_lost_site_lost_requires_level_3() {
-    for rules in [2, 3] {
-        let mut s = Scene::of_rules(rules);
+    for level in [2, 3] {
+        let mut s = Scene::at_level(level);
         s.lose("lviv");
         let declare = SiteCommand::DeclareLost { site: site("lviv"), expected: None };
-        match rules {
+        match level {
             2 => assert_eq!(s.refused("olena", declare).code(), "wrong-site-state"),
-            _ => assert!(matches!(s.must("olena", declare), Reply::Revised { .. })),
+            _ => assert!(matches!(s.apply_ok("olena", declare), Reply::Revised { .. })),
         }
         assert_eq!(s.site_state("lviv"), "lost");
     }
@@ -157,19 +157,19 @@ fn returning_site_gets_remote_offers_only_after_hold_down() {
     assert_eq!(s.site_state("lviv"), "returning");
     s.log_in("anna", "lviv");
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis(29_999));
+    s.advance(Millis(29_999));
     assert_eq!((s.site_state("lviv"), s.state("c1")), ("returning", "queued"));
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!((s.site_state("lviv"), s.with("c1").as_deref()), ("active", Some("anna")));
 }
 
 /// Creates a scene in which Lviv is returning until an operator acts, and Anna has logged in there
 /// again.
 fn lviv_returning(level: u32) -> Scene {
-    let mut s = Scene::of_rules(level);
+    let mut s = Scene::at_level(level);
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "lviv", &[("billing", 1)]);
-    return_mode(&mut s, "lviv", ReturnMode::ByHand);
+    s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
+    set_return_mode(&mut s, "lviv", ReturnMode::ByHand);
     s.lose("lviv");
     s.caught_up("lviv");
     s.log_in("anna", "lviv");
@@ -187,7 +187,7 @@ fn returning_site_serves_only_its_own_callers() {
     let explained = s.centre.explain(&contact("remote")).unwrap();
     assert_eq!(explained.agents, [(agent("anna"), Rule::SiteOutOfService)]);
 
-    s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::Return { site: site("lviv"), expected: None });
     assert_eq!(s.with("remote").as_deref(), Some("anna"));
 }
 
@@ -208,7 +208,7 @@ fn returning_site_gets_no_offers_while_suspect_or_draining() {
     s.suspect("lviv");
     s.call("c1", "billing", "lviv");
     assert_eq!(s.state("c1"), "queued");
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
     s.connect("c1");
     s.complete("c1");
     s.drain("lviv");
@@ -221,7 +221,7 @@ fn returning_site_transfers_its_callers_between_its_agents() {
     let mut s = lviv_returning(5);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
-    s.staff("bohdan", "lviv", &[]);
+    s.add_ready_agent("bohdan", "lviv", &[]);
     s.transfer("c1", to_agent("bohdan"));
     assert_eq!(s.with("c1").as_deref(), Some("bohdan"));
 }
@@ -232,21 +232,21 @@ fn returning_site_starts_serving_when_feature_level_is_raised() {
     s.call("remote", "billing", "kyiv");
     s.call("local", "billing", "lviv");
     assert_eq!(s.state("local"), "queued");
-    s.must("olena", ClusterCommand::RaiseVersion { to: 5 });
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: 5 });
     assert_eq!((s.state("remote"), s.with("local").as_deref()), ("queued", Some("anna")));
 }
 
 #[test]
 fn manual_return_waits_for_operator() {
     let mut s = anna_in_lviv();
-    return_mode(&mut s, "lviv", ReturnMode::ByHand);
+    set_return_mode(&mut s, "lviv", ReturnMode::ByHand);
     s.lose("lviv");
     let back = SiteCommand::Return { site: site("lviv"), expected: None };
     assert_eq!(s.refused("olena", back.clone()).code(), "wrong-site-state", "not caught up");
     s.caught_up("lviv");
-    s.pass(Millis::hours(3));
+    s.advance(Millis::hours(3));
     assert_eq!(s.site_state("lviv"), "returning");
-    s.must("olena", back);
+    s.apply_ok("olena", back);
     assert_eq!(s.site_state("lviv"), "active");
 }
 
@@ -256,7 +256,7 @@ fn returning_site_can_be_lost_again() {
     s.lose("lviv");
     s.caught_up("lviv");
     s.lose("lviv");
-    s.pass(Millis::minutes(1));
+    s.advance(Millis::minutes(1));
     assert_eq!(s.site_state("lviv"), "lost");
 }
 
@@ -265,7 +265,7 @@ fn operator_can_skip_hold_down() {
     let mut s = anna_in_lviv();
     s.lose("lviv");
     s.caught_up("lviv");
-    s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
+    s.apply_ok("olena", SiteCommand::Return { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "active");
 }
 
@@ -274,17 +274,17 @@ fn operator_can_skip_hold_down() {
 #[test]
 fn node_loss_affects_only_its_sessions_and_streams() {
     let mut s = anna_in_lviv();
-    let reply = s.must("olena", SiteCommand::AddNode { site: site("lviv") });
+    let reply = s.apply_ok("olena", SiteCommand::AddNode { site: site("lviv") });
     let Reply::NodeAdded { node } = reply else { panic!("{reply:?}") };
     s.put_agent(roster_entry("boris", "lviv", &[("billing", 1)]));
-    s.must("boris", acd::command::AgentCommand::LogIn { agent: agent("boris"), node });
-    s.ready("boris");
-    s.must("node-1", ContactCommand::Attach { ingress: principal("edge-lviv"), node });
+    s.apply_ok("boris", acd::command::AgentCommand::LogIn { agent: agent("boris"), node });
+    s.set_ready("boris");
+    s.apply_ok("node-1", ContactCommand::Attach { ingress: principal("edge-lviv"), node });
     s.call("c1", "billing", "lviv");
     s.call("c2", "billing", "kyiv");
     assert_eq!((s.with("c1"), s.with("c2")), (Some("anna".into()), Some("boris".into())));
     assert!(s.centre.has_connections(node));
-    s.must("node-1", SiteCommand::NodeLost { node });
+    s.apply_ok("node-1", SiteCommand::NodeLost { node });
     assert!(!s.centre.has_connections(node));
     assert_eq!((s.site_state("lviv"), s.presence("anna")), ("active", &Presence::Ready));
     assert!(matches!(s.presence("boris"), Presence::Unreachable { .. }));
@@ -299,8 +299,8 @@ fn node_ids_are_never_reused() {
         "not-permitted"
     );
     s.retire(NodeId(3));
-    s.must("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
-    let reply = s.must("olena", SiteCommand::AddNode { site: site("dnipro") });
+    s.apply_ok("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
+    let reply = s.apply_ok("olena", SiteCommand::AddNode { site: site("dnipro") });
     assert_eq!(reply, Reply::NodeAdded { node: NodeId(4) });
     let tick = acd::command::ClusterCommand::Tick;
     assert_eq!(
@@ -308,7 +308,7 @@ fn node_ids_are_never_reused() {
         "not-permitted",
         "the node no longer has any permissions"
     );
-    s.must("node-4", tick);
+    s.apply_ok("node-4", tick);
 }
 
 // -- Revisions ------------------------------------------------------------------------------------
@@ -317,7 +317,7 @@ fn node_ids_are_never_reused() {
 fn stale_site_revision_is_rejected() {
     let mut s = Scene::new();
     let planned = revision(&s, "lviv");
-    return_mode(&mut s, "lviv", ReturnMode::ByHand);
+    set_return_mode(&mut s, "lviv", ReturnMode::ByHand);
     let actual = revision(&s, "lviv");
     let expected = Some(planned);
     let declare = SiteCommand::DeclareLost { site: site("lviv"), expected };
@@ -335,7 +335,7 @@ fn stale_site_revision_is_rejected() {
         expected,
     };
     assert_eq!(s.refused("olena", drain(Some(planned))), stale);
-    let reply = s.must("olena", drain(Some(actual)));
+    let reply = s.apply_ok("olena", drain(Some(actual)));
     assert_eq!(reply, Reply::Revised { revision: Revision(actual.0 + 1) });
 }
 
@@ -356,13 +356,13 @@ fn suspect_site_does_not_change_local_first_routing() {
         site_policy: SitePolicy::LocalFirst { spill_after: seconds(60) },
         ..queue_config("billing")
     });
-    s.staff("anna", "lviv", &[("billing", 1)]);
-    s.staff("boris", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     s.suspect("lviv");
     s.enqueue(Enqueue { preferred: Some(agent("anna")), ..call("c1", "billing") }, "kyiv");
     s.call("c2", "billing", "lviv");
     assert_eq!((s.state("c1"), s.state("c2")), ("queued", "queued"), "Boris is available");
-    s.must("node-1", SiteCommand::Heard { site: site("lviv") });
+    s.apply_ok("node-1", SiteCommand::Heard { site: site("lviv") });
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the preference was retained");
     s.suspect("lviv");
     s.lose("lviv");

@@ -23,7 +23,7 @@ fn scene() -> Scene {
 /// Simulates a leaderless period of length `time`, after which node 2 becomes leader.
 fn leaderless(s: &mut Scene, time: Millis) {
     s.now += time.0;
-    s.must("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: time });
+    s.apply_ok("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: time });
 }
 
 fn tick() -> Submission {
@@ -40,17 +40,17 @@ fn by(who: &str, command: impl Into<acd::command::Command>) -> Submission {
 fn leaderless_gap_does_not_cause_mass_rona() {
     let mut s = scene();
     for n in 0..20 {
-        s.staff(&format!("a{n}"), "kyiv", &[("billing", 1)]);
+        s.add_ready_agent(&format!("a{n}"), "kyiv", &[("billing", 1)]);
         s.call(&format!("c{n}"), "billing", "kyiv");
     }
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     leaderless(&mut s, seconds(30));
     for n in 0..20 {
         assert_eq!(s.state(&format!("c{n}")), "offered");
     }
-    s.pass(Millis(14_999));
+    s.advance(Millis(14_999));
     assert_eq!(s.state("c0"), "offered", "20 s answer timeout, minus the 5 s already elapsed");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.offer_ends("c0"), [OfferEnd::Rona]);
 }
 
@@ -59,7 +59,7 @@ fn waiting_time_includes_leaderless_gaps() {
     let mut s = scene();
     let steps = vec![acd::config::Step { sites: vec![site("lviv")], ..step_at(0) }, step_at(30)];
     s.put_queue(QueueConfig { steps, ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     leaderless(&mut s, seconds(30));
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the 30 s duration is unaffected");
@@ -80,38 +80,38 @@ fn agent_and_ingress_deadlines_shift_by_gap() {
     s.call("stranded", "billing", "lviv");
     s.detach("edge-lviv", "lviv");
     s.lose_session("anna");
-    s.pass(seconds(50));
+    s.advance(seconds(50));
     leaderless(&mut s, Millis::minutes(10));
     assert_eq!((s.state("waiting"), s.state("stranded")), ("queued", "stranded"));
     assert!(matches!(s.presence("anna"), Presence::Unreachable { .. }));
-    s.pass(seconds(10));
+    s.advance(seconds(10));
     assert_eq!(s.record("waiting").outcome, Outcome::WaitedTooLong);
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!(*s.presence("anna"), Presence::Offline);
-    s.pass(seconds(180));
+    s.advance(seconds(180));
     assert_eq!(s.record("stranded").outcome, Outcome::LostIngress);
 }
 
 #[test]
 fn gap_is_capped_at_time_since_last_entry() {
     let mut s = scene();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.now += 1_000;
     let gap = Millis::hours(9);
-    s.must("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap });
-    s.pass(seconds(20));
+    s.apply_ok("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap });
+    s.advance(seconds(20));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona]);
 }
 
 // -- Deadlines ------------------------------------------------------------------------------------
 
 /// Creates a scene with `count` calls whose maximum wait expired one millisecond ago.
-fn due(count: usize) -> Scene {
+fn overdue_calls(count: usize) -> Scene {
     let mut s = scene();
     s.put_queue(QueueConfig { wait_max: seconds(60), ..queue_config("impatient") });
     let arrive = |n| by("edge-kyiv", ContactCommand::Enqueue(call(&format!("d{n}"), "impatient")));
-    s.entry((0..count).map(arrive).collect());
+    s.apply_entry((0..count).map(arrive).collect());
     s.now += 60_001;
     s
 }
@@ -128,29 +128,29 @@ fn closed(s: &Scene) -> usize {
 #[test]
 fn deadlines_beyond_per_entry_limit_fire_in_next_entry() {
     let most = limits::DEADLINES_PER_ENTRY_MAX as usize;
-    let mut s = due(most + 200);
-    s.entry(vec![tick(), tick(), tick()]);
+    let mut s = overdue_calls(most + 200);
+    s.apply_entry(vec![tick(), tick(), tick()]);
     assert_eq!(closed(&s), most, "the limit is independent of the entry's command count");
     assert_eq!(s.centre.next_deadline(), Some(LogTime(s.now - 1)), "the deadline is already due");
-    s.entry(vec![tick()]);
+    s.apply_entry(vec![tick()]);
     assert_eq!(closed(&s), most + 200);
 }
 
 #[test]
 fn overdue_contact_deadline_fires_before_command() {
     let last = limits::DEADLINES_PER_ENTRY_MAX as usize;
-    let mut s = due(last + 1);
+    let mut s = overdue_calls(last + 1);
     let hang_up = ContactCommand::HangUp { contact: contact(&format!("d{last}")) };
-    s.must("edge-kyiv", hang_up);
+    s.apply_ok("edge-kyiv", hang_up);
     let record = s.record(&format!("d{last}"));
     assert_eq!(record.outcome, Outcome::WaitedTooLong, "the wait limit expired before the hang-up");
 }
 
 #[test]
 fn overdue_agent_deadline_fires_before_command() {
-    let mut s = due(limits::DEADLINES_PER_ENTRY_MAX as usize);
+    let mut s = overdue_calls(limits::DEADLINES_PER_ENTRY_MAX as usize);
     s.now -= 60_001;
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.lose_session("anna");
     s.now += Millis::minutes(2).0;
     s.log_in("anna", "kyiv");
@@ -161,23 +161,26 @@ fn overdue_agent_deadline_fires_before_command() {
 
 #[test]
 fn expired_closure_ends_before_command() {
-    let mut s = due(limits::DEADLINES_PER_ENTRY_MAX as usize);
+    let mut s = overdue_calls(limits::DEADLINES_PER_ENTRY_MAX as usize);
     s.now -= 60_001;
     let until = LogTime(s.now + 60_001);
-    s.must("olena", close("billing", until, false));
+    s.apply_ok("olena", close("billing", until, false));
     s.now += 60_001;
-    let reply = s.must("edge-kyiv", ContactCommand::Enqueue(call("c1", "billing")));
+    let reply = s.apply_ok("edge-kyiv", ContactCommand::Enqueue(call("c1", "billing")));
     assert!(matches!(reply, Reply::Enqueued { .. }), "{reply:?}");
 }
 
 #[test]
 fn expired_cordon_ends_before_command() {
-    let mut s = due(limits::DEADLINES_PER_ENTRY_MAX as usize);
+    let mut s = overdue_calls(limits::DEADLINES_PER_ENTRY_MAX as usize);
     s.now -= 60_001;
     let (deadline, expiry) = (Millis(60_001), Millis(60_001));
     let (callback, force, expected) = (false, false, None);
     let lviv = site("lviv");
-    s.must("olena", SiteCommand::Drain { site: lviv, deadline, expiry, callback, force, expected });
+    s.apply_ok(
+        "olena",
+        SiteCommand::Drain { site: lviv, deadline, expiry, callback, force, expected },
+    );
     s.now += 60_001;
     let cancel = SiteCommand::CancelDrain { site: site("lviv"), expected: None };
     assert_eq!(s.try_as("olena", cancel).unwrap_err().code(), "wrong-site-state");
@@ -188,14 +191,14 @@ fn expired_cordon_ends_before_command() {
 fn deadline_does_not_fire_in_entry_that_set_it() {
     let mut s = scene();
     s.put_queue(QueueConfig { offer_timeout: Millis(1), ..queue_config("hasty") });
-    s.staff("anna", "kyiv", &[("hasty", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("hasty", 1)]);
     let late = ClusterCommand::SetTime { to: LogTime(s.now).plus(seconds(60)) };
     let enqueue = ContactCommand::Enqueue(call("c1", "hasty"));
-    let answers = s.entry(vec![by("edge-kyiv", enqueue), by("node-1", late), tick()]);
+    let answers = s.apply_entry(vec![by("edge-kyiv", enqueue), by("node-1", late), tick()]);
     assert_eq!(answers[1], Err(Rejection::NotFirst));
     assert_eq!(s.state("c1"), "offered");
     s.now += 1;
-    s.entry(vec![]);
+    s.apply_entry(vec![]);
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona], "an empty entry advances time");
 }
 
@@ -206,7 +209,7 @@ fn time_never_goes_back() {
     let mut s = scene();
     let now = s.centre.now();
     s.now -= 5_000;
-    s.entry(vec![tick()]);
+    s.apply_entry(vec![tick()]);
     assert_eq!(s.centre.now(), now);
     s.now += 5_000;
     let back = ClusterCommand::SetTime { to: LogTime(now.0 - 1) };
@@ -216,16 +219,16 @@ fn time_never_goes_back() {
 #[test]
 fn clock_correction_does_not_count_as_waiting() {
     let mut s = scene();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     let (from, to) = (LogTime(s.now), LogTime(s.now).plus(Millis::hours(1)));
-    s.must("node-1", ClusterCommand::SetTime { to });
+    s.apply_ok("node-1", ClusterCommand::SetTime { to });
     s.now = to.0;
     assert_eq!((s.centre.now(), s.state("c1")), (to, "offered"));
     assert!(s.events.contains(&Event::TimeSet { from, to }));
     let audited = s.audit().pop().unwrap();
     assert_eq!(audited.command, ClusterCommand::SetTime { to }.into());
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona]);
 }
 
@@ -236,12 +239,12 @@ fn clients_can_advance_time_only_in_replay() {
     assert_eq!(s.refused("desk", ClusterCommand::AdvanceTo { to }), Rejection::NotAReplay);
     let mut s = Scene::blank();
     let (cluster, site, admin) = (label("replay"), site("kyiv"), principal("olena"));
-    s.must("olena", ClusterCommand::Init { cluster, site, admin, replay: true, rules: None });
+    s.apply_ok("olena", ClusterCommand::Init { cluster, site, admin, replay: true, rules: None });
     let to = LogTime(915_148_800_000);
-    let reply = s.must("olena", ClusterCommand::AdvanceTo { to });
+    let reply = s.apply_ok("olena", ClusterCommand::AdvanceTo { to });
     assert_eq!(reply, Reply::Time { now: to, next_deadline: None });
     s.now += 5_000;
-    s.entry(vec![tick()]);
+    s.apply_entry(vec![tick()]);
     assert_eq!(s.centre.now(), to, "timestamps are ignored");
     let back = ClusterCommand::AdvanceTo { to: LogTime(to.0 - 1) };
     assert_eq!(s.refused("olena", back), Rejection::TimeGoesBack);
@@ -263,7 +266,7 @@ fn calendar(now: u64) -> Calendar {
 fn office() -> Scene {
     let mut s = Scene::new();
     let config = calendar(s.now);
-    s.must("olena", ConfigCommand::PutCalendar { config, expected: None });
+    s.apply_ok("olena", ConfigCommand::PutCalendar { config, expected: None });
     let calendar = Some(CalendarId::new("office").unwrap());
     s.put_queue(QueueConfig { calendar, closed: Overflow::Reject, ..queue_config("billing") });
     s
@@ -272,19 +275,19 @@ fn office() -> Scene {
 #[test]
 fn closing_time_serves_waiting_contacts_and_rejects_new_ones() {
     let mut s = office();
-    s.pass(Millis(Millis::hours(1).0 - 1));
+    s.advance(Millis(Millis::hours(1).0 - 1));
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.record("c2").outcome, Outcome::TurnedAwayClosed);
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
 
 #[test]
 fn expired_calendar_raises_alarm_and_leaves_queue_open() {
     let mut s = office();
-    s.pass(Millis::days(1));
+    s.advance(Millis::days(1));
     let alarm = Alarm::CalendarEnds { calendar: "office".into(), at: LogTime(s.now) };
     assert!(s.events.contains(&Event::Alarm(alarm)));
     s.call("c1", "billing", "kyiv");
@@ -296,11 +299,11 @@ fn alarm_is_raised_a_month_before_calendar_expires() {
     let mut s = Scene::new();
     let mut config = calendar(s.now);
     config.covers_until = LogTime(s.now).plus(Millis::days(400));
-    s.must("olena", ConfigCommand::PutCalendar { config, expected: None });
+    s.apply_ok("olena", ConfigCommand::PutCalendar { config, expected: None });
     let alarms = |s: &Scene| s.events.iter().filter(|e| matches!(e, Event::Alarm(_))).count();
-    s.pass(Millis(Millis::days(370).0 - 1));
+    s.advance(Millis(Millis::days(370).0 - 1));
     assert_eq!(alarms(&s), 0);
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(alarms(&s), 1);
 }
 
@@ -314,11 +317,11 @@ fn close(id: &str, until: LogTime, flush: bool) -> ConfigCommand {
 fn closure_expires_automatically() {
     let mut s = scene();
     let until = LogTime(s.now).plus(seconds(60));
-    s.must("olena", close("billing", until, false));
-    s.pass(Millis(59_999));
+    s.apply_ok("olena", close("billing", until, false));
+    s.advance(Millis(59_999));
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.record("c1").outcome, Outcome::TurnedAwayClosed);
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.state("c2"), "queued");
 }
@@ -328,9 +331,9 @@ fn closure_rejects_waiting_callers_only_with_flush() {
     for (flush, state) in [(false, "queued"), (true, "closed")] {
         let mut s = scene();
         s.call("c1", "billing", "kyiv");
-        s.enqueue(other(acd::channel::Channel::Callback, "back", "billing"), "kyiv");
+        s.enqueue(on_channel(acd::channel::Channel::Callback, "back", "billing"), "kyiv");
         let until = LogTime(s.now).plus(seconds(60));
-        s.must("olena", close("billing", until, flush));
+        s.apply_ok("olena", close("billing", until, flush));
         assert_eq!((s.state("c1"), s.state("back")), (state, "scheduled"));
     }
 }
@@ -338,8 +341,8 @@ fn closure_rejects_waiting_callers_only_with_flush() {
 #[test]
 fn queue_can_be_reopened_early() {
     let mut s = scene();
-    s.must("olena", close("billing", LogTime(s.now).plus(seconds(60)), false));
-    s.must("olena", ConfigCommand::ReopenQueue { queue: queue("billing"), expected: None });
+    s.apply_ok("olena", close("billing", LogTime(s.now).plus(seconds(60)), false));
+    s.apply_ok("olena", ConfigCommand::ReopenQueue { queue: queue("billing"), expected: None });
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "queued");
 }
@@ -362,7 +365,7 @@ fn leader_derives_opening_hours_from_timetable() {
         covers_until: LogTime(covers_until),
     };
     let (soon, later) = (s.now + 1_000, LogTime(s.now + 100_000));
-    s.must("olena", ConfigCommand::PutCalendar { config: hours(soon), expected: None });
+    s.apply_ok("olena", ConfigCommand::PutCalendar { config: hours(soon), expected: None });
     let extend = |revision| ClusterCommand::ExtendCalendar {
         calendar: calendar.clone(),
         revision: Revision(revision),
@@ -371,8 +374,8 @@ fn leader_derives_opening_hours_from_timetable() {
     };
     assert_eq!(s.refused("node-1", extend(1)).code(), "unknown", "no feature level was specified");
     let rules = Some(Rules::new("never").unwrap());
-    s.must("olena", ConfigCommand::PutTimetable { of: Some(calendar.clone()), rules });
-    s.must("node-1", extend(1));
+    s.apply_ok("olena", ConfigCommand::PutTimetable { of: Some(calendar.clone()), rules });
+    s.apply_ok("node-1", extend(1));
     assert_eq!(s.centre.calendar(&calendar), Some((&hours(later.0), Revision(1))));
     assert_eq!(s.refused("node-1", extend(2)).code(), "stale-revision");
 }
@@ -387,29 +390,29 @@ fn timetables_apply_until_overridden_by_explicit_times() {
         ..Settings::default()
     };
     let put_days = |hours| ConfigCommand::PutSettings { settings: settings(hours), expected: None };
-    s.must("olena", put_days(&[0, 24, 47]));
-    let say = |s: &mut Scene| {
+    s.apply_ok("olena", put_days(&[0, 24, 47]));
+    let put_rules = |s: &mut Scene| {
         for of in [None, Some(id.clone())] {
             let rules = Some(Rules::new("as ever").unwrap());
-            s.must("olena", ConfigCommand::PutTimetable { of, rules });
+            s.apply_ok("olena", ConfigCommand::PutTimetable { of, rules });
         }
     };
     let outdated = |s: &Scene| s.centre.timetables().map(|t| t.outdated).collect::<Vec<_>>();
     let put = |s: &mut Scene, config| {
-        s.must("olena", ConfigCommand::PutCalendar { config, expected: None });
+        s.apply_ok("olena", ConfigCommand::PutCalendar { config, expected: None });
     };
-    say(&mut s);
+    put_rules(&mut s);
 
     // A client unaware of timetables reapplies the file, dropping past intervals and appending new
     // ones.
-    s.pass(Millis::minutes(10));
+    s.advance(Millis::minutes(10));
     let mut config = calendar(s.now);
     config.open[0].end = now.plus(Millis::hours(1));
     config.covers_until = now.plus(day).plus(day);
     let next = Interval { start: now.plus(day), end: now.plus(day).plus(Millis::hours(1)) };
     config.open.push(next);
     put(&mut s, config.clone());
-    s.must("olena", put_days(&[24, 47, 71]));
+    s.apply_ok("olena", put_days(&[24, 47, 71]));
     assert_eq!(outdated(&s), [false, false]);
 
     // An operator sets different hours and days. The leader must not overwrite them from the old
@@ -417,7 +420,7 @@ fn timetables_apply_until_overridden_by_explicit_times() {
     config.open[1].end = now.plus(day).plus(Millis::hours(2));
     put(&mut s, config.clone());
     assert_eq!(outdated(&s), [false, true]);
-    s.must("olena", put_days(&[24, 48, 72]));
+    s.apply_ok("olena", put_days(&[24, 48, 72]));
     assert_eq!(outdated(&s), [true, true]);
     let (revision, covers_until) = (s.centre.calendar(&id).unwrap().1, config.covers_until);
     let extend = ClusterCommand::ExtendCalendar {
@@ -433,6 +436,6 @@ fn timetables_apply_until_overridden_by_explicit_times() {
     let mut bytes = Vec::new();
     s.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
     assert!(acd::Centre::restore(&bytes).unwrap().timetables().all(|t| t.outdated));
-    say(&mut s);
+    put_rules(&mut s);
     assert_eq!(outdated(&s), [false, false]);
 }

@@ -11,7 +11,7 @@ use acd::explain::Rule;
 use acd::limits::PAST_OFFERS_MAX;
 use acd::time::LogTime;
 
-use crate::chance::Chance;
+use crate::generator::CommandGenerator;
 use crate::scene::*;
 
 /// Creates a scene in which Anna in Kyiv and Boris in Lviv serve `billing`. Both take only calls.
@@ -21,9 +21,12 @@ fn two_agents() -> Scene {
     billing.channels = all_channels();
     s.put_queue(billing);
     s.put_queue(queue_config("loans"));
-    for (id, city) in [("anna", "kyiv"), ("boris", "lviv")] {
+    for (id, site) in [("anna", "kyiv"), ("boris", "lviv")] {
         let capacity = Capacity { max: [1, 0, 0, 0], ..Capacity::default() };
-        s.hire(AgentConfig { capacity, ..roster_entry(id, city, &[("billing", 1)]) });
+        s.add_ready_agent_with(AgentConfig {
+            capacity,
+            ..roster_entry(id, site, &[("billing", 1)])
+        });
     }
     s
 }
@@ -40,7 +43,7 @@ fn unserved(s: &Scene) -> u32 {
 }
 
 /// Returns the queues that need the given not-ready agent.
-fn missed_by(s: &Scene, id: &str) -> Vec<String> {
+fn queues_needing(s: &Scene, id: &str) -> Vec<String> {
     let board = s.centre.board();
     let missed = board.missed_by(board.agent(s.centre.agent_slot(&agent(id)).unwrap()));
     missed.into_iter().map(ToString::to_string).collect()
@@ -50,13 +53,13 @@ fn missed_by(s: &Scene, id: &str) -> Vec<String> {
 fn caller_is_unserved_once_all_agents_miss_the_offer() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!((s.with("c1").as_deref(), unserved(&s)), (Some("boris"), 0));
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!((s.state("c1"), unserved(&s)), ("queued", 1));
-    assert_eq!(missed_by(&s, "anna"), ["billing"]);
-    s.ready("anna");
-    assert_eq!((unserved(&s), missed_by(&s, "anna").len()), (0, 0));
+    assert_eq!(queues_needing(&s, "anna"), ["billing"]);
+    s.set_ready("anna");
+    assert_eq!((unserved(&s), queues_needing(&s, "anna").len()), (0, 0));
 }
 
 #[test]
@@ -64,13 +67,13 @@ fn missed_caller_stays_unserved_while_ringing_again() {
     let mut s = two_agents();
     let mut billing = WholeQueue::from(queue_config("billing"));
     billing.options.ring_again = true;
-    s.must("olena", Put::new(billing));
+    s.apply_ok("olena", Put::new(billing));
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!((s.with("c1").as_deref(), unserved(&s)), (Some("boris"), 0));
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     assert_eq!((s.presence("boris"), s.state("c1"), unserved(&s)), (&Presence::Ready, "queued", 1));
-    s.pass(seconds(40));
+    s.advance(seconds(40));
     assert_eq!(
         (s.with("c1").as_deref(), unserved(&s)),
         (Some("anna"), 1),
@@ -104,8 +107,8 @@ fn agent_with_phone_in_use_serves_queue() {
     let mut s = two_agents();
     s.log_out("boris");
     let phone = Some(phone("201", "kyiv"));
-    s.must("olena", ConfigCommand::PutPhone { agent: agent("anna"), phone, expected: None });
-    s.must("desk", AgentCommand::PhoneInUse { agent: agent("anna"), in_use: true });
+    s.apply_ok("olena", ConfigCommand::PutPhone { agent: agent("anna"), phone, expected: None });
+    s.apply_ok("desk", AgentCommand::PhoneInUse { agent: agent("anna"), in_use: true });
     s.call("c1", "billing", "kyiv");
     assert_eq!((s.presence("anna").word(), unserved(&s)), ("not-ready", 0));
 }
@@ -124,7 +127,7 @@ fn unreachable_agents_and_out_of_service_sites_are_off_duty() {
     s.drain("lviv");
     s.call("c1", "billing", "kyiv");
     assert_eq!(
-        (unserved(&s), missed_by(&s, "boris").len()),
+        (unserved(&s), queues_needing(&s, "boris").len()),
         (1, 0),
         "becoming ready does not serve the contact"
     );
@@ -140,11 +143,11 @@ fn missing_skill_leaves_callers_unserved_until_waiver_is_near() {
     s.put_queue(billing);
     s.call("c1", "billing", "kyiv");
     assert_eq!(unserved(&s), 1);
-    s.pass(seconds(239));
+    s.advance(seconds(239));
     assert_eq!(unserved(&s), 1);
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     assert_eq!((s.state("c1"), unserved(&s)), ("queued", 0));
-    assert_eq!(missed_by(&s, "anna").len(), 0);
+    assert_eq!(queues_needing(&s, "anna").len(), 0);
 }
 
 #[test]
@@ -153,7 +156,7 @@ fn caller_about_to_reach_other_agents_is_served() {
     let mut cards = queue_config("cards");
     cards.site_policy = SitePolicy::LocalFirst { spill_after: seconds(60) };
     s.put_queue(cards);
-    s.staff("vira", "dnipro", &[("cards", 1)]);
+    s.add_ready_agent("vira", "dnipro", &[("cards", 1)]);
     s.call("far", "cards", "kyiv");
     assert_eq!((s.state("far"), unserved_in(&s.centre.board(), "cards")), ("queued", 0));
 
@@ -163,7 +166,7 @@ fn caller_about_to_reach_other_agents_is_served() {
     s.call("c1", "loans", "kyiv");
     let in_loans = |s: &Scene| unserved_in(&s.centre.board(), "loans");
     assert_eq!(in_loans(&s), 1);
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     assert_eq!(in_loans(&s), 0);
     for id in ["anna", "boris"] {
         s.not_ready(id, "lunch");
@@ -179,7 +182,7 @@ fn caller_declined_by_all_is_unserved_until_accepted() {
     assert_eq!((s.with("c1").as_deref(), unserved(&s)), (Some("boris"), 0));
     s.decline("c1");
     assert_eq!((s.state("c1"), unserved(&s)), ("queued", 1));
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!(
         (s.state("c1"), unserved(&s)),
         ("offered", 1),
@@ -204,7 +207,7 @@ fn agent_who_declined_serves_caller_after_transfer() {
 fn caller_is_unserved_when_declines_exceed_offer_history() {
     let mut s = two_agents();
     for number in 0..PAST_OFFERS_MAX {
-        s.staff(&format!("agent-{number}"), "kyiv", &[("billing", 1)]);
+        s.add_ready_agent(&format!("agent-{number}"), "kyiv", &[("billing", 1)]);
     }
     s.call("c1", "billing", "kyiv");
     for _ in 0..PAST_OFFERS_MAX {
@@ -227,14 +230,14 @@ fn only_real_time_contacts_count_as_unserved() {
         (Channel::Callback, 2),
         (Channel::Voice, 3),
     ] {
-        s.enqueue(other(channel, &format!("{channel:?}").to_lowercase(), "billing"), "kyiv");
+        s.enqueue(on_channel(channel, &format!("{channel:?}").to_lowercase(), "billing"), "kyiv");
         assert_eq!(unserved(&s), count, "{channel:?}");
     }
     let until = LogTime(s.now + 3_600_000);
     let close =
         ConfigCommand::CloseQueue { queue: queue("billing"), until, flush: false, expected: None };
-    s.must("olena", close);
-    s.pass(seconds(1));
+    s.apply_ok("olena", close);
+    s.advance(seconds(1));
     assert_eq!(unserved(&s), 2, "all but the callback, which waits for the queue to open");
     s.attach("edge-kyiv", "kyiv");
     s.detach("edge-kyiv", "kyiv");
@@ -250,10 +253,10 @@ fn contact_eligible_for_busy_agent_is_not_unserved() {
         if seed >= 4 && met.iter().all(|count| *count > 100) {
             break;
         }
-        let mut chance = Chance::new(seed);
+        let mut chance = CommandGenerator::new(seed);
         let mut s = chance.scene();
         for n in 0..400 {
-            s.now += chance.pause();
+            s.now += chance.next_delay();
             let submission = chance.submission(&s.centre);
             _ = s.submit(submission);
             if n % 8 != 0 {

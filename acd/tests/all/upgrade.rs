@@ -21,15 +21,15 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-fn init(rules: Option<u32>) -> ClusterCommand {
+fn init(level: Option<u32>) -> ClusterCommand {
     let (cluster, site, admin) = (label("test"), site("kyiv"), principal("olena"));
-    ClusterCommand::Init { cluster, site, admin, replay: false, rules }
+    ClusterCommand::Init { cluster, site, admin, replay: false, rules: level }
 }
 
 /// Creates a single-node cluster bootstrapped at the given feature level.
-fn begun(rules: Option<u32>) -> Scene {
+fn bootstrapped(level: Option<u32>) -> Scene {
     let mut s = Scene::blank();
-    s.must("olena", init(rules));
+    s.apply_ok("olena", init(level));
     s
 }
 
@@ -43,26 +43,30 @@ fn keep(node: u64) -> SiteCommand {
 
 #[test]
 fn init_sets_feature_level() {
-    assert_eq!(begun(None).centre.version(), 1, "a log from before feature levels is at level 1");
-    assert_eq!(begun(Some(1)).centre.version(), 1);
-    assert_eq!(begun(Some(2)).centre.version(), 2);
-    assert_eq!(begun(None).centre.state_hash(), begun(Some(1)).centre.state_hash());
+    assert_eq!(
+        bootstrapped(None).centre.version(),
+        1,
+        "a log from before feature levels is at level 1"
+    );
+    assert_eq!(bootstrapped(Some(1)).centre.version(), 1);
+    assert_eq!(bootstrapped(Some(2)).centre.version(), 2);
+    assert_eq!(bootstrapped(None).centre.state_hash(), bootstrapped(Some(1)).centre.state_hash());
     let mut s = Scene::blank();
     assert_eq!(s.try_as("olena", init(Some(0))).unwrap_err().code(), "out-of-range");
     assert_eq!(s.centre.version(), 0);
     let next = CLUSTER_VERSION_MAX + 1;
-    let s = begun(Some(next));
+    let s = bootstrapped(Some(next));
     assert!(s.events.contains(&Event::VersionUnknown { to: next }), "this binary must stop");
 }
 
 #[test]
 fn level_rises_stepwise_and_outdated_replica_reports_it() {
-    let mut s = begun(Some(CLUSTER_VERSION_MAX));
+    let mut s = bootstrapped(Some(CLUSTER_VERSION_MAX));
     let (now, next) = (CLUSTER_VERSION_MAX, CLUSTER_VERSION_MAX + 1);
     for to in [now, next + 1] {
         assert_eq!(s.refused("olena", raise(to)), Rejection::WrongVersion { now, next, to });
     }
-    s.must("olena", raise(next));
+    s.apply_ok("olena", raise(next));
     assert_eq!(s.centre.version(), next);
     assert!(s.events.contains(&Event::VersionRaised { to: next }));
     assert!(s.events.contains(&Event::VersionUnknown { to: next }));
@@ -74,7 +78,7 @@ fn level_rises_stepwise_and_outdated_replica_reports_it() {
 
 #[test]
 fn command_of_later_level_has_no_side_effects() {
-    let mut s = begun(None);
+    let mut s = bootstrapped(None);
     let needs = Rejection::NeedsUpgrade { now: 1, needs: 2 };
     assert_eq!(s.refused("olena", keep(1)), needs);
     assert!(needs.to_string().contains("`quorumcall cluster finalize-upgrade`"), "{needs}");
@@ -82,17 +86,17 @@ fn command_of_later_level_has_no_side_effects() {
     // The command is neither deduplicated nor audited, and does not count as the entry's first
     // command.
     let request = Some(Request { id: RequestId(7), issued_at: LogTime(s.now), elevation: None });
-    let wish = Submission { request, ..Submission::new(principal("olena"), keep(1).into()) };
+    let submission = Submission { request, ..Submission::new(principal("olena"), keep(1).into()) };
     let (before, events) = (s.centre.state_hash(), s.events.len());
-    assert_eq!(s.submit(wish.clone()), Err(needs));
+    assert_eq!(s.submit(submission.clone()), Err(needs));
     assert_eq!((s.centre.state_hash(), s.events.len()), (before, events));
     let first = ClusterCommand::TermStarted { leader: NodeId(1), gap: Millis::ZERO };
     let first = Submission::new(principal("node-1"), first.into());
-    let answers = s.entry(vec![wish.clone(), first]);
+    let answers = s.apply_entry(vec![submission.clone(), first]);
     assert!(answers[0].is_err() && answers[1].is_ok(), "{answers:?}");
     // The same request succeeds once the feature level supports it.
-    s.must("olena", raise(2));
-    assert_eq!(s.submit(wish), Ok(Reply::Revised { revision: Revision(1) }));
+    s.apply_ok("olena", raise(2));
+    assert_eq!(s.submit(submission), Ok(Reply::Revised { revision: Revision(1) }));
 }
 
 #[test]
@@ -104,7 +108,7 @@ fn initialisation_is_checked_before_feature_level() {
 #[test]
 fn cancelling_retirement_restores_node_role() {
     let mut s = Scene::new();
-    s.must(
+    s.apply_ok(
         "olena",
         SiteCommand::SetNodeRole {
             node: NodeId(3),
@@ -124,20 +128,20 @@ fn cancelling_retirement_restores_node_role() {
     let stale = SiteCommand::KeepNode { node: NodeId(3), expected: Some(Revision(1)) };
     assert_eq!(s.refused("olena", stale).code(), "stale-revision");
     let revision = Revision(before.0 + 1);
-    assert_eq!(s.must("olena", keep(3)), Reply::Revised { revision });
+    assert_eq!(s.apply_ok("olena", keep(3)), Reply::Revised { revision });
     let node = s.centre.node(NodeId(3)).unwrap();
     assert_eq!((node.role, node.leaving), (NodeRole::Witness, false));
     let kept = Event::NodeRoleChanged { node: NodeId(3), role: NodeRole::Witness };
     assert_eq!(s.events.iter().filter(|event| **event == kept).count(), 2);
     // A no-op when repeated, and for a node that was never retiring.
     for node in [3, 2] {
-        assert_eq!(s.must("olena", keep(node)), Reply::Revised { revision });
+        assert_eq!(s.apply_ok("olena", keep(node)), Reply::Revised { revision });
     }
     // A leader that has not yet seen the cancellation cannot remove the node.
     let remove = SiteCommand::RemoveNode { node: NodeId(3) };
     assert_eq!(s.refused("node-1", remove.clone()), Rejection::NodeStays { node: NodeId(3) });
     s.retire(NodeId(3));
-    s.must("node-1", remove);
+    s.apply_ok("node-1", remove);
     assert_eq!(s.refused("olena", keep(3)).code(), "unknown", "the command comes too late");
 }
 
@@ -146,9 +150,12 @@ fn retirement_cannot_be_cancelled_after_replacement_joins() {
     let mut s = Scene::new();
     let join = |s: &mut Scene, hash| {
         let (site, ttl) = (site("lviv"), Millis::hours(1));
-        s.must("olena", SiteCommand::IssueToken { hash, site, role: NodeRole::Voter, ttl });
+        s.apply_ok("olena", SiteCommand::IssueToken { hash, site, role: NodeRole::Voter, ttl });
         let address = Address::new("lviv-2:7400").unwrap();
-        s.must("node-1", SiteCommand::RedeemToken { hash, key: hash, incarnation: hash, address })
+        s.apply_ok(
+            "node-1",
+            SiteCommand::RedeemToken { hash, key: hash, incarnation: hash, address },
+        )
     };
     assert_eq!(join(&mut s, 1), Reply::NodeAdded { node: NodeId(4) });
     s.retire(NodeId(4));
@@ -158,21 +165,21 @@ fn retirement_cannot_be_cancelled_after_replacement_joins() {
 
 #[test]
 fn retirement_is_irreversible_at_level_1() {
-    let mut s = begun(None);
-    s.must("olena", SiteCommand::AddNode { site: site("kyiv") });
-    s.must("olena", SiteCommand::AddNode { site: site("kyiv") });
+    let mut s = bootstrapped(None);
+    s.apply_ok("olena", SiteCommand::AddNode { site: site("kyiv") });
+    s.apply_ok("olena", SiteCommand::AddNode { site: site("kyiv") });
     s.retire(NodeId(3));
     assert_eq!(s.audit().pop().unwrap().inverse, None);
-    s.must("node-1", SiteCommand::RemoveNode { node: NodeId(2) });
+    s.apply_ok("node-1", SiteCommand::RemoveNode { node: NodeId(2) });
 }
 
 #[test]
 fn recovery_raises_feature_level_to_support_it() {
-    let mut s = begun(Some(1));
+    let mut s = bootstrapped(Some(1));
     let address = Address::new("kyiv-1:7400").unwrap();
     let (node, site) = (NodeId(1), site("kyiv"));
     let (epoch, incarnation, new_authority) = (7, 99, false);
-    s.must(
+    s.apply_ok(
         "node-1",
         ClusterCommand::Recovered { epoch, node, site, address, incarnation, new_authority },
     );
@@ -182,7 +189,7 @@ fn recovery_raises_feature_level_to_support_it() {
 
 #[test]
 fn level_3_features_are_unavailable_at_level_2() {
-    let mut s = begun(Some(2));
+    let mut s = bootstrapped(Some(2));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));
     let withdraw = |id: &str| ContactCommand::WithdrawCallback { contact: contact(id) };
@@ -193,7 +200,7 @@ fn level_3_features_are_unavailable_at_level_2() {
     for id in ["before", "over", "after"] {
         s.call(id, "billing", "kyiv");
     }
-    s.must("edge-kyiv", callback("before"));
+    s.apply_ok("edge-kyiv", callback("before"));
     let needs = Rejection::NeedsUpgrade { now: 2, needs: 3 };
     assert_eq!(s.refused("edge-kyiv", withdraw("before")), needs);
     s.hang_up("before", "kyiv");
@@ -209,50 +216,50 @@ fn level_3_features_are_unavailable_at_level_2() {
     let (principal, scope) = (principal("edge-kyiv"), Scope::default());
     let put = ConfigCommand::PutScope { principal, scope, expected: None };
     assert_eq!(s.refused("olena", put), needs);
-    s.must("edge-kyiv", callback("over"));
+    s.apply_ok("edge-kyiv", callback("over"));
     for id in ["over", "after"] {
         assert_eq!(s.contact(id).details, None, "no details are stored in the state");
     }
 
-    s.must("olena", raise(3));
+    s.apply_ok("olena", raise(3));
     s.hang_up("over", "kyiv");
     assert_eq!(s.state("over"), "queued", "the call that requested the callback spans the upgrade");
-    s.must("edge-kyiv", callback("after"));
+    s.apply_ok("edge-kyiv", callback("after"));
     s.hang_up("after", "kyiv");
     assert_eq!(s.state("after"), "queued");
-    s.must("edge-kyiv", withdraw("after"));
+    s.apply_ok("edge-kyiv", withdraw("after"));
 }
 
 #[test]
 fn callbacks_requested_before_level_3_wait_while_closed() {
-    let mut s = begun(Some(2));
+    let mut s = bootstrapped(Some(2));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
     let (id, not_before) = (contact("c1"), None);
-    s.must("edge-kyiv", ContactCommand::RequestCallback { contact: id, not_before });
+    s.apply_ok("edge-kyiv", ContactCommand::RequestCallback { contact: id, not_before });
     let until = LogTime(s.now).plus(Millis::hours(1));
     let (queue, flush, expected) = (queue("billing"), false, None);
-    s.must("olena", ConfigCommand::CloseQueue { queue, until, flush, expected });
+    s.apply_ok("olena", ConfigCommand::CloseQueue { queue, until, flush, expected });
     assert_eq!(s.state("c1"), "queued");
-    s.must("olena", raise(3));
+    s.apply_ok("olena", raise(3));
     assert_eq!(s.state("c1"), "scheduled");
-    s.pass(Millis(Millis::hours(1).0 + 1));
+    s.advance(Millis(Millis::hours(1).0 + 1));
     assert_eq!(s.state("c1"), "queued");
 }
 
 #[test]
 fn consultations_do_not_count_towards_queue_length_from_level_3() {
-    let mut s = begun(Some(2));
+    let mut s = bootstrapped(Some(2));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("cust", "billing", "kyiv");
     s.connect("cust");
     s.consult("cust", "ask", to_queue("billing"));
     let length = |s: &Scene| s.centre.queue(&queue("billing")).unwrap().length();
     assert_eq!(length(&s), 1);
-    s.must("olena", raise(3));
+    s.apply_ok("olena", raise(3));
     assert_eq!(length(&s), 0);
     s.hang_up("ask", "kyiv");
     assert_eq!(length(&s), 0);
@@ -262,7 +269,7 @@ fn consultations_do_not_count_towards_queue_length_from_level_3() {
 /// execute the other.
 #[test]
 fn newer_command_in_same_message_is_ignored_before_its_level() {
-    let mut s = begun(Some(3));
+    let mut s = bootstrapped(Some(3));
     s.grant("edge-kyiv", &[Role::Ingress], Some("kyiv"));
     s.put_queue(queue_config("billing"));
     let encode = |command| encode_submission(&Submission::new(principal("edge-kyiv"), command));

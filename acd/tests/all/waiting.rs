@@ -4,24 +4,24 @@ use acd::channel::Channel;
 use acd::command::{ConfigCommand, ContactCommand, Enqueue};
 use acd::config::{Overflow, QueueConfig};
 use acd::event::{ContactEvent, OfferEnd, OverflowCause};
-use acd::record::{Outcome, TurnedAway};
+use acd::record::{Outcome, RejectReason};
 use acd::reply::Reply;
 use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
 /// Returns a queue with a maximum wait of one minute.
-fn impatient(overflow: Overflow) -> QueueConfig {
+fn with_max_wait(overflow: Overflow) -> QueueConfig {
     QueueConfig { wait_max: seconds(60), overflow, ..queue_config("billing") }
 }
 
 /// Returns a queue with a maximum length of one.
-fn narrow(overflow: Overflow) -> QueueConfig {
+fn with_max_length(overflow: Overflow) -> QueueConfig {
     QueueConfig { length_max: 1, overflow, ..queue_config("billing") }
 }
 
 fn callback_at(id: &str, at: u64) -> Enqueue {
-    Enqueue { not_before: Some(LogTime(at)), ..other(Channel::Callback, id, "billing") }
+    Enqueue { not_before: Some(LogTime(at)), ..on_channel(Channel::Callback, id, "billing") }
 }
 
 // -- Abandons -------------------------------------------------------------------------------------
@@ -32,7 +32,7 @@ fn customer_can_abandon_at_any_stage_before_answer() {
     s.put_queue(queue_config("billing"));
     s.call("queued", "billing", "kyiv");
     s.hang_up("queued", "kyiv");
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("offered", "billing", "kyiv");
     s.hang_up("offered", "kyiv");
     s.call("accepted", "billing", "kyiv");
@@ -52,24 +52,24 @@ fn customer_can_abandon_at_any_stage_before_answer() {
 #[test]
 fn contact_is_rejected_after_maximum_wait() {
     let mut s = Scene::new();
-    s.put_queue(impatient(Overflow::Reject));
+    s.put_queue(with_max_wait(Overflow::Reject));
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis(59_999));
+    s.advance(Millis(59_999));
     assert_eq!(s.state("c1"), "queued");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.record("c1").outcome, Outcome::WaitedTooLong);
 }
 
 #[test]
 fn maximum_wait_is_deferred_during_offer() {
     let mut s = Scene::new();
-    s.put_queue(impatient(Overflow::Reject));
+    s.put_queue(with_max_wait(Overflow::Reject));
     s.call("declined", "billing", "kyiv");
     s.call("answered", "billing", "kyiv");
-    s.pass(seconds(50));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.staff("boris", "kyiv", &[("billing", 1)]);
-    s.pass(seconds(15));
+    s.advance(seconds(50));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
+    s.advance(seconds(15));
     assert_eq!((s.state("declined"), s.state("answered")), ("offered", "offered"));
     s.connect("answered");
     s.decline("declined");
@@ -82,31 +82,31 @@ fn maximum_wait_is_deferred_during_offer() {
 fn overflow_to_another_queue_keeps_arrival_time() {
     let mut s = Scene::new();
     s.put_queue(queue_config("general"));
-    s.put_queue(impatient(Overflow::Queue(queue("general"))));
+    s.put_queue(with_max_wait(Overflow::Queue(queue("general"))));
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(30));
+    s.advance(seconds(30));
     s.call("c2", "general", "kyiv");
-    s.pass(seconds(30));
-    let went = ContactEvent::Overflowed {
+    s.advance(seconds(30));
+    let overflowed = ContactEvent::Overflowed {
         from: queue("billing"),
         to: queue("general"),
         cause: OverflowCause::WaitedTooLong,
     };
-    assert!(s.history("c1").contains(&&went));
-    s.staff("anna", "kyiv", &[("general", 1)]);
+    assert!(s.history("c1").contains(&&overflowed));
+    s.add_ready_agent("anna", "kyiv", &[("general", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the earliest arrival is served first");
 }
 
 #[test]
 fn overflow_to_callback_keeps_queue_position() {
     let mut s = Scene::new();
-    s.put_queue(impatient(Overflow::Callback));
+    s.put_queue(with_max_wait(Overflow::Callback));
     s.call("c1", "billing", "kyiv");
     let place = s.contact("c1").place();
-    s.pass(seconds(60));
+    s.advance(seconds(60));
     assert_eq!((s.state("c1"), s.contact("c1").channel), ("queued", Channel::Callback));
     assert_eq!(s.contact("c1").place(), place);
-    s.pass(Millis::hours(1));
+    s.advance(Millis::hours(1));
     assert_eq!(s.state("c1"), "queued", "a callback keeps waiting");
 }
 
@@ -121,13 +121,13 @@ fn full_queue_rejects_overflows_or_calls_back() {
     ] {
         let mut s = Scene::new();
         s.put_queue(queue_config("general"));
-        s.put_queue(narrow(overflow.clone()));
+        s.put_queue(with_max_length(overflow.clone()));
         s.call("c1", "billing", "kyiv");
-        let reply = s.must("edge-kyiv", ContactCommand::Enqueue(call("c2", "billing")));
+        let reply = s.apply_ok("edge-kyiv", ContactCommand::Enqueue(call("c2", "billing")));
         assert_eq!(s.state("c2"), state, "{overflow:?}");
         match overflow {
             Overflow::Reject => {
-                assert_eq!(reply, Reply::TurnedAway { why: TurnedAway::Full });
+                assert_eq!(reply, Reply::TurnedAway { why: RejectReason::Full });
                 assert_eq!(s.record("c2").outcome, Outcome::TurnedAwayFull);
             }
             Overflow::Queue(_) => {
@@ -142,7 +142,7 @@ fn full_queue_rejects_overflows_or_calls_back() {
 fn transferred_contact_bypasses_queue_length_limit() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { length_max: 2, ..queue_config("billing") });
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
@@ -160,11 +160,11 @@ fn closed_queue_applies_its_overflow_policy() {
         s.put_queue(QueueConfig { closed: closed.clone(), ..queue_config("billing") });
         let until = LogTime(s.now).plus(seconds(60));
         let (queue_id, flush, expected) = (queue("billing"), false, None);
-        s.must("olena", ConfigCommand::CloseQueue { queue: queue_id, until, flush, expected });
-        let reply = s.must("edge-kyiv", ContactCommand::Enqueue(call("c1", "billing")));
+        s.apply_ok("olena", ConfigCommand::CloseQueue { queue: queue_id, until, flush, expected });
+        let reply = s.apply_ok("edge-kyiv", ContactCommand::Enqueue(call("c1", "billing")));
         match closed {
             Overflow::Reject => {
-                assert_eq!(reply, Reply::TurnedAway { why: TurnedAway::Closed });
+                assert_eq!(reply, Reply::TurnedAway { why: RejectReason::Closed });
             }
             Overflow::Queue(to) => assert_eq!(s.centre.queue(&to).unwrap().length(), 1),
             Overflow::Callback => assert_eq!(s.contact("c1").channel, Channel::Callback),
@@ -179,12 +179,12 @@ fn requested_callback_keeps_queue_position() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.call("c2", "billing", "kyiv");
     let command = ContactCommand::RequestCallback { contact: contact("c1"), not_before: None };
-    s.must("edge-kyiv", command);
+    s.apply_ok("edge-kyiv", command);
     assert_eq!(s.contact("c1").channel, Channel::Callback);
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
     s.accept("c1");
     assert_eq!(s.state("c1"), "accepted", "the call still has to be placed");
@@ -194,11 +194,11 @@ fn requested_callback_keeps_queue_position() {
 fn callback_request_withdraws_pending_offer() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     let not_before = Some(LogTime(s.now).plus(seconds(600)));
     let command = ContactCommand::RequestCallback { contact: contact("c1"), not_before };
-    s.must("edge-kyiv", command);
+    s.apply_ok("edge-kyiv", command);
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("scheduled", vec![OfferEnd::Withdrawn]));
 }
 
@@ -206,13 +206,13 @@ fn callback_request_withdraws_pending_offer() {
 fn scheduled_callback_starts_waiting_when_due() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     let at = s.now + 600_000;
     s.enqueue(callback_at("c1", at), "kyiv");
     assert_eq!(s.state("c1"), "scheduled");
-    s.pass(Millis(599_999));
+    s.advance(Millis(599_999));
     assert_eq!(s.state("c1"), "scheduled");
-    s.pass(Millis(1));
+    s.advance(Millis(1));
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
 
@@ -233,10 +233,10 @@ fn moved_contact_keeps_arrival_time() {
     s.put_queue(queue_config("billing"));
     s.put_queue(queue_config("loans"));
     s.call("c1", "billing", "kyiv");
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.call("c2", "loans", "kyiv");
-    s.must("olena", ContactCommand::Move { contact: contact("c1"), to: queue("loans") });
-    s.staff("anna", "kyiv", &[("loans", 1)]);
+    s.apply_ok("olena", ContactCommand::Move { contact: contact("c1"), to: queue("loans") });
+    s.add_ready_agent("anna", "kyiv", &[("loans", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
 
@@ -245,7 +245,7 @@ fn supervisor_can_remove_waiting_contact() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.call("c1", "billing", "kyiv");
-    s.must("olena", ContactCommand::Remove { contact: contact("c1") });
+    s.apply_ok("olena", ContactCommand::Remove { contact: contact("c1") });
     assert_eq!(s.record("c1").outcome, Outcome::Removed);
 }
 
@@ -255,7 +255,7 @@ fn scheduled_callbacks_do_not_count_towards_queue_length() {
     s.put_queue(QueueConfig { length_max: 1, ..queue_config("billing") });
     for n in 0..3 {
         let not_before = Some(LogTime(MORNING).plus(Millis::days(1)));
-        let callback = other(Channel::Callback, &format!("later-{n}"), "billing");
+        let callback = on_channel(Channel::Callback, &format!("later-{n}"), "billing");
         s.enqueue(Enqueue { not_before, ..callback }, "kyiv");
     }
     s.call("now", "billing", "kyiv");
@@ -268,12 +268,12 @@ fn contact_that_never_bridges_stops_being_offered() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     for n in 0..5 {
-        s.staff(&format!("a{n}"), "kyiv", &[("billing", 1)]);
+        s.add_ready_agent(&format!("a{n}"), "kyiv", &[("billing", 1)]);
     }
     s.call("c1", "billing", "kyiv");
     for _ in 0..3 {
         s.accept("c1");
-        s.pass(seconds(30));
+        s.advance(seconds(30));
     }
     assert_eq!(s.state("c1"), "stranded");
     assert_eq!(s.reattach("edge-kyiv", &["c1"]), [acd::reply::Verdict::Waiting]);

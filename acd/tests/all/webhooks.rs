@@ -27,7 +27,7 @@ fn crm(s: &Scene) -> &Webhook {
 #[test]
 fn delivery_starts_at_webhook_creation() {
     let mut s = Scene::new();
-    s.must("olena", put(webhook("crm")));
+    s.apply_ok("olena", put(webhook("crm")));
     let WebhookProgress { epoch, index, upto, .. } = crm(&s).progress.clone();
     assert_eq!((epoch, index, upto), (acd::FIRST_EPOCH, s.index, LogTime(s.now)));
 }
@@ -35,21 +35,21 @@ fn delivery_starts_at_webhook_creation() {
 #[test]
 fn lease_is_exclusive_and_successor_resumes_at_cursor() {
     let mut s = Scene::new();
-    s.must("olena", put(webhook("crm")));
-    s.must("desk", report("web-kyiv 1", None));
-    s.must("desk", report("web-kyiv 1", Some(41)));
+    s.apply_ok("olena", put(webhook("crm")));
+    s.apply_ok("desk", report("web-kyiv 1", None));
+    s.apply_ok("desk", report("web-kyiv 1", Some(41)));
     assert_eq!(s.refused("desk", report("web-lviv 2", None)).code(), "in-use");
     // Reporting progress renews the lease.
-    s.pass(seconds(15));
-    s.must("desk", report("web-kyiv 1", Some(42)));
-    s.pass(seconds(15));
+    s.advance(seconds(15));
+    s.apply_ok("desk", report("web-kyiv 1", Some(42)));
+    s.advance(seconds(15));
     assert_eq!(s.refused("desk", report("web-lviv 2", None)).code(), "in-use");
-    s.pass(seconds(5));
-    s.must("desk", report("web-lviv 2", None));
+    s.advance(seconds(5));
+    s.apply_ok("desk", report("web-lviv 2", None));
     assert_eq!(crm(&s).progress.index, 42);
-    s.must("desk", report("web-lviv 2", Some(50)));
+    s.apply_ok("desk", report("web-lviv 2", Some(50)));
     // The first gateway was only partitioned.
-    s.pass(limits::WEBHOOK_RESERVED_FOR);
+    s.advance(limits::WEBHOOK_RESERVED_FOR);
     assert_eq!(s.refused("desk", report("web-kyiv 1", Some(43))).code(), "unknown");
     assert_eq!(crm(&s).progress.index, 50);
 }
@@ -57,13 +57,13 @@ fn lease_is_exclusive_and_successor_resumes_at_cursor() {
 #[test]
 fn update_keeps_cursor_and_secret_and_resumes_delivery() {
     let mut s = Scene::new();
-    s.must("olena", put(webhook("crm")));
-    s.must("desk", report("web-kyiv 1", None));
+    s.apply_ok("olena", put(webhook("crm")));
+    s.apply_ok("desk", report("web-kyiv 1", None));
     let progress = Some(WebhookProgress { index: 41, gone: true, ..WebhookProgress::default() });
     let (webhook_id, sender) = (webhook("crm").id, label("web-kyiv 1"));
-    s.must("desk", ConfigCommand::ReportWebhook { webhook: webhook_id, sender, progress });
+    s.apply_ok("desk", ConfigCommand::ReportWebhook { webhook: webhook_id, sender, progress });
     let (config, expected) = (webhook("crm"), Some(Revision(1)));
-    s.must("olena", ConfigCommand::PutWebhook { config, secret: None, expected });
+    s.apply_ok("olena", ConfigCommand::PutWebhook { config, secret: None, expected });
     let Webhook { secret, revision, progress, .. } = crm(&s);
     assert_eq!((secret, revision.0), (&webhook_secret(), 2));
     assert_eq!((progress.index, progress.gone), (41, false));
@@ -72,25 +72,26 @@ fn update_keeps_cursor_and_secret_and_resumes_delivery() {
 #[test]
 fn audit_log_redacts_webhook_secret_and_url() {
     let mut s = Scene::new();
-    s.must("olena", put(webhook("crm")));
-    s.must("desk", report("web-kyiv 1", None));
-    let trail = s.audit();
-    let last = trail.last().expect("an audit entry");
+    s.apply_ok("olena", put(webhook("crm")));
+    s.apply_ok("desk", report("web-kyiv 1", None));
+    let audit_log = s.audit();
+    let last = audit_log.last().expect("an audit entry");
     let Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) = &last.command else {
         panic!("a gateway report is not an administrative action: {last:?}")
     };
     let url = config.url.clone();
     assert!(url.as_str().starts_with("https://crm.example/...") && secret.is_none(), "{url:?}");
-    let elsewhere = acd::config::WebUrl::new("https://crm.example/other").unwrap();
-    assert_ne!(elsewhere.veiled(), url, "a changed path is visible");
+    let other_url = acd::config::WebUrl::new("https://crm.example/other").unwrap();
+    assert_ne!(other_url.veiled(), url, "a changed path is visible");
     assert_eq!(last.before, None, "a new object has no previous value");
-    s.must("olena", put(WebhookConfig { queues: vec![], ..webhook("crm") }));
+    s.apply_ok("olena", put(WebhookConfig { queues: vec![], ..webhook("crm") }));
     let delete = ConfigCommand::DeleteWebhook { webhook: webhook("crm").id, expected: None };
-    s.must("olena", delete);
-    for act in s.audit().iter().rev().take(2) {
-        let Some(Command::Config(ConfigCommand::PutWebhook { config, .. })) = act.before.as_deref()
+    s.apply_ok("olena", delete);
+    for entry in s.audit().iter().rev().take(2) {
+        let Some(Command::Config(ConfigCommand::PutWebhook { config, .. })) =
+            entry.before.as_deref()
         else {
-            panic!("the audit entry lacks the previous value: {act:?}")
+            panic!("the audit entry lacks the previous value: {entry:?}")
         };
         assert_eq!(config.url, url);
     }
@@ -109,12 +110,12 @@ fn invalid_webhook_config_is_rejected() {
     let of_queue = WebhookConfig { queues: vec![queue("sales")], ..webhook("crm") };
     assert_eq!(s.refused("olena", put(of_queue)).code(), "unknown");
     for number in 0..limits::WEBHOOKS_MAX {
-        s.must("olena", put(webhook(&format!("crm-{number}"))));
+        s.apply_ok("olena", put(webhook(&format!("crm-{number}"))));
     }
     assert_eq!(s.refused("olena", put(webhook("crm"))).code(), "limit-reached");
     let gone = ConfigCommand::DeleteWebhook { webhook: webhook("crm-0").id, expected: None };
-    s.must("olena", gone.clone());
+    s.apply_ok("olena", gone.clone());
     assert_eq!(s.refused("olena", gone).code(), "unknown");
-    s.pass(Millis::seconds(1));
+    s.advance(Millis::seconds(1));
     assert_eq!(s.refused("desk", report("web-kyiv 1", None)).code(), "unknown");
 }

@@ -3,10 +3,10 @@
 use acd::codec::{decode_submission, encode_submission};
 use acd::command::{Command, Put, Submission};
 use acd::config::{
-    Calendar, CalendarOptions, CallbackRules, CardRules, LookUp, NumberPlan, Object,
-    PrincipalOptions, RecordingRules, Retention, Settings, SettingsOptions, SiteConfig,
-    SkillOptions, WebUrl, WholeAgent, WholeCalendar, WholeChoice, WholePrincipal, WholeQueue,
-    WholeSettings, WholeSite, WholeSkill,
+    Calendar, CalendarOptions, CallbackRules, LookUp, NumberPlan, Object, PrincipalOptions,
+    RecordingRules, Retention, ScreenPopRules, Settings, SettingsOptions, SiteConfig, SkillOptions,
+    WebUrl, WholeAgent, WholeCalendar, WholeChoice, WholePrincipal, WholeQueue, WholeSettings,
+    WholeSite, WholeSkill,
 };
 use acd::event::Event;
 use acd::ids::{CalendarId, Revision};
@@ -19,9 +19,9 @@ use acd::timetable::Rules;
 
 use crate::scene::*;
 
-fn crm() -> CardRules {
+fn crm() -> ScreenPopRules {
     let (url, within) = (WebUrl::new("https://crm.example/").unwrap(), Millis(300));
-    CardRules { page: None, look_up: Some(LookUp { url, within, addresses: Vec::new() }) }
+    ScreenPopRules { page: None, look_up: Some(LookUp { url, within, addresses: Vec::new() }) }
 }
 
 fn billing() -> WholeQueue {
@@ -40,13 +40,13 @@ fn anna() -> WholeAgent {
 
 fn scene() -> Scene {
     let mut s = Scene::new();
-    s.must("olena", Put::new(billing()));
-    s.must("olena", Put::new(anna()));
+    s.apply_ok("olena", Put::new(billing()));
+    s.apply_ok("olena", Put::new(anna()));
     s
 }
 
 /// Returns the callback, recording and screen pop rules of the `billing` queue.
-fn found(s: &Scene) -> (CallbackRules, Option<RecordingRules>, CardRules) {
+fn billing_rules(s: &Scene) -> (CallbackRules, Option<RecordingRules>, ScreenPopRules) {
     let queue = s.centre.queue(&queue("billing")).unwrap();
     (queue.callbacks, queue.recording, queue.card.clone())
 }
@@ -78,7 +78,7 @@ fn one_of_each() -> Vec<Object> {
         .into(),
         billing().into(),
         anna().into(),
-        WholeChoice::from(break_of("lunch")).into(),
+        WholeChoice::from(break_reason("lunch")).into(),
         WholePrincipal {
             id: principal("vera"),
             roles: Roles::of(&[Role::Supervisor]),
@@ -91,7 +91,7 @@ fn one_of_each() -> Vec<Object> {
     ]
 }
 
-fn wholes(s: &Scene) -> Vec<Object> {
+fn whole_objects(s: &Scene) -> Vec<Object> {
     s.centre.configuration().wholes().map(|(object, _)| object).collect()
 }
 
@@ -103,30 +103,35 @@ fn inverse(s: &Scene) -> Command {
 #[test]
 fn put_sets_all_fields_in_one_revision() {
     let mut s = Scene::new();
-    let before = wholes(&s);
+    let before = whole_objects(&s);
     let mut inverses = Vec::new();
     for object in one_of_each() {
         s.events.clear();
-        s.must("olena", Put::new(object.clone()));
-        assert!(wholes(&s).contains(&object), "{object:?}");
-        let told = s.events.iter().filter(|event| matches!(event, Event::Config { .. }));
-        assert_eq!(told.count(), 1, "{object:?}");
+        s.apply_ok("olena", Put::new(object.clone()));
+        assert!(whole_objects(&s).contains(&object), "{object:?}");
+        let emitted = s.events.iter().filter(|event| matches!(event, Event::Config { .. }));
+        assert_eq!(emitted.count(), 1, "{object:?}");
         inverses.push(inverse(&s));
     }
     for inverse in inverses.into_iter().rev() {
-        s.must("olena", inverse);
+        s.apply_ok("olena", inverse);
     }
-    assert_eq!(wholes(&s), before);
+    assert_eq!(whole_objects(&s), before);
 }
 
 #[test]
 fn supervisor_cannot_set_crm_of_queue() {
     let mut s = scene();
     s.grant("vira", &[Role::Supervisor], None);
-    let named = |card| Put::new(WholeQueue { card, ..queue_config("billing").into() });
-    assert_eq!(s.must("vira", named(crm())), Reply::Revised { revision: Revision(2) });
-    assert_eq!(found(&s), (CallbackRules::default(), None, crm()), "the CRM setting is retained");
-    s.must("vira", named(CardRules::default()));
+    let named =
+        |screen_pop| Put::new(WholeQueue { card: screen_pop, ..queue_config("billing").into() });
+    assert_eq!(s.apply_ok("vira", named(crm())), Reply::Revised { revision: Revision(2) });
+    assert_eq!(
+        billing_rules(&s),
+        (CallbackRules::default(), None, crm()),
+        "the CRM setting is retained"
+    );
+    s.apply_ok("vira", named(ScreenPopRules::default()));
     assert_eq!(s.refused("vira", named(crm())).code(), "not-permitted");
     s.grant("alla", &[Role::Admin], None);
     assert_eq!(
@@ -140,10 +145,10 @@ fn supervisor_cannot_set_crm_of_queue() {
 fn invalid_field_rejects_whole_put() {
     let mut s = scene();
     let recording = Some(RecordingRules { share: 101, keep: Millis::days(90) });
-    let wrong = WholeQueue { recording, ..queue_config("billing").into() };
-    assert_eq!(s.refused("olena", Put::new(wrong)).code(), "out-of-range");
-    let nowhere = WholeAgent { phone: Some(phone("201", "odesa")), ..anna() };
-    assert_eq!(s.refused("olena", Put::new(nowhere)).code(), "unknown");
+    let invalid = WholeQueue { recording, ..queue_config("billing").into() };
+    assert_eq!(s.refused("olena", Put::new(invalid)).code(), "out-of-range");
+    let at_unknown_site = WholeAgent { phone: Some(phone("201", "odesa")), ..anna() };
+    assert_eq!(s.refused("olena", Put::new(at_unknown_site)).code(), "unknown");
     let stale = Put { expected: Some(Revision(7)), ..Put::new(billing()) };
     assert_eq!(s.refused("olena", stale).code(), "stale-revision");
 }
@@ -153,7 +158,7 @@ fn legacy_commands_preserve_newer_fields() {
     let mut s = scene();
     s.put_queue(queue_config("billing"));
     s.put_agent(roster_entry("anna", "kyiv", &[]));
-    assert_eq!(found(&s).2, crm());
+    assert_eq!(billing_rules(&s).2, crm());
     assert_eq!(s.centre.agent(&agent("anna")).unwrap().teams, anna().teams);
 }
 
@@ -161,26 +166,27 @@ fn legacy_commands_preserve_newer_fields() {
 fn undoing_delete_restores_whole_object() {
     let mut s = Scene::new();
     for object in one_of_each() {
-        s.must("olena", Put::new(object));
+        s.apply_ok("olena", Put::new(object));
     }
-    let before = wholes(&s);
+    let before = whole_objects(&s);
     let mut inverses = Vec::new();
     for delete in one_of_each().iter().rev().filter_map(|object| object.deletion(None)) {
-        s.must("olena", delete);
+        s.apply_ok("olena", delete);
         inverses.push(inverse(&s));
     }
     assert_eq!(inverses.len(), one_of_each().len() - 1, "settings are retained");
     for inverse in inverses.into_iter().rev() {
-        s.must("olena", inverse);
+        s.apply_ok("olena", inverse);
     }
-    assert_eq!(wholes(&s), before);
+    assert_eq!(whole_objects(&s), before);
 }
 
 #[test]
 fn put_must_state_its_feature_level() {
-    let put =
-        |rules| Submission::new(principal("olena"), Put { rules, ..Put::new(billing()) }.into());
-    let read = |rules| decode_submission(&encode_submission(&put(rules)));
+    let put = |level| {
+        Submission::new(principal("olena"), Put { rules: level, ..Put::new(billing()) }.into())
+    };
+    let read = |level| decode_submission(&encode_submission(&put(level)));
     assert!(
         matches!(read(0), Err(Rejection::Malformed { .. })),
         "the object's newest fields would be lost"
@@ -190,8 +196,8 @@ fn put_must_state_its_feature_level() {
 
 #[test]
 fn put_above_cluster_feature_level_is_rejected() {
-    let mut old = Scene::of_rules(3);
-    let put = |rules| Put { rules, ..Put::new(billing()) };
+    let mut old = Scene::at_level(3);
+    let put = |level| Put { rules: level, ..Put::new(billing()) };
     assert_eq!(old.refused("olena", put(0)), Rejection::NeedsUpgrade { now: 3, needs: 4 });
     let mut s = scene();
     let now = s.centre.version();

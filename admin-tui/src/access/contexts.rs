@@ -55,14 +55,14 @@ impl Contexts {
 
 /// The on-disk location of the contexts.
 #[derive(Clone, Debug)]
-pub(crate) struct Store {
-    folder: PathBuf,
+pub(crate) struct ContextStore {
+    dir: PathBuf,
     file: PathBuf,
 }
 
-impl Store {
-    pub(crate) fn in_dir(folder: PathBuf) -> Self {
-        Self { file: folder.join("contexts.toml"), folder }
+impl ContextStore {
+    pub(crate) fn in_dir(dir: PathBuf) -> Self {
+        Self { file: dir.join("contexts.toml"), dir }
     }
 
     /// Reads all contexts. A missing file counts as empty.
@@ -86,7 +86,7 @@ impl Store {
     }
 
     /// Applies `change` and saves the result. On failure the file is unchanged.
-    pub(crate) fn change<T>(
+    pub(crate) fn update<T>(
         &self,
         change: impl FnOnce(&mut Contexts) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
@@ -98,10 +98,10 @@ impl Store {
                 tr!("context-file-not-saved-remedy"),
             )
         };
-        DirBuilder::new().recursive(true).mode(0o700).create(&self.folder).map_err(unwritten)?;
+        DirBuilder::new().recursive(true).mode(0o700).create(&self.dir).map_err(unwritten)?;
         // The lock is held until this function returns.
-        let folder = File::open(&self.folder).map_err(unwritten)?;
-        folder.lock().map_err(unwritten)?;
+        let dir = File::open(&self.dir).map_err(unwritten)?;
+        dir.lock().map_err(unwritten)?;
         let mut contexts = self.read()?;
         let done = change(&mut contexts)?;
         let text =

@@ -14,7 +14,7 @@ use crate::client_failure::{expired_identity, no_identity};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::values::parse_context;
-pub(crate) use contexts::{CONTEXTS_MAX, Context, Contexts, ENDPOINTS_MAX, Store};
+pub(crate) use contexts::{CONTEXTS_MAX, Context, ContextStore, Contexts, ENDPOINTS_MAX};
 
 /// The environment variable that names the identity file.
 const IDENTITY_VARIABLE: &str = "QUORUMCALL_IDENTITY";
@@ -35,11 +35,11 @@ pub(crate) struct Environment {
     pub identity: Option<PathBuf>,
     pub context: Option<String>,
     /// The user's configuration directory. `None` if there is no home directory.
-    pub folder: Option<PathBuf>,
+    pub dir: Option<PathBuf>,
 }
 
 /// Returns the path of the default identity, in the current directory.
-pub(crate) fn identity_here() -> PathBuf {
+pub(crate) fn default_identity_path() -> PathBuf {
     "operator.identity".into()
 }
 
@@ -55,7 +55,7 @@ impl Options {
     /// # Errors
     ///
     /// Fails if [`access`](Self::access) fails or the identity is unusable.
-    pub(crate) fn who(&self) -> Result<(Identity, Access), Failure> {
+    pub(crate) fn load_identity(&self) -> Result<(Identity, Access), Failure> {
         if let Some(visit) = &self.visit {
             let access = Access { identity: PathBuf::new(), endpoints: Vec::new() };
             return Ok((Identity::of_visit(visit.clone()), access));
@@ -102,16 +102,16 @@ impl Options {
             })?),
             (None, None) => None,
         };
-        let contexts = match (&environment.folder, &named) {
+        let contexts = match (&environment.dir, &named) {
             // Without a home directory there are no contexts.
-            (None, None) => return Ok(by_identity(&identity_here())),
+            (None, None) => return Ok(by_identity(&default_identity_path())),
             _ => environment.store()?.read()?,
         };
         let Some(name) = named.or_else(|| contexts.in_use.clone()) else {
-            return Ok(by_identity(&identity_here()));
+            return Ok(by_identity(&default_identity_path()));
         };
-        let Context { identity, endpoints: kept } = contexts.find(&name)?.clone();
-        let endpoints = if endpoints.is_empty() { kept } else { endpoints.clone() };
+        let Context { identity, endpoints: saved } = contexts.find(&name)?.clone();
+        let endpoints = if endpoints.is_empty() { saved } else { endpoints.clone() };
         Ok(Access { identity, endpoints })
     }
 }
@@ -126,13 +126,13 @@ impl Environment {
         Self {
             identity: variable(IDENTITY_VARIABLE).map(PathBuf::from),
             context: variable(CONTEXT_VARIABLE).map(|name| name.to_string_lossy().into_owned()),
-            folder: variable("XDG_CONFIG_HOME").and_then(absolute).or_else(home),
+            dir: variable("XDG_CONFIG_HOME").and_then(absolute).or_else(home),
         }
     }
 
     /// Returns the context store.
-    pub(crate) fn store(&self) -> Result<Store, Failure> {
-        let folder = self.folder.as_ref().ok_or_else(|| {
+    pub(crate) fn store(&self) -> Result<ContextStore, Failure> {
+        let dir = self.dir.as_ref().ok_or_else(|| {
             Failure::new(
                 ErrorCode::Contexts,
                 tr!("context-no-directory"),
@@ -140,7 +140,7 @@ impl Environment {
                 tr!("context-no-directory-remedy"),
             )
         })?;
-        Ok(Store::in_dir(folder.join("quorumcall")))
+        Ok(ContextStore::in_dir(dir.join("quorumcall")))
     }
 
     /// Returns the environment variable that overrides the current context, if one is set.

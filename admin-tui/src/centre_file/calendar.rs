@@ -31,7 +31,7 @@ use super::text::{Instant, Text};
 
 /// A named set of opening hours.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(try_from = "Fields", into = "Fields")]
+#[serde(try_from = "CalendarFields", into = "CalendarFields")]
 pub struct CalendarEntry {
     pub id: Text<CalendarId>,
     /// The display name.
@@ -141,7 +141,7 @@ impl CalendarEntry {
     }
 
     /// Validates everything that is independent of the current time.
-    pub(super) fn check(&self) -> Result<(), Rejection> {
+    pub(super) fn validate(&self) -> Result<(), Rejection> {
         match &self.hours {
             OpeningHours::Instants(hours) => hours.to_config(self).map(drop),
             OpeningHours::Local(hours) => match hours.conflicting_day() {
@@ -157,7 +157,7 @@ impl CalendarEntry {
 /// All fields that a `[[calendar]]` can have.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Fields {
+struct CalendarFields {
     id: Text<CalendarId>,
     name: Text<Label>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -199,11 +199,12 @@ enum CalendarConflict {
     TwoKinds { id: String, date: Date },
 }
 
-impl TryFrom<Fields> for CalendarEntry {
+impl TryFrom<CalendarFields> for CalendarEntry {
     type Error = CalendarConflict;
 
-    fn try_from(fields: Fields) -> Result<Self, CalendarConflict> {
-        let Fields { id, name, covers_until, open, time_zone, holidays, weekly, special } = fields;
+    fn try_from(fields: CalendarFields) -> Result<Self, CalendarConflict> {
+        let CalendarFields { id, name, covers_until, open, time_zone, holidays, weekly, special } =
+            fields;
         let entry = || id.0.as_str().to_owned();
         let is_local =
             time_zone.is_some() || weekly.is_some() || !(holidays.is_empty() && special.is_empty());
@@ -230,7 +231,7 @@ impl TryFrom<Fields> for CalendarEntry {
     }
 }
 
-impl From<CalendarEntry> for Fields {
+impl From<CalendarEntry> for CalendarFields {
     fn from(entry: CalendarEntry) -> Self {
         let CalendarEntry { id, name, hours } = entry;
         let mut fields = Self {

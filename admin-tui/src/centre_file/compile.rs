@@ -11,7 +11,7 @@ use super::calendar::{CalendarEntry, OpeningHours};
 ///
 /// Fails if there are too many intervals, or if the dates exceed the range of log time.
 pub fn compile(entry: &CalendarEntry, from: LogTime) -> Result<Calendar, Rejection> {
-    entry.check()?;
+    entry.validate()?;
     let hours = match &entry.hours {
         OpeningHours::Instants(hours) => return hours.to_config(entry),
         OpeningHours::Local(hours) => hours,

@@ -26,7 +26,7 @@ pub enum CentreFileError {
     },
     /// An entry failed validation.
     #[error("{entry}: {}", rejection(.why))]
-    Refused {
+    Invalid {
         /// The entry's kind and id, such as `queue ps`.
         entry: String,
         why: Rejection,
@@ -66,7 +66,7 @@ impl CentreFileError {
         match self {
             Self::Toml { line, .. } => tr!("config-syntax-error-remedy", line),
             Self::TooLarge { .. } => tr!("config-wrong-file-remedy").into(),
-            Self::Refused { entry, .. } => tr!("config-invalid-entry-remedy", entry),
+            Self::Invalid { entry, .. } => tr!("config-invalid-entry-remedy", entry),
             Self::DuplicateId { entry } => tr!("config-duplicate-entry-remedy", entry),
             Self::UnknownReference { kind, id, .. } => {
                 tr!("config-undefined-reference-remedy", kind, id)

@@ -14,19 +14,19 @@
 //! [`COMPILED_DAYS`] days; the leader extends them using the rules stored in the cluster.
 
 mod calendar;
-mod choices;
+mod codes;
 mod compile;
 mod duration;
 mod error;
+mod object_entry;
 mod parts;
-mod places;
 mod plan;
 mod queue;
 mod roster;
 mod sign_in;
+mod site_entries;
 mod size;
 mod text;
-mod written;
 
 use acd::command::Command;
 use acd::config::Object;
@@ -38,7 +38,7 @@ use language::tr;
 use serde::{Deserialize, Serialize};
 
 pub use calendar::{CalendarEntry, InstantHours, OpenEntry, OpeningHours};
-pub use choices::{BreakEntry, DispositionEntry};
+pub use codes::{BreakEntry, DispositionEntry};
 pub use compile::compile;
 pub use duration::{Duration, InvalidDuration};
 pub use error::CentreFileError;
@@ -46,10 +46,8 @@ pub use hours::{
     COMPILED_DAYS, Day, DayHours, InvalidDay, InvalidHours, InvalidZone, LocalHours, Opening,
     WeeklyHours, Zone, day_starts,
 };
-pub(crate) use parts::{limited, next_command};
-pub use places::{
-    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
-};
+pub(crate) use object_entry::{ObjectEntry, agent_file_form, queue_file_form};
+pub(crate) use parts::{limit_to_level, next_command};
 pub(crate) use plan::{referenced_queues, without_queue_references};
 pub use queue::{
     CallbacksEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry, RecordingEntry,
@@ -57,8 +55,10 @@ pub use queue::{
 };
 pub use roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
 pub use sign_in::SignInEntry;
-pub use text::{Instant, Named, Parsed, Text, Word};
-pub(crate) use written::{Written, agent_file_form, queue_file_form};
+pub use site_entries::{
+    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
+};
+pub use text::{Instant, Keyword, Named, Parsed, Text};
 
 /// A contact centre, as written in a file.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -94,12 +94,12 @@ impl CentreFile {
     ///
     /// The number of intervals in local hours can be checked only when they are compiled.
     pub fn parse(text: &str) -> Result<Self, CentreFileError> {
-        size::check(text)?;
+        size::check_size(text)?;
         let file: Self =
             toml::from_str(text).map_err(|error| CentreFileError::from_toml(&error, text))?;
         if file.agents.len() > limits::AGENTS_MAX {
             let why = Rejection::LimitReached { what: "agents", max: limits::AGENTS_MAX as u64 };
-            return Err(CentreFileError::Refused { entry: "[[agent]]".to_owned(), why });
+            return Err(CentreFileError::Invalid { entry: "[[agent]]".to_owned(), why });
         }
         plan::check_file(&file)?;
         Ok(file)
@@ -169,14 +169,16 @@ impl CentreFile {
     pub fn to_commands_for(
         &self,
         now: LogTime,
-        rules: u32,
+        feature_level: u32,
     ) -> Result<Vec<Command>, CentreFileError> {
         let mut commands = Vec::new();
         for wanted in self.to_objects(now)? {
-            let (wanted, mut there) = (limited(rules, wanted), None);
-            while let Some((command, left)) = next_command(rules, there.as_ref(), &wanted, None) {
+            let (wanted, mut current) = (limit_to_level(feature_level, wanted), None);
+            while let Some((command, left)) =
+                next_command(feature_level, current.as_ref(), &wanted, None)
+            {
                 commands.push(command);
-                there = Some(left);
+                current = Some(left);
             }
         }
         Ok(commands)

@@ -10,10 +10,10 @@ use acd::roles::Roles;
 
 /// Strips what feature level `rules` does not support: below level 3, the rules that extend opening
 /// hours and reporting days.
-pub(crate) fn limited(rules: u32, mut object: Object) -> Object {
+pub(crate) fn limit_to_level(feature_level: u32, mut object: Object) -> Object {
     match &mut object {
-        Object::Calendar(calendar) if rules < 3 => calendar.rules = None,
-        Object::Settings(settings) if rules < 3 => settings.days = None,
+        Object::Calendar(calendar) if feature_level < 3 => calendar.rules = None,
+        Object::Settings(settings) if feature_level < 3 => settings.days = None,
         _ => {}
     }
     object
@@ -32,21 +32,21 @@ macro_rules! there {
 /// Returns the next command that moves `there` towards `wanted`, and the resulting object. Returns
 /// `None` if they are equal.
 pub(crate) fn next_command(
-    rules: u32,
-    there: Option<&Object>,
+    feature_level: u32,
+    current: Option<&Object>,
     wanted: &Object,
     expected: Option<Revision>,
 ) -> Option<(Command, Object)> {
-    if there == Some(wanted) {
+    if current == Some(wanted) {
         return None;
     }
     // An object that needs a higher feature level is also sent whole, so that the cluster rejects
     // it with a reason.
-    if rules >= Put::SINCE || wanted.since() > 0 {
-        let put = Put { expected, ..Put::new(wanted.clone()).for_rules(rules) };
+    if feature_level >= Put::SINCE || wanted.since() > 0 {
+        let put = Put { expected, ..Put::new(wanted.clone()).for_rules(feature_level) };
         return Some((put.into(), wanted.clone()));
     }
-    Some(next_part(there, wanted, expected))
+    Some(next_part(current, wanted, expected))
 }
 
 /// Returns the command for the next part that differs from `wanted`, and the resulting object.
@@ -67,11 +67,13 @@ fn next_part(
         Object::Choice(choice) => {
             (C::PutChoice { config: choice.config.clone(), expected }, wanted.clone())
         }
-        Object::Calendar(wanted) => calendar(there!(there as Calendar), wanted, expected),
+        Object::Calendar(wanted) => next_calendar_step(there!(there as Calendar), wanted, expected),
         Object::Queue(wanted) => queue(there!(there as Queue), wanted, expected),
         Object::Agent(wanted) => agent(there!(there as Agent), wanted, expected),
-        Object::Principal(wanted) => principal(there!(there as Principal), wanted, expected),
-        Object::Settings(wanted) => settings(there!(there as Settings), wanted, expected),
+        Object::Principal(wanted) => {
+            next_principal_step(there!(there as Principal), wanted, expected)
+        }
+        Object::Settings(wanted) => next_settings_step(there!(there as Settings), wanted, expected),
     };
     (command.into(), left)
 }
@@ -80,20 +82,23 @@ type NextCommand = (C, Object);
 
 /// Returns the next step for a calendar. Putting hours may clear their rules, so the rules come
 /// last.
-fn calendar(
-    there: Option<&WholeCalendar>,
+fn next_calendar_step(
+    current: Option<&WholeCalendar>,
     wanted: &WholeCalendar,
     expected: Option<Revision>,
 ) -> NextCommand {
-    let WholeCalendar { config, rules, options } = wanted.clone();
+    let WholeCalendar { config, rules: feature_level, options } = wanted.clone();
     let of = Some(config.id.clone());
-    match there {
-        Some(there) if there.rules.is_some() && rules.is_none() => {
-            let config = there.config.clone();
-            (C::PutTimetable { of, rules: None }, WholeCalendar { config, rules, options }.into())
+    match current {
+        Some(current) if current.rules.is_some() && feature_level.is_none() => {
+            let config = current.config.clone();
+            (
+                C::PutTimetable { of, rules: None },
+                WholeCalendar { config, rules: feature_level, options }.into(),
+            )
         }
-        Some(there) if there.config == config => {
-            (C::PutTimetable { of, rules }, wanted.clone().into())
+        Some(current) if current.config == config => {
+            (C::PutTimetable { of, rules: feature_level }, wanted.clone().into())
         }
         _ => {
             let left = WholeCalendar { config: config.clone(), rules: None, options };
@@ -103,45 +108,45 @@ fn calendar(
 }
 
 fn queue(
-    there: Option<&WholeQueue>,
+    current: Option<&WholeQueue>,
     wanted: &WholeQueue,
     expected: Option<Revision>,
 ) -> NextCommand {
     let WholeQueue { config, callbacks, recording, card, options: _ } = wanted.clone();
-    let Some(there) = there.cloned() else {
+    let Some(current) = current.cloned() else {
         return (C::PutQueue { config: config.clone(), expected }, WholeQueue::from(config).into());
     };
     let queue = config.id.clone();
-    if there.config != config {
+    if current.config != config {
         let command = C::PutQueue { config: config.clone(), expected };
-        (command, WholeQueue { config, ..there }.into())
-    } else if there.callbacks != callbacks {
+        (command, WholeQueue { config, ..current }.into())
+    } else if current.callbacks != callbacks {
         let command = C::PutCallbacks { queue, rules: callbacks, expected };
-        (command, WholeQueue { callbacks, ..there }.into())
-    } else if there.recording != recording {
+        (command, WholeQueue { callbacks, ..current }.into())
+    } else if current.recording != recording {
         let command = C::PutRecording { queue, rules: recording, expected };
-        (command, WholeQueue { recording, ..there }.into())
+        (command, WholeQueue { recording, ..current }.into())
     } else {
         (C::PutCard { queue, rules: card, expected }, wanted.clone().into())
     }
 }
 
 fn agent(
-    there: Option<&WholeAgent>,
+    current: Option<&WholeAgent>,
     wanted: &WholeAgent,
     expected: Option<Revision>,
 ) -> NextCommand {
     let WholeAgent { config, phone, teams, options: _ } = wanted.clone();
-    let Some(there) = there.cloned() else {
+    let Some(current) = current.cloned() else {
         return (C::PutAgent { config: config.clone(), expected }, WholeAgent::from(config).into());
     };
     let agent = config.id.clone();
-    if there.config != config {
+    if current.config != config {
         let command = C::PutAgent { config: config.clone(), expected };
-        (command, WholeAgent { config, ..there }.into())
-    } else if there.phone != phone {
+        (command, WholeAgent { config, ..current }.into())
+    } else if current.phone != phone {
         let command = C::PutPhone { agent, phone: phone.clone(), expected };
-        (command, WholeAgent { phone, ..there }.into())
+        (command, WholeAgent { phone, ..current }.into())
     } else {
         (C::PutTeams { agent, teams, expected }, wanted.clone().into())
     }
@@ -149,16 +154,16 @@ fn agent(
 
 /// Returns the next step for a principal. The new scope is set before new roles, so that a failed
 /// command never leaves a role unscoped.
-fn principal(
-    there: Option<&WholePrincipal>,
+fn next_principal_step(
+    current: Option<&WholePrincipal>,
     wanted: &WholePrincipal,
     expected: Option<Revision>,
 ) -> NextCommand {
     let WholePrincipal { id, roles, site, scope, options } = wanted.clone();
     let (held, limit) =
-        there.map_or_else(Default::default, |there| (there.roles, there.scope.clone()));
+        current.map_or_else(Default::default, |current| (current.roles, current.scope.clone()));
     let roles = if limit == scope { roles } else { Roles(held.0 & roles.0) };
-    if there.is_some_and(|there| there.roles == roles && there.site == site) {
+    if current.is_some_and(|current| current.roles == roles && current.site == site) {
         let command = C::PutScope { principal: id.clone(), scope: scope.clone(), expected };
         return (command, WholePrincipal { id, roles, site, scope, options }.into());
     }
@@ -168,27 +173,27 @@ fn principal(
 
 /// Returns the next step for the settings, starting from the defaults in a new centre. As with
 /// calendars, the rules for reporting days follow the days themselves.
-fn settings(
-    there: Option<&WholeSettings>,
+fn next_settings_step(
+    current: Option<&WholeSettings>,
     wanted: &WholeSettings,
     expected: Option<Revision>,
 ) -> NextCommand {
     let WholeSettings { config, days, keep, provider, customer_attributes, options: _ } =
         wanted.clone();
-    let there = there.cloned().unwrap_or_default();
-    if there.days.is_some() && days.is_none() {
-        (C::PutTimetable { of: None, rules: None }, WholeSettings { days, ..there }.into())
-    } else if there.config != config {
+    let current = current.cloned().unwrap_or_default();
+    if current.days.is_some() && days.is_none() {
+        (C::PutTimetable { of: None, rules: None }, WholeSettings { days, ..current }.into())
+    } else if current.config != config {
         let command = C::PutSettings { settings: config.clone(), expected };
-        (command, WholeSettings { config, days: None, ..there }.into())
-    } else if there.days != days {
+        (command, WholeSettings { config, days: None, ..current }.into())
+    } else if current.days != days {
         let command = C::PutTimetable { of: None, rules: days.clone() };
-        (command, WholeSettings { days, ..there }.into())
-    } else if there.keep != keep {
-        (C::PutRetention { keep, expected }, WholeSettings { keep, ..there }.into())
-    } else if there.provider != provider {
+        (command, WholeSettings { days, ..current }.into())
+    } else if current.keep != keep {
+        (C::PutRetention { keep, expected }, WholeSettings { keep, ..current }.into())
+    } else if current.provider != provider {
         let command = C::PutProvider { provider: provider.clone(), expected };
-        (command, WholeSettings { provider, ..there }.into())
+        (command, WholeSettings { provider, ..current }.into())
     } else {
         let command = C::PutCustomerAttributes { attributes: customer_attributes, expected };
         (command, wanted.clone().into())

@@ -23,8 +23,7 @@ pub(super) fn check_file(file: &CentreFile) -> Result<(), CentreFileError> {
 /// Returns a file's objects at `now`, in this order: sites, skills, calendars, queues, agents,
 /// reason and disposition codes, principals, settings.
 pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
-    let ValidatedObjects { sites, queues, agents, choices, principals } =
-        ValidatedObjects::of(file)?;
+    let ValidatedObjects { sites, queues, agents, codes, principals } = ValidatedObjects::of(file)?;
     let mut out: Vec<Object> = sites.into_iter().map(Object::from).collect();
     out.extend(file.skills.iter().map(|skill| skill.to_whole().into()));
     for calendar in &file.calendars {
@@ -32,10 +31,10 @@ pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, Ce
     }
     out.extend(queues_in_order(queues).into_iter().map(Object::from));
     out.extend(agents.into_iter().map(Object::from));
-    out.extend(choices.into_iter().map(Object::from));
+    out.extend(codes.into_iter().map(Object::from));
     out.extend(principals.into_iter().map(Object::from));
     if let Some(settings) = &file.settings {
-        out.push(settings.to_whole(Some(now)).map_err(settings_refused)?.into());
+        out.push(settings.to_whole(Some(now)).map_err(settings_rejected)?.into());
     }
     Ok(out)
 }
@@ -45,62 +44,67 @@ struct ValidatedObjects {
     sites: Vec<WholeSite>,
     queues: Vec<WholeQueue>,
     agents: Vec<WholeAgent>,
-    choices: Vec<WholeChoice>,
+    codes: Vec<WholeChoice>,
     principals: Vec<WholePrincipal>,
 }
 
 impl ValidatedObjects {
     fn of(file: &CentreFile) -> Result<Self, CentreFileError> {
-        let known = DefinedIds::of(file)?;
+        let defined = DefinedIds::of(file)?;
         let mut sites = Vec::with_capacity(file.sites.len());
         for site in &file.sites {
             sites.push(site.to_whole().map_err(refused("site", &site.id))?);
         }
         for calendar in &file.calendars {
-            calendar.check().map_err(refused("calendar", &calendar.id))?;
+            calendar.validate().map_err(refused("calendar", &calendar.id))?;
         }
         let mut queues = Vec::with_capacity(file.queues.len());
         for queue in &file.queues {
             let queue = queue.to_whole().map_err(refused("queue", &queue.id))?;
-            known.check_queue(&queue.config)?;
+            defined.check_queue(&queue.config)?;
             queues.push(queue);
         }
         let mut agents = Vec::with_capacity(file.agents.len());
         for agent in &file.agents {
             let agent = agent.to_whole().map_err(refused("agent", &agent.id))?;
-            known.check_agent(&agent.config)?;
+            defined.check_agent(&agent.config)?;
             if let Some(phone) = &agent.phone {
                 let from = ("agent", agent.config.id.as_str());
-                check(from, "site", &known.sites, phone.site.as_str())?;
+                check_reference(from, "site", &defined.sites, phone.site.as_str())?;
             }
             agents.push(agent);
         }
-        let choices = choices(file)?;
-        for WholeChoice { config: choice, .. } in &choices {
+        let codes = build_codes(file)?;
+        for WholeChoice { config: choice, .. } in &codes {
             for queue in &choice.queues {
-                check(("disposition", choice.id.as_str()), "queue", &known.queues, queue.as_str())?;
+                check_reference(
+                    ("disposition", choice.id.as_str()),
+                    "queue",
+                    &defined.queues,
+                    queue.as_str(),
+                )?;
             }
         }
         let mut principals = Vec::with_capacity(file.principals.len());
         for principal in &file.principals {
             let principal = principal.to_whole().map_err(refused("principal", &principal.id))?;
-            known.check_principal(&principal)?;
+            defined.check_principal(&principal)?;
             principals.push(principal);
         }
         if let Some(settings) = &file.settings {
-            let settings = settings.to_whole(None).map_err(settings_refused)?;
+            let settings = settings.to_whole(None).map_err(settings_rejected)?;
             for of in settings.provider.iter().flat_map(|provider| &provider.roles) {
                 if let Some(scope) = &of.scope {
-                    known.check_scope(("group", of.group.as_str()), scope)?;
+                    defined.check_scope(("group", of.group.as_str()), scope)?;
                 }
             }
         }
-        Ok(Self { sites, queues, agents, choices, principals })
+        Ok(Self { sites, queues, agents, codes, principals })
     }
 }
 
 /// Builds the reason and disposition codes, and checks that their DTMF keys do not conflict.
-fn choices(file: &CentreFile) -> Result<Vec<WholeChoice>, CentreFileError> {
+fn build_codes(file: &CentreFile) -> Result<Vec<WholeChoice>, CentreFileError> {
     let mut all: Vec<WholeChoice> = Vec::with_capacity(file.breaks.len() + file.dispositions.len());
     for entry in &file.breaks {
         all.push(entry.to_whole().map_err(refused("break", &entry.id))?);
@@ -112,7 +116,7 @@ fn choices(file: &CentreFile) -> Result<Vec<WholeChoice>, CentreFileError> {
         if all[..at].iter().any(|other| choice.shares_key_with(&other.config)) {
             let entry = format!("{} {}", choice.list.word(), choice.id);
             let why = Rejection::InvalidConfig { what: tr!("config-duplicate-code-key") };
-            return Err(CentreFileError::Refused { entry, why });
+            return Err(CentreFileError::Invalid { entry, why });
         }
     }
     Ok(all)
@@ -121,12 +125,12 @@ fn choices(file: &CentreFile) -> Result<Vec<WholeChoice>, CentreFileError> {
 /// Sorts queues in dependency order. References may be cyclic, so a queue with a forward reference
 /// is first created without references and completed once all queues exist.
 fn queues_in_order(queues: Vec<WholeQueue>) -> Vec<WholeQueue> {
-    let mut made = BTreeSet::new();
+    let mut created = BTreeSet::new();
     let mut out = Vec::with_capacity(queues.len());
     let mut incomplete = Vec::new();
     for queue in queues {
-        let complete = referenced_queues(&queue.config).all(|queue| made.contains(queue));
-        made.insert(queue.config.id.clone());
+        let complete = referenced_queues(&queue.config).all(|queue| created.contains(queue));
+        created.insert(queue.config.id.clone());
         if complete {
             out.push(queue);
         } else {
@@ -187,34 +191,34 @@ impl<'a> DefinedIds<'a> {
         let from = ("queue", config.id.as_str());
         for step in &config.steps {
             for site in &step.sites {
-                check(from, "site", &self.sites, site.as_str())?;
+                check_reference(from, "site", &self.sites, site.as_str())?;
             }
             for requirement in step.skills.iter() {
-                check(from, "skill", &self.skills, requirement.skill.as_str())?;
+                check_reference(from, "skill", &self.skills, requirement.skill.as_str())?;
             }
         }
         for queue in referenced_queues(config) {
-            check(from, "queue", &self.queues, queue.as_str())?;
+            check_reference(from, "queue", &self.queues, queue.as_str())?;
         }
         if let SitePolicy::Shares(shares) = &config.site_policy {
             for (site, _) in shares {
-                check(from, "site", &self.sites, site.as_str())?;
+                check_reference(from, "site", &self.sites, site.as_str())?;
             }
         }
         match &config.calendar {
-            Some(calendar) => check(from, "calendar", &self.calendars, calendar.as_str()),
+            Some(calendar) => check_reference(from, "calendar", &self.calendars, calendar.as_str()),
             None => Ok(()),
         }
     }
 
     fn check_agent(&self, config: &AgentConfig) -> Result<(), CentreFileError> {
         let from = ("agent", config.id.as_str());
-        check(from, "site", &self.sites, config.home_site.as_str())?;
+        check_reference(from, "site", &self.sites, config.home_site.as_str())?;
         for assignment in &config.queues {
-            check(from, "queue", &self.queues, assignment.queue.as_str())?;
+            check_reference(from, "queue", &self.queues, assignment.queue.as_str())?;
         }
         for (skill, _) in &config.skills {
-            check(from, "skill", &self.skills, skill.as_str())?;
+            check_reference(from, "skill", &self.skills, skill.as_str())?;
         }
         Ok(())
     }
@@ -222,17 +226,17 @@ impl<'a> DefinedIds<'a> {
     fn check_principal(&self, principal: &WholePrincipal) -> Result<(), CentreFileError> {
         let from = ("principal", principal.id.as_str());
         if let Some(site) = &principal.site {
-            check(from, "site", &self.sites, site.as_str())?;
+            check_reference(from, "site", &self.sites, site.as_str())?;
         }
         self.check_scope(from, &principal.scope)
     }
 
     fn check_scope(&self, from: (&str, &str), scope: &Scope) -> Result<(), CentreFileError> {
         for site in &scope.sites {
-            check(from, "site", &self.sites, site.as_str())?;
+            check_reference(from, "site", &self.sites, site.as_str())?;
         }
         for queue in &scope.queues {
-            check(from, "queue", &self.queues, queue.as_str())?;
+            check_reference(from, "queue", &self.queues, queue.as_str())?;
         }
         Ok(())
     }
@@ -252,13 +256,13 @@ fn ids<'a, T: Parsed + 'a>(
     Ok(found)
 }
 
-fn check(
+fn check_reference(
     from: (&str, &str),
     kind: &'static str,
-    known: &BTreeSet<&str>,
+    defined: &BTreeSet<&str>,
     id: &str,
 ) -> Result<(), CentreFileError> {
-    if known.contains(id) {
+    if defined.contains(id) {
         return Ok(());
     }
     let entry = format!("{} {}", from.0, from.1);
@@ -267,9 +271,9 @@ fn check(
 
 fn refused<T: Parsed>(kind: &str, id: &Text<T>) -> impl FnOnce(Rejection) -> CentreFileError {
     let entry = format!("{kind} {}", id.0.text());
-    |why| CentreFileError::Refused { entry, why }
+    |why| CentreFileError::Invalid { entry, why }
 }
 
-fn settings_refused(why: Rejection) -> CentreFileError {
-    CentreFileError::Refused { entry: "settings".into(), why }
+fn settings_rejected(why: Rejection) -> CentreFileError {
+    CentreFileError::Invalid { entry: "settings".into(), why }
 }

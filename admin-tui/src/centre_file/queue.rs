@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use acd::channel::{Channel, Channels};
 use acd::config::{
-    CallbackRules, CardPage, CardRules, CardUrl, HeadStart, LookUp, Overflow, PastFor, Priority,
-    QueueConfig, QueueOptions, RecordingRules, Requirement, ServiceTarget, SitePolicy, SkillLevel,
-    Step, Strategy, WebUrl, WholeQueue,
+    CallbackRules, CardPage, CardUrl, HeadStart, LookUp, Overflow, PastFor, Priority, QueueConfig,
+    QueueOptions, RecordingRules, Requirement, ScreenPopRules, ServiceTarget, SitePolicy,
+    SkillLevel, Step, Strategy, WebUrl, WholeQueue,
 };
 use acd::ids::{CalendarId, QueueId, SiteId, SkillId};
 use acd::rejection::Rejection;
@@ -150,10 +150,10 @@ impl QueueEntry {
         self.recording.map(|entry| rules(entry).normalise()).transpose()
     }
 
-    fn card(&self) -> Result<CardRules, Rejection> {
-        let alone = |what| Err(Rejection::InvalidConfig { what });
+    fn screen_pop(&self) -> Result<ScreenPopRules, Rejection> {
+        let invalid = |what| Err(Rejection::InvalidConfig { what });
         let page = match (&self.card_url, self.card) {
-            (None, Some(_)) => return alone(tr!("queue-card-requires-url")),
+            (None, Some(_)) => return invalid(tr!("queue-card-requires-url")),
             (None, None) => None,
             (Some(url), card) => {
                 let (framed, by_hand) =
@@ -164,7 +164,7 @@ impl QueueEntry {
         let is_alone = self.lookup_within.is_some() || !self.lookup_addresses.is_empty();
         let look_up = match &self.lookup_url {
             None if is_alone => {
-                return alone(tr!("queue-lookup-requires-url"));
+                return invalid(tr!("queue-lookup-requires-url"));
             }
             None => None,
             Some(url) => {
@@ -173,7 +173,7 @@ impl QueueEntry {
                 Some(LookUp { url: WebUrl::new(url)?, within, addresses })
             }
         };
-        CardRules { page, look_up }.normalise()
+        ScreenPopRules { page, look_up }.normalise()
     }
 
     fn callbacks(&self) -> Result<CallbackRules, Rejection> {
@@ -345,7 +345,7 @@ impl QueueEntry {
         // Destructure exhaustively so that a new field cannot be missed.
         let WholeQueue { config, callbacks, recording, card, options } = queue;
         let CallbackRules { attempts, pause } = *callbacks;
-        let CardRules { page, look_up } = card;
+        let ScreenPopRules { page, look_up } = card;
         let QueueOptions { ring_again, past_for } = options;
         let QueueConfig {
             id,
@@ -426,7 +426,7 @@ impl QueueEntry {
             config: self.to_config()?,
             callbacks: self.callbacks()?,
             recording: self.recording()?,
-            card: self.card()?,
+            card: self.screen_pop()?,
             options: QueueOptions {
                 ring_again: self.ring_again.unwrap_or_default(),
                 past_for: self.past_for.map_or_else(PastFor::default, |Named(past_for)| past_for),

@@ -19,7 +19,7 @@ const LIST_ITEMS_MAX: usize = 2 * AGENTS_MAX;
 const DEPTH_MAX: usize = 80;
 
 /// Rejects a text that is larger than any valid centre.
-pub(super) fn check(text: &str) -> Result<(), CentreFileError> {
+pub(super) fn check_size(text: &str) -> Result<(), CentreFileError> {
     let mut tables = 0;
     // The number of commas in each open list or inline table.
     let mut open: Vec<usize> = Vec::new();
@@ -63,6 +63,6 @@ mod tests {
         assert_eq!(CentreFile::parse(&list), Err(CentreFileError::TooLarge { line: 2 }));
         let tables = ".".repeat(TABLES_MAX + 1);
         assert_eq!(CentreFile::parse(&tables), Err(CentreFileError::TooLarge { line: 1 }));
-        assert_eq!(check(&format!("# {list:?}\nname = {list:?}")), Ok(()));
+        assert_eq!(check_size(&format!("# {list:?}\nname = {list:?}")), Ok(()));
     }
 }

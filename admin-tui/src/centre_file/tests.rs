@@ -14,7 +14,7 @@ use super::*;
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
 /// A file that uses every kind of value.
-const EVERYTHING: &str = r#"
+const FULL_EXAMPLE: &str = r#"
 [settings]
 unreachable_for = "3m"
 orphan_after = "10m"
@@ -187,7 +187,7 @@ fn agent(file: &CentreFile) -> AgentConfig {
 
 #[test]
 fn full_file_round_trips() {
-    let file = parse(EVERYTHING);
+    let file = parse(FULL_EXAMPLE);
     let written = file.to_toml().expect("writable");
     assert_eq!(parse(&written), file, "{written}");
     assert_eq!(parse(&written).to_toml().expect("writable"), written);
@@ -197,7 +197,7 @@ fn full_file_round_trips() {
 
 #[test]
 fn every_field_reaches_the_configuration() {
-    let file = parse(EVERYTHING);
+    let file = parse(FULL_EXAMPLE);
     let billing = queues(&file).pop().expect("the completed queue comes last");
     assert_eq!(billing.id.as_str(), "billing");
     assert_eq!(billing.channels, Channels::of(&Channel::ALL));
@@ -244,8 +244,8 @@ fn omitted_values_use_state_machine_defaults() {
 
 #[test]
 fn commands_are_in_dependency_order() {
-    let file = parse(EVERYTHING);
-    let made: Vec<_> = queues(&file)
+    let file = parse(FULL_EXAMPLE);
+    let created: Vec<_> = queues(&file)
         .into_iter()
         .map(|queue| {
             let to = match queue.overflow {
@@ -264,7 +264,7 @@ fn commands_are_in_dependency_order() {
         "spare Reject 0",
         "billing general 1",
     ];
-    assert_eq!(made, expected);
+    assert_eq!(created, expected);
     let kinds: Vec<_> = objects(&file)
         .iter()
         .map(|object| match object {
@@ -327,18 +327,21 @@ fn errors_report_line_and_expected_value() {
 #[test]
 fn errors_are_localised() {
     let text = format!("{MINIMAL_QUEUE}wrap_up = \"5\"\n");
-    let (told, typed) = language::Language::Ukrainian.within(|| {
+    let (message, typed) = language::Language::Ukrainian.within(|| {
         let typed = "5".parse::<Duration>().expect_err("a duration without a unit is rejected");
         (error(&text).to_string(), typed.to_string())
     });
     assert!(
-        told.starts_with("рядок 4, ") && told.contains("некоректна тривалість \"5\""),
-        "{told}"
+        message.starts_with("рядок 4, ") && message.contains("некоректна тривалість \"5\""),
+        "{message}"
     );
     assert!(typed.starts_with("некоректна тривалість \"5\""), "{typed}");
     let text = format!("{MINIMAL_QUEUE}wrapup = \"5s\"\n");
-    let told = language::Language::Ukrainian.within(|| error(&text).to_string());
-    assert!(told.starts_with("рядок 4, ") && told.contains(": «unknown field `wrapup`"), "{told}");
+    let message = language::Language::Ukrainian.within(|| error(&text).to_string());
+    assert!(
+        message.starts_with("рядок 4, ") && message.contains(": «unknown field `wrapup`"),
+        "{message}"
+    );
 }
 
 #[test]
@@ -363,17 +366,17 @@ fn validation_errors_name_the_entry() {
 fn customer_attributes_are_limited_and_unique() {
     let error = |names: &str| error(&format!("[settings]\ncustomer_attributes = {names}\n"));
     let many = format!("[{}]", (0..9).map(|n| format!("\"id-{n}\",")).collect::<String>());
-    for (names, words) in [
+    for (names, expected) in [
         (many.as_str(), "limit exceeded: at most 8 attributes that identify customers"),
         ("[\"account\", \"account\"]", "attribute account is listed more than once"),
     ] {
-        assert_eq!(error(names).to_string(), format!("settings: {words}"));
+        assert_eq!(error(names).to_string(), format!("settings: {expected}"));
     }
 }
 
 #[test]
 fn numbering_plan_is_validated() {
-    for (numbers, words) in [
+    for (numbers, expected) in [
         (
             "{ country = \"+380\" }",
             "a country code must have 1 to 3 digits and must not start with 0",
@@ -385,15 +388,15 @@ fn numbering_plan_is_validated() {
             "local_digits is 16, but must be between 0 and 15",
         ),
     ] {
-        let told = error(&format!("[settings]\nnumbers = {numbers}\n")).to_string();
-        assert!(told.starts_with("settings: ") && told.ends_with(words), "{told}");
+        let message = error(&format!("[settings]\nnumbers = {numbers}\n")).to_string();
+        assert!(message.starts_with("settings: ") && message.ends_with(expected), "{message}");
     }
 }
 
 #[test]
 fn unsafe_crm_urls_are_rejected() {
     let error = |fields: &str| error(&format!("{MINIMAL_QUEUE}{fields}\n")).to_string();
-    for (fields, words) in [
+    for (fields, expected) in [
         ("card_url = \"http://crm.example/{from}\"", "https://"),
         ("card_url = \"https://{from}/\"", "braces"),
         ("lookup_url = \"https://crm.example/a b\"", "must not contain spaces"),
@@ -403,7 +406,7 @@ fn unsafe_crm_urls_are_rejected() {
         ("lookup_url = \"https://crm.example/\"\nlookup_within = \"6s\"", "is 6000"),
     ] {
         assert!(error(fields).starts_with("queue ps: "), "{}", error(fields));
-        assert!(error(fields).contains(words), "{}", error(fields));
+        assert!(error(fields).contains(expected), "{}", error(fields));
     }
 }
 
@@ -424,14 +427,14 @@ fn dangling_references_are_rejected() {
         assert_eq!(error, expected, "{line}");
         assert!(error.remedy().contains(id), "{}", error.remedy());
     }
-    let nowhere = "[[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\n";
+    let unknown_site = "[[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\n";
     assert_eq!(
-        error(nowhere).to_string(),
+        error(unknown_site).to_string(),
         "agent anna refers to site kyiv, which is not defined in the file"
     );
     let phone = |phone: &str| {
         let site = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n";
-        format!("{site}{nowhere}phone = {phone}\n")
+        format!("{site}{unknown_site}phone = {phone}\n")
     };
     assert_eq!(
         error(&phone("{ name = \"201\", site = \"odesa\" }")).to_string(),
@@ -439,9 +442,9 @@ fn dangling_references_are_rejected() {
     );
     assert!(error(&phone("201")).to_string().contains("{ name ="), "{}", error(&phone("201")));
     assert!(error(&phone("\"2 01\"")).to_string().contains("1 to 64 characters from A-Z"));
-    let nowhere = "[[principal]]\nid = \"edge\"\nroles = [\"ingress\"]\nsite = \"kyiv\"\n";
+    let unknown_site = "[[principal]]\nid = \"edge\"\nroles = [\"ingress\"]\nsite = \"kyiv\"\n";
     assert_eq!(
-        error(nowhere).to_string(),
+        error(unknown_site).to_string(),
         "principal edge refers to site kyiv, which is not defined in the file"
     );
     let limited = |only: &str| {
@@ -520,7 +523,7 @@ fn all_duration_fields_are_listed_for_json() {
         for field in fields_of(table) {
             let refused = error(&format!("{table}\n{field} = \"none\"\n")).to_string();
             if refused.contains("invalid duration") {
-                assert!(written::DURATION_FIELDS.contains(&&*field), "{table}: {field}");
+                assert!(object_entry::DURATION_FIELDS.contains(&&*field), "{table}: {field}");
             }
         }
     }

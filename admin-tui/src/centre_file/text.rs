@@ -66,16 +66,16 @@ impl<'de, T: Parsed> Deserialize<'de> for Text<T> {
 }
 
 /// An enum whose values are written as keywords.
-pub trait Word: Copy + PartialEq + 'static {
+pub trait Keyword: Copy + PartialEq + 'static {
     /// The name of this kind of value, for error messages.
     const KIND: &'static str;
     /// All keywords and their values.
-    const WORDS: &'static [(&'static str, Self)];
+    const KEYWORDS: &'static [(&'static str, Self)];
 }
 
-impl Word for Channel {
+impl Keyword for Channel {
     const KIND: &'static str = "channel";
-    const WORDS: &'static [(&'static str, Self)] = &[
+    const KEYWORDS: &'static [(&'static str, Self)] = &[
         ("voice", Self::Voice),
         ("chat", Self::Chat),
         ("email", Self::Email),
@@ -84,9 +84,9 @@ impl Word for Channel {
     ];
 }
 
-impl Word for Medium {
+impl Keyword for Medium {
     const KIND: &'static str = "medium";
-    const WORDS: &'static [(&'static str, Self)] = &[
+    const KEYWORDS: &'static [(&'static str, Self)] = &[
         ("voice", Self::Voice),
         ("chat", Self::Chat),
         ("email", Self::Email),
@@ -94,9 +94,9 @@ impl Word for Medium {
     ];
 }
 
-impl Word for Strategy {
+impl Keyword for Strategy {
     const KIND: &'static str = "strategy";
-    const WORDS: &'static [(&'static str, Self)] = &[
+    const KEYWORDS: &'static [(&'static str, Self)] = &[
         ("longest-idle", Self::LongestIdle),
         ("least-occupied", Self::LeastOccupied),
         ("most-skilled", Self::MostSkilled),
@@ -104,16 +104,16 @@ impl Word for Strategy {
     ];
 }
 
-impl Word for PastFor {
+impl Keyword for PastFor {
     const KIND: &'static str = "agent group";
-    const WORDS: &'static [(&'static str, Self)] =
+    const KEYWORDS: &'static [(&'static str, Self)] =
         &[("queue", Self::Queue), ("everybody", Self::Everybody), ("nobody", Self::Nobody)];
 }
 
-impl Word for Role {
+impl Keyword for Role {
     const KIND: &'static str = "assignable role";
     /// Excludes `node` and `agent`, which are implied by membership and by the roster.
-    const WORDS: &'static [(&'static str, Self)] = &[
+    const KEYWORDS: &'static [(&'static str, Self)] = &[
         ("viewer", Self::Viewer),
         ("supervisor", Self::Supervisor),
         ("operator", Self::Operator),
@@ -129,22 +129,22 @@ impl Word for Role {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Named<T>(pub T);
 
-impl<T: Word> Serialize for Named<T> {
+impl<T: Keyword> Serialize for Named<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let word = T::WORDS.iter().find(|(_, value)| *value == self.0);
+        let word = T::KEYWORDS.iter().find(|(_, value)| *value == self.0);
         let (word, _) = word.ok_or_else(|| S::Error::custom(format!("not a {}", T::KIND)))?;
         serializer.serialize_str(word)
     }
 }
 
-impl<'de, T: Word> Deserialize<'de> for Named<T> {
+impl<'de, T: Keyword> Deserialize<'de> for Named<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
-        let found = T::WORDS.iter().find(|(word, _)| *word == text);
+        let found = T::KEYWORDS.iter().find(|(word, _)| *word == text);
         found.map(|(_, value)| Self(*value)).ok_or_else(|| {
-            let words: Vec<_> = T::WORDS.iter().map(|(word, _)| *word).collect();
-            let (text, kind, words) = (format!("{text:?}"), fixed(T::KIND), words.join(", "));
-            D::Error::custom(tr!("config-invalid-keyword", text, kind, words))
+            let keywords: Vec<_> = T::KEYWORDS.iter().map(|(word, _)| *word).collect();
+            let (text, kind, keywords) = (format!("{text:?}"), fixed(T::KIND), keywords.join(", "));
+            D::Error::custom(tr!("config-invalid-keyword", text, kind, words = keywords))
         })
     }
 }

@@ -2,7 +2,7 @@
 
 mod list;
 
-use acd::command::DutyCommand;
+use acd::command::OperationsCommand;
 use acd::ids::AlarmId;
 use acd::limits::{SHELVED_MAX, SHELVED_MIN};
 use acd::text::Label;
@@ -11,12 +11,12 @@ use clap::{Args, Subcommand};
 use language::{fixed, rejection, tr};
 use serde::Serialize;
 
-use super::consent::{reason, unasked};
-use super::flow::Sent;
-use super::length::{Length, length};
-use super::status::Status;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use super::consent::{obtain_reason, prompt_failed};
+use super::flow::SentCommand;
+use super::length::{PeriodArg, length};
+use super::status::StatusReport;
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Printable, duration, print};
 use crate::terminal::Terminal;
@@ -73,7 +73,7 @@ pub struct ShelveArgs {
         value_parser = length(SHELVED_MIN, SHELVED_MAX),
         overrides_with = "length"
     )]
-    pub length: Length,
+    pub length: PeriodArg,
 }
 
 fn parse_alarm(text: &str) -> Result<AlarmId, String> {
@@ -86,31 +86,31 @@ impl AlarmVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         let steered = match self {
             Self::List(read) => return list::list(options, *read),
             Self::Acknowledge(AcknowledgeArgs { alarm, note }) => {
                 let note = resolve_note(note.as_ref(), terminal)?;
-                let command = DutyCommand::AcknowledgeAlarm { alarm: alarm.clone() };
-                steer(options, alarm, command, note.as_ref(), "acknowledged")
+                let command = OperationsCommand::AcknowledgeAlarm { alarm: alarm.clone() };
+                send_alarm_command(options, alarm, command, note.as_ref(), "acknowledged")
             }
             Self::Shelve(ShelveArgs { alarm: AlarmArgs { alarm, reason: given }, length }) => {
-                let duration = match length.plain() {
+                let duration = match length.duration() {
                     Some(duration) => duration,
-                    None => length.begin(now(options)?)?.length,
+                    None => length.start(now(options)?)?.length,
                 };
-                let reason = reason("", given.as_ref(), false, terminal)?;
-                let command = DutyCommand::ShelveAlarm { alarm: alarm.clone(), duration };
-                steer(options, alarm, command, reason.as_ref(), "shelved")
+                let reason = obtain_reason("", given.as_ref(), false, terminal)?;
+                let command = OperationsCommand::ShelveAlarm { alarm: alarm.clone(), duration };
+                send_alarm_command(options, alarm, command, reason.as_ref(), "shelved")
             }
             Self::Unshelve(AlarmArgs { alarm, reason: given }) => {
-                let reason = reason("", given.as_ref(), false, terminal)?;
+                let reason = obtain_reason("", given.as_ref(), false, terminal)?;
                 let command =
-                    DutyCommand::ShelveAlarm { alarm: alarm.clone(), duration: Millis::ZERO };
-                steer(options, alarm, command, reason.as_ref(), "unshelved")
+                    OperationsCommand::ShelveAlarm { alarm: alarm.clone(), duration: Millis::ZERO };
+                send_alarm_command(options, alarm, command, reason.as_ref(), "unshelved")
             }
         };
-        steered.map(Answer::from)
+        steered.map(CommandOutput::from)
     }
 }
 
@@ -123,14 +123,14 @@ fn resolve_note(
     if given.is_some() {
         return Ok(given.cloned());
     }
-    let mut question = tr!("alarm-note-prompt").to_owned();
+    let mut prompt = tr!("alarm-note-prompt").to_owned();
     loop {
-        let answer = terminal.ask_typist(&question).map_err(|error| unasked(&error))?;
+        let answer = terminal.prompt_if_typed(&prompt).map_err(|error| prompt_failed(&error))?;
         match Label::new(answer.trim()) {
             Ok(note) => return Ok(Some(note)),
             Err(_) if answer.trim().is_empty() => return Ok(None),
             Err(why) => {
-                question = tr!("alarm-note-prompt-retry", why = rejection(&why));
+                prompt = tr!("alarm-note-prompt-retry", why = rejection(&why));
             }
         }
     }
@@ -138,26 +138,26 @@ fn resolve_note(
 
 /// Returns the cluster's current log time.
 fn now(options: &Options) -> Result<LogTime, Failure> {
-    let status = Status::read(options, ReadArgs { linearizable: false })?;
+    let status = StatusReport::read(options, ReadArgs { linearizable: false })?;
     Ok(LogTime(status.freshness().now_ms))
 }
 
-fn steer(
+fn send_alarm_command(
     options: &Options,
     alarm: &AlarmId,
-    command: DutyCommand,
+    command: OperationsCommand,
     reason: Option<&Label>,
     done: &'static str,
 ) -> Result<String, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let sent = Sent::command(&conversation, &command.into(), reason)?;
+    let sent = SentCommand::command(&conversation, &command.into(), reason)?;
     let whether = tr!("alarm-change-outcome-unknown", alarm, done = fixed(done));
     sent.committed(&whether, "quorumcall alarm list")?;
     print(&AlarmChangeResult { id: alarm.to_string(), done }, options.output)
 }
 
 /// Formats who acknowledged an alarm and, if known, how long ago.
-pub(crate) fn holder(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
+pub(crate) fn acknowledged_text(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
     match since_ms {
         Some(since) => {
             tr!("alarm-acknowledged-by", who, time = duration(now_ms.saturating_sub(since)))

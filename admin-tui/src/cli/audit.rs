@@ -10,7 +10,7 @@ mod verify;
 use std::cell::Cell;
 
 use acd::codec::command_from_stored;
-use acd::command::{Command, DutyCommand};
+use acd::command::{Command, OperationsCommand};
 use acd::ids::PrincipalId;
 use acd::time::LogTime;
 use clap::{Args, Subcommand};
@@ -25,13 +25,13 @@ pub use self::undo::AuditUndoArgs;
 pub use self::verify::AuditVerifyArgs;
 use super::command_line::{line_of, name_of, shell_line};
 use super::effect::Effect;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Freshness, Printable, Table, duration, incomplete, left, plain, print, time, whole,
 };
-use crate::reconcile::{Field, fields_changed};
+use crate::reconcile::{FieldChange, fields_changed};
 use crate::terminal::Terminal;
 
 /// Rows per page.
@@ -89,9 +89,9 @@ fn parse_request(text: &str) -> Result<String, String> {
 impl AuditVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) | Self::Export(_) => Effect::Reads,
+            Self::List(_) | Self::Export(_) => Effect::Read,
             Self::Verify(_) => Effect::None,
-            Self::Undo(args) => Effect::unless(args.consent.dry_run),
+            Self::Undo(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -108,7 +108,7 @@ impl AuditVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         let AuditListArgs { since, principal, request, last, read } = match self {
             Self::List(args) => args,
             Self::Export(args) => return export::run(options, args, terminal),
@@ -116,32 +116,38 @@ impl AuditVerb {
             Self::Undo(args) => return undo::run(options, args, terminal),
         };
         let conversation = ClusterConnection::open(options)?;
-        let from_ms = ago(&conversation, *since, *read)?;
+        let from_ms = cluster_time_ago(&conversation, *since, *read)?;
         let principal = principal.as_ref().map(PrincipalId::to_string);
-        let asked = |act: &Act| match request {
-            Some(id) => act.request.as_ref().is_some_and(|request| request.starts_with(id)),
+        let matches_request = |entry: &AuditRow| match request {
+            Some(id) => entry.request.as_ref().is_some_and(|request| request.starts_with(id)),
             None => true,
         };
-        let trail = Trail::read(&conversation, (from_ms, principal), asked, *last as usize, *read)?;
-        print(&trail, options.output).map(Answer::from)
+        let audit_log = AuditListing::read(
+            &conversation,
+            (from_ms, principal),
+            matches_request,
+            *last as usize,
+            *read,
+        )?;
+        print(&audit_log, options.output).map(CommandOutput::from)
     }
 }
 
 /// Returns the `last` most recent audit entries since `from_ms` (default: one day ago), newest
 /// first.
-pub(crate) fn trail(
+pub(crate) fn recent_entries(
     conversation: &ClusterConnection,
     from_ms: Option<u64>,
     last: usize,
-) -> Result<Vec<Act>, Failure> {
+) -> Result<Vec<AuditRow>, Failure> {
     let read = ReadArgs { linearizable: false };
     let from_ms = match from_ms {
         Some(from_ms) => from_ms,
-        None => ago(conversation, DAY_MS, read)?,
+        None => cluster_time_ago(conversation, DAY_MS, read)?,
     };
-    let mut acts = Trail::read(conversation, (from_ms, None), |_| true, last, read)?.acts;
-    acts.reverse();
-    Ok(acts)
+    let mut entries = AuditListing::read(conversation, (from_ms, None), |_| true, last, read)?.acts;
+    entries.reverse();
+    Ok(entries)
 }
 
 /// Adds to a stale-plan failure who changed the object since `since_ms`, if the audit log shows it.
@@ -159,16 +165,17 @@ pub(super) fn attribute_stale_plan(
     }
     let (name, subject) = name_of(command);
     let noun = name.split(' ').next();
-    let is_like = |act: &Act| {
-        let is_about = act.subject == subject || noun == Some("site");
-        act.refused.is_none() && act.command.split(' ').next() == noun && is_about
+    let is_like = |entry: &AuditRow| {
+        let is_about = entry.subject == subject || noun == Some("site");
+        entry.refused.is_none() && entry.command.split(' ').next() == noun && is_about
     };
     let read = ReadArgs { linearizable: true };
     // Best effort: the plan is stale even if the audit log cannot be read.
-    let trail = Trail::read(conversation, (since_ms, None), is_like, PAGE_SIZE as usize, read);
-    let acts = trail.map(|trail| trail.acts).unwrap_or_default();
-    let own = acts.iter().rfind(|act| act.subject == subject);
-    if let Some(Act { principal, command, subject, reason, .. }) = own.or(acts.last()) {
+    let audit_log =
+        AuditListing::read(conversation, (since_ms, None), is_like, PAGE_SIZE as usize, read);
+    let entries = audit_log.map(|audit_log| audit_log.acts).unwrap_or_default();
+    let own = entries.iter().rfind(|entry| entry.subject == subject);
+    if let Some(AuditRow { principal, command, subject, reason, .. }) = own.or(entries.last()) {
         let reason = reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
         let who = format!("{principal}: {command} {subject}{reason}");
         failure.why = format!("{}; {}", failure.why, plain(&who));
@@ -180,7 +187,7 @@ pub(super) fn attribute_stale_plan(
 pub(super) fn audit_entries_at(
     conversation: &ClusterConnection,
     index: u64,
-) -> Result<(Vec<Act>, bool), Failure> {
+) -> Result<(Vec<AuditRow>, bool), Failure> {
     let incomplete = Cell::new(false);
     let page = |from_ms, to_ms, page_size| {
         let request =
@@ -189,14 +196,15 @@ pub(super) fn audit_entries_at(
         incomplete.set(incomplete.get() || page.incomplete);
         Ok::<_, Failure>(page)
     };
-    let now_ms = ago(conversation, 0, ReadArgs { linearizable: true })?;
+    let now_ms = cluster_time_ago(conversation, 0, ReadArgs { linearizable: true })?;
     let at_ms = find_entry_time(index, now_ms, |from_ms| {
         let first = page(from_ms, None, 1)?.entries.into_iter().next();
         Ok(first.map(|entry| entry.index))
     })?;
-    let acts = page(at_ms, Some(at_ms + 1), PAGE_SIZE)?.entries.into_iter();
-    let acts = acts.filter(|entry| entry.index == index).map(Act::of).collect::<Result<_, _>>()?;
-    Ok((acts, incomplete.get()))
+    let entries = page(at_ms, Some(at_ms + 1), PAGE_SIZE)?.entries.into_iter();
+    let entries =
+        entries.filter(|entry| entry.index == index).map(AuditRow::of).collect::<Result<_, _>>()?;
+    Ok((entries, incomplete.get()))
 }
 
 /// Finds the time of log entry `index` by binary search. About forty requests are cheaper than
@@ -220,19 +228,23 @@ fn find_entry_time(
 }
 
 /// Returns the cluster's time minus `since_ms`.
-fn ago(conversation: &ClusterConnection, since_ms: u64, read: ReadArgs) -> Result<u64, Failure> {
+fn cluster_time_ago(
+    conversation: &ClusterConnection,
+    since_ms: u64,
+    read: ReadArgs,
+) -> Result<u64, Failure> {
     let cluster = conversation.read(api::GetClusterRequest { linearizable: read.linearizable })?;
     let now_ms = cluster.freshness.map_or(0, |freshness| freshness.now_ms);
     Ok(now_ms.saturating_sub(since_ms))
 }
 
-impl Trail {
+impl AuditListing {
     /// Reads the `last` most recent matching entries since `from_ms`, optionally for one principal,
     /// oldest first.
     fn read(
         conversation: &ClusterConnection,
         (from_ms, principal): (u64, Option<String>),
-        is_wanted: impl Fn(&Act) -> bool,
+        is_wanted: impl Fn(&AuditRow) -> bool,
         last: usize,
         read: ReadArgs,
     ) -> Result<Self, Failure> {
@@ -244,18 +256,18 @@ impl Trail {
             page_size: PAGE_SIZE,
             after: None,
         };
-        let (mut acts, mut incomplete) = (Vec::new(), false);
-        let (freshness, trail, deleted_before_ms) = loop {
+        let (mut entries, mut incomplete) = (Vec::new(), false);
+        let (freshness, audit_log, deleted_before_ms) = loop {
             let page = conversation.read(request.clone())?;
             incomplete |= page.incomplete;
             // This also sets the time zone in which the entries are displayed.
             let freshness = Freshness::of(page.freshness)?;
             for entry in page.entries {
-                acts.extend(Some(Act::of(entry)?).filter(&is_wanted));
+                entries.extend(Some(AuditRow::of(entry)?).filter(&is_wanted));
             }
             // Keep only the most recent entries while paging.
-            let surplus = acts.len().saturating_sub(last);
-            acts.drain(..surplus);
+            let surplus = entries.len().saturating_sub(last);
+            entries.drain(..surplus);
             match page.next {
                 Some(next) => request.after = Some(next),
                 None => {
@@ -263,14 +275,20 @@ impl Trail {
                 }
             }
         };
-        let shortened = trail.unwrap_or_default().shortened.into_iter().map(Shortened::of);
-        Ok(Self { freshness, acts, incomplete, deleted_before_ms, shortened: shortened.collect() })
+        let shortened = audit_log.unwrap_or_default().shortened.into_iter().map(RetentionCut::of);
+        Ok(Self {
+            freshness,
+            acts: entries,
+            incomplete,
+            deleted_before_ms,
+            shortened: shortened.collect(),
+        })
     }
 }
 
 /// An audit entry.
 #[derive(Debug, Serialize)]
-pub(crate) struct Act {
+pub(crate) struct AuditRow {
     pub at_ms: u64,
     /// The index of the log entry.
     pub index: u64,
@@ -285,7 +303,7 @@ pub(crate) struct Act {
     /// The target of the command.
     pub subject: String,
     /// The rejection. `None` if the command succeeded.
-    pub refused: Option<Refused>,
+    pub refused: Option<AuditRejection>,
     /// The request id, in hex.
     pub request: Option<String>,
     /// The inverse command and its target, if there is one.
@@ -293,7 +311,7 @@ pub(crate) struct Act {
     /// The inverse as a command line, if there is one.
     pub undo: Option<String>,
     /// The configuration fields that changed, with old and new values.
-    pub changes: Vec<Field>,
+    pub changes: Vec<FieldChange>,
     /// The sequence number in the audit log, from 1. `None` if the entry predates feature level 4.
     pub number: Option<u64>,
     /// The hash of this entry and all before it, in hex. `None` if the entry predates feature
@@ -301,7 +319,7 @@ pub(crate) struct Act {
     pub hash: Option<String>,
     /// Present for a search, an opened record or an export of customer data.
     #[serde(flatten)]
-    pub access: Option<Access>,
+    pub access: Option<DataAccess>,
     /// The id of the target.
     #[serde(skip)]
     pub about: String,
@@ -315,15 +333,17 @@ pub(crate) struct Act {
 
 /// The filter and the result size of a read of customer data.
 #[derive(Debug, Serialize)]
-pub(crate) struct Access {
+pub(crate) struct DataAccess {
     /// The criteria, each as `name=value`. Search terms are keyed hashes.
     filter: Vec<String>,
     count: u64,
 }
 
-impl Access {
+impl DataAccess {
     fn of(command: &Command) -> Option<Self> {
-        let Command::Duty(DutyCommand::Access { filter, count, .. }) = command else { return None };
+        let Command::Duty(OperationsCommand::Access { filter, count, .. }) = command else {
+            return None;
+        };
         Some(Self { filter: filter.iter().map(ToString::to_string).collect(), count: *count })
     }
 
@@ -333,7 +353,7 @@ impl Access {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct Refused {
+pub(crate) struct AuditRejection {
     pub code: String,
     pub message: String,
 }
@@ -344,7 +364,7 @@ pub(crate) struct Inverse {
     pub subject: String,
 }
 
-impl Act {
+impl AuditRow {
     pub(crate) fn of(entry: api::AuditEntry) -> Result<Self, Failure> {
         let hash = line::link_of(&entry).map(|link| line::hex(link.hash));
         let record = entry.record.ok_or_else(|| incomplete(tr!("response-empty-audit-entry")))?;
@@ -361,24 +381,24 @@ impl Act {
             before,
         } = record;
         // `None` if the command is from a later release.
-        let known = |command: stored::AnyCommand| command_from_stored(command).ok();
-        let words = |command: Option<&Command>| match command {
+        let decode = |command: stored::AnyCommand| command_from_stored(command).ok();
+        let describe = |command: Option<&Command>| match command {
             Some(command) => name_of(command),
             None => (crate::labels::UNKNOWN, String::new()),
         };
-        let (command, inverse) = (command.and_then(known), inverse.map(known));
-        let before = before.and_then(known);
+        let (command, inverse) = (command.and_then(decode), inverse.map(decode));
+        let before = before.and_then(decode);
         let changes = match (&command, before.as_ref().or(inverse.iter().flatten().next())) {
             (Some(command), Some(before)) => fields_changed(command, before, LogTime(at_ms)),
             _ => Vec::new(),
         };
-        let about = command.as_ref().map(|command| command.terms().subject.to_string());
-        let access = command.as_ref().and_then(Access::of);
-        let (command, subject) = words(command.as_ref());
+        let about = command.as_ref().map(|command| command.metadata().subject.to_string());
+        let access = command.as_ref().and_then(DataAccess::of);
+        let (command, subject) = describe(command.as_ref());
         let undo = inverse.iter().flatten().find_map(line_of).map(|line| shell_line(&line));
         let back = inverse.clone().flatten().filter(|_| undo.is_some());
         let inverse = inverse.map(|inverse| {
-            let (command, subject) = words(inverse.as_ref());
+            let (command, subject) = describe(inverse.as_ref());
             Inverse { command, subject }
         });
         Ok(Self {
@@ -390,7 +410,8 @@ impl Act {
             reason,
             command,
             subject,
-            refused: refused.map(|stored::Refusal { code, message }| Refused { code, message }),
+            refused: refused
+                .map(|stored::Refusal { code, message }| AuditRejection { code, message }),
             request: request
                 .map(|request| request.id.iter().map(|byte| format!("{byte:02x}")).collect()),
             inverse,
@@ -406,27 +427,29 @@ impl Act {
     }
 
     /// Returns the request id prefix shared by all commands of the action.
-    pub(crate) fn act(&self) -> Option<&str> {
+    pub(crate) fn action_id(&self) -> Option<&str> {
         self.request.as_deref()?.get(..ACT_BYTES * 2)
     }
 
     /// Returns all commands of the action, newest first.
-    pub(crate) fn all(&self) -> impl Iterator<Item = &Self> {
+    pub(crate) fn commands(&self) -> impl Iterator<Item = &Self> {
         std::iter::once(self).chain(&self.others)
     }
 
     /// Groups the commands of each action under its newest command. Input and output are newest
     /// first.
-    pub(crate) fn joined(acts: Vec<Self>) -> Vec<Self> {
-        let mut joined: Vec<Self> = Vec::with_capacity(acts.len());
-        for mut act in acts {
-            let is_one = |other: &&mut Self| act.act().is_some() && other.act() == act.act();
+    pub(crate) fn group_by_action(entries: Vec<Self>) -> Vec<Self> {
+        let mut joined: Vec<Self> = Vec::with_capacity(entries.len());
+        for mut entry in entries {
+            let is_one = |other: &&mut Self| {
+                entry.action_id().is_some() && other.action_id() == entry.action_id()
+            };
             match joined.iter_mut().find(is_one) {
                 Some(first) => {
-                    let others = std::mem::take(&mut act.others);
-                    first.others.extend(std::iter::once(act).chain(others));
+                    let others = std::mem::take(&mut entry.others);
+                    first.others.extend(std::iter::once(entry).chain(others));
                 }
-                None => joined.push(act),
+                None => joined.push(entry),
             }
         }
         joined
@@ -434,20 +457,20 @@ impl Act {
 }
 
 #[derive(Debug, Serialize)]
-struct Trail {
+struct AuditListing {
     freshness: Freshness,
-    acts: Vec<Act>,
+    acts: Vec<AuditRow>,
     /// Whether entries may be missing, such as those of an island that is not merged yet.
     incomplete: bool,
     /// Entries before this time have been deleted. `None` if none have.
     deleted_before_ms: Option<u64>,
     /// Reductions of the audit log's retention period, oldest first.
-    shortened: Vec<Shortened>,
+    shortened: Vec<RetentionCut>,
 }
 
 /// A reduction of the audit log's retention period.
 #[derive(Debug, Serialize)]
-struct Shortened {
+struct RetentionCut {
     at_ms: u64,
     principal: String,
     /// The new retention period.
@@ -456,14 +479,14 @@ struct Shortened {
     before_ms: Option<u64>,
 }
 
-impl Shortened {
+impl RetentionCut {
     fn of(stored: stored::ShortenedTrail) -> Self {
         let stored::ShortenedTrail { at_ms, principal, kept_ms, before_ms } = stored;
         Self { at_ms, principal, kept_ms, before_ms }
     }
 }
 
-impl Printable for Trail {
+impl Printable for AuditListing {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("TIME"),
@@ -475,28 +498,28 @@ impl Printable for Trail {
             whole("ORIGIN").wrappable(),
             whole("CHANGES").wrappable(),
         ]);
-        for act in &self.acts {
-            let outcome = match &act.refused {
+        for entry in &self.acts {
+            let outcome = match &entry.refused {
                 Some(why) => tr!("audit-outcome-rejected", code = plain(&why.code)),
                 None => tr!("word-done").to_owned(),
             };
-            let details = match &act.access {
+            let details = match &entry.access {
                 Some(access) => access.details(),
-                None => act.changes.iter().map(Field::to_string).collect(),
+                None => entry.changes.iter().map(FieldChange::to_string).collect(),
             };
             table.row([
-                time(act.at_ms),
-                act.principal.clone(),
-                format!("{} {}", act.command, act.subject).trim_end().to_owned(),
+                time(entry.at_ms),
+                entry.principal.clone(),
+                format!("{} {}", entry.command, entry.subject).trim_end().to_owned(),
                 outcome,
-                act.reason.clone().unwrap_or_default(),
-                act.undo.clone().unwrap_or_default(),
-                act.way.clone().unwrap_or_default(),
+                entry.reason.clone().unwrap_or_default(),
+                entry.undo.clone().unwrap_or_default(),
+                entry.way.clone().unwrap_or_default(),
                 details.join(", "),
             ]);
         }
         let mut text = table.text("no audit entries");
-        if let Some(warning) = crate::output::may_lack(self.incomplete) {
+        if let Some(warning) = crate::output::incomplete_warning(self.incomplete) {
             text += warning;
             text.push('\n');
         }
@@ -504,13 +527,13 @@ impl Printable for Trail {
             text += &tr!("audit-entries-expired", time = time(before_ms));
             text.push('\n');
         }
-        for Shortened { at_ms, principal, kept_ms, .. } in &self.shortened {
-            let (since, kept) = (time(*at_ms), duration(*kept_ms));
+        for RetentionCut { at_ms, principal, kept_ms, .. } in &self.shortened {
+            let (since, retention) = (time(*at_ms), duration(*kept_ms));
             let principal = plain(principal);
-            text += &tr!("audit-retention-shortened", since, principal, kept);
+            text += &tr!("audit-retention-shortened", since, principal, kept = retention);
             text.push('\n');
         }
-        format!("{text}\n{}", self.freshness.line())
+        format!("{text}\n{}", self.freshness.footer())
     }
 }
 
@@ -521,10 +544,11 @@ mod tests {
     #[test]
     fn binary_search_finds_time_of_entry() {
         // Some entries share a millisecond.
-        let acts: Vec<(u64, u64)> = (0..1_000).map(|n| (5_000 + n / 3 * 70, 10 + 2 * n)).collect();
-        for (at, index) in &acts {
+        let entries: Vec<(u64, u64)> =
+            (0..1_000).map(|n| (5_000 + n / 3 * 70, 10 + 2 * n)).collect();
+        for (at, index) in &entries {
             let found = find_entry_time(*index, 100_000, |from| {
-                let first = acts.iter().find(|(at, _)| *at >= from);
+                let first = entries.iter().find(|(at, _)| *at >= from);
                 Ok(first.map(|(_, index)| *index))
             });
             assert_eq!(found.unwrap(), *at, "{index}");

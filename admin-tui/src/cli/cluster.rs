@@ -5,11 +5,11 @@ use std::io::Write;
 use clap::Subcommand;
 
 use super::effect::Effect;
-use super::status::Status;
+use super::status::StatusReport;
 use super::token::{self, JoinTokenArgs, RevokeTokenArgs};
 use super::transfer::{self, TransferLeaderArgs};
 use super::upgrade::{self, FinalizeUpgradeArgs};
-use crate::failure::{Answer, Failure};
+use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::print;
 use crate::terminal::Terminal;
@@ -45,11 +45,11 @@ pub enum ClusterVerb {
 impl ClusterVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::Status(_) | Self::Tokens(_) => Effect::Reads,
-            Self::JoinToken(args) => Effect::unless(args.dry_run),
-            Self::RevokeToken(args) => Effect::unless(args.dry_run),
-            Self::TransferLeader(args) => Effect::unless(args.consent.dry_run),
-            Self::FinalizeUpgrade(args) => Effect::unless(args.consent.dry_run),
+            Self::Status(_) | Self::Tokens(_) => Effect::Read,
+            Self::JoinToken(args) => Effect::for_dry_run(args.dry_run),
+            Self::RevokeToken(args) => Effect::for_dry_run(args.dry_run),
+            Self::TransferLeader(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::FinalizeUpgrade(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -58,15 +58,15 @@ impl ClusterVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         match self {
             Self::Status(read) => {
-                let status = Status::read_with_islands(options, *read)?;
+                let status = StatusReport::read_with_islands(options, *read)?;
                 let text = print(&status, options.output)?;
-                Ok(Answer { text, failure: status.undecided() })
+                Ok(CommandOutput { text, failure: status.no_quorum_failure() })
             }
             Self::JoinToken(args) => token::issue(options, args, terminal),
-            Self::Tokens(read) => token::list(options, *read).map(Answer::from),
+            Self::Tokens(read) => token::list(options, *read).map(CommandOutput::from),
             Self::RevokeToken(args) => token::revoke(options, args, terminal),
             Self::TransferLeader(args) => transfer::run(options, args, terminal),
             Self::FinalizeUpgrade(args) => upgrade::run(options, args, terminal, out),

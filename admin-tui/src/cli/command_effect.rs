@@ -8,20 +8,20 @@ use super::{AlarmVerb, Command};
 
 impl Command {
     /// Returns whether the command modifies the cluster. Reads and dry runs do not.
-    pub(crate) fn changes(&self) -> bool {
-        self.effect() == Effect::Changes
+    pub(crate) fn is_mutating(&self) -> bool {
+        self.effect() == Effect::Change
     }
 
     /// Returns whether the command queries a cluster without modifying it.
-    pub(crate) fn reads(&self) -> bool {
-        self.effect() == Effect::Reads
+    pub(crate) fn is_query(&self) -> bool {
+        self.effect() == Effect::Read
     }
 
     /// Returns whether the command reads or writes local files.
     pub(crate) fn touches_files(&self) -> bool {
         match self {
             Self::Context(_) | Self::Snapshot(_) => true,
-            Self::Identity(verb) => verb.writes_a_file(),
+            Self::Identity(verb) => verb.writes_file(),
             Self::Report(verb) => verb.touches_files(),
             Self::Agent(verb) => verb.touches_files(),
             Self::Customer(verb) => verb.touches_files(),
@@ -53,18 +53,18 @@ impl Command {
             Self::Agent(verb) => verb.effect(),
             Self::Contact(verb) => verb.effect(),
             Self::Audit(verb) => verb.effect(),
-            Self::Alarm(AlarmVerb::List(_)) => Effect::Reads,
+            Self::Alarm(AlarmVerb::List(_)) => Effect::Read,
             Self::Report(verb) => verb.effect(),
             Self::Customer(verb) => verb.effect(),
-            Self::Alarm(_) | Self::Recording(_) => Effect::Changes,
+            Self::Alarm(_) | Self::Recording(_) => Effect::Change,
             Self::Snapshot(verb) => verb.effect(),
             Self::Identity(verb) => verb.effect(),
             Self::Webhook(verb) => verb.effect(),
             Self::Drill(verb) => verb.effect(),
             // Contexts are stored locally.
             Self::Context(_) => Effect::None,
-            Self::Apply(args) => Effect::unless(args.dry_run),
-            Self::Diff(_) | Self::Find(_) => Effect::Reads,
+            Self::Apply(args) => Effect::for_dry_run(args.dry_run),
+            Self::Diff(_) | Self::Find(_) => Effect::Read,
         }
     }
 }
@@ -78,96 +78,96 @@ mod tests {
 
     /// A command line for each command, with its effect.
     const LINES: &[(&str, Effect)] = &[
-        ("cluster status", Effect::Reads),
-        ("cluster join-token --site lviv", Effect::Changes),
-        ("cluster tokens", Effect::Reads),
-        ("cluster revoke-token 7", Effect::Changes),
-        ("cluster transfer-leader", Effect::Changes),
-        ("cluster finalize-upgrade", Effect::Changes),
-        ("site list", Effect::Reads),
-        ("site show lviv", Effect::Reads),
-        ("site drain lviv", Effect::Changes),
-        ("site cancel-drain lviv", Effect::Changes),
-        ("site failover lviv", Effect::Changes),
-        ("site return lviv", Effect::Changes),
-        ("node list", Effect::Reads),
-        ("node show 2", Effect::Reads),
-        ("node wait 2", Effect::Reads),
-        ("node promote 2", Effect::Changes),
-        ("node demote 2", Effect::Changes),
-        ("node witness 2", Effect::Changes),
-        ("node remove 2", Effect::Changes),
-        ("node keep 2", Effect::Changes),
-        ("node address 2 lviv-2.example:7400", Effect::Changes),
-        ("node island begin", Effect::Changes),
-        ("node island end", Effect::Changes),
-        ("node island forbid", Effect::Changes),
-        ("queue list", Effect::Reads),
-        ("queue show billing", Effect::Reads),
-        ("queue close billing --for 2h", Effect::Changes),
-        ("queue reopen billing", Effect::Changes),
-        ("agent list", Effect::Reads),
-        ("agent show anna", Effect::Reads),
-        ("agent history anna --from yesterday", Effect::Reads),
-        ("agent move anna --to billing", Effect::Changes),
-        ("agent end-move anna", Effect::Changes),
-        ("agent ready anna", Effect::Changes),
-        ("agent not-ready anna", Effect::Changes),
-        ("agent log-out anna", Effect::Changes),
-        ("agent listen anna --phone 7001 --reason training", Effect::Changes),
-        ("contact list", Effect::Reads),
-        ("contact show c-1", Effect::Reads),
-        ("contact explain c-1", Effect::Reads),
-        ("contact move c-1 --to general", Effect::Changes),
-        ("contact remove c-1", Effect::Changes),
-        ("identity key add crm --name import", Effect::Changes),
-        ("identity key list", Effect::Reads),
-        ("identity key revoke 5f2b01c47a9e", Effect::Changes),
-        ("identity ssh-key add vera --key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5'", Effect::Changes),
-        ("identity ssh-key list", Effect::Reads),
-        ("identity ssh-key revoke k", Effect::Changes),
-        ("customer erase +380441234567", Effect::Changes),
-        ("customer erased", Effect::Reads),
-        ("recording play c-1 --phone 7001 --reason complaint", Effect::Changes),
-        ("audit list", Effect::Reads),
-        ("audit export trail.jsonl", Effect::Reads),
-        ("audit undo 5f2b01c47a9e", Effect::Changes),
+        ("cluster status", Effect::Read),
+        ("cluster join-token --site lviv", Effect::Change),
+        ("cluster tokens", Effect::Read),
+        ("cluster revoke-token 7", Effect::Change),
+        ("cluster transfer-leader", Effect::Change),
+        ("cluster finalize-upgrade", Effect::Change),
+        ("site list", Effect::Read),
+        ("site show lviv", Effect::Read),
+        ("site drain lviv", Effect::Change),
+        ("site cancel-drain lviv", Effect::Change),
+        ("site failover lviv", Effect::Change),
+        ("site return lviv", Effect::Change),
+        ("node list", Effect::Read),
+        ("node show 2", Effect::Read),
+        ("node wait 2", Effect::Read),
+        ("node promote 2", Effect::Change),
+        ("node demote 2", Effect::Change),
+        ("node witness 2", Effect::Change),
+        ("node remove 2", Effect::Change),
+        ("node keep 2", Effect::Change),
+        ("node address 2 lviv-2.example:7400", Effect::Change),
+        ("node island begin", Effect::Change),
+        ("node island end", Effect::Change),
+        ("node island forbid", Effect::Change),
+        ("queue list", Effect::Read),
+        ("queue show billing", Effect::Read),
+        ("queue close billing --for 2h", Effect::Change),
+        ("queue reopen billing", Effect::Change),
+        ("agent list", Effect::Read),
+        ("agent show anna", Effect::Read),
+        ("agent history anna --from yesterday", Effect::Read),
+        ("agent move anna --to billing", Effect::Change),
+        ("agent end-move anna", Effect::Change),
+        ("agent ready anna", Effect::Change),
+        ("agent not-ready anna", Effect::Change),
+        ("agent log-out anna", Effect::Change),
+        ("agent listen anna --phone 7001 --reason training", Effect::Change),
+        ("contact list", Effect::Read),
+        ("contact show c-1", Effect::Read),
+        ("contact explain c-1", Effect::Read),
+        ("contact move c-1 --to general", Effect::Change),
+        ("contact remove c-1", Effect::Change),
+        ("identity key add crm --name import", Effect::Change),
+        ("identity key list", Effect::Read),
+        ("identity key revoke 5f2b01c47a9e", Effect::Change),
+        ("identity ssh-key add vera --key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5'", Effect::Change),
+        ("identity ssh-key list", Effect::Read),
+        ("identity ssh-key revoke k", Effect::Change),
+        ("customer erase +380441234567", Effect::Change),
+        ("customer erased", Effect::Read),
+        ("recording play c-1 --phone 7001 --reason complaint", Effect::Change),
+        ("audit list", Effect::Read),
+        ("audit export trail.jsonl", Effect::Read),
+        ("audit undo 5f2b01c47a9e", Effect::Change),
         ("audit verify audit.log", Effect::None),
-        ("alarm list", Effect::Reads),
-        ("alarm acknowledge site-lost:lviv", Effect::Changes),
-        ("alarm shelve site-lost:lviv --for 1h", Effect::Changes),
-        ("alarm unshelve site-lost:lviv", Effect::Changes),
-        ("snapshot save f", Effect::Changes),
+        ("alarm list", Effect::Read),
+        ("alarm acknowledge site-lost:lviv", Effect::Change),
+        ("alarm shelve site-lost:lviv --for 1h", Effect::Change),
+        ("alarm unshelve site-lost:lviv", Effect::Change),
+        ("snapshot save f", Effect::Change),
         ("snapshot inspect f", Effect::None),
-        ("snapshot restore f --site lviv --listen a:1 --data d --profile wan", Effect::Changes),
-        ("identity issue vera --out f", Effect::Changes),
-        ("identity list", Effect::Reads),
-        ("identity revoke vera", Effect::Changes),
-        ("identity rotate vera --out f", Effect::Changes),
-        ("identity invite vera", Effect::Changes),
-        ("identity delete-password vera", Effect::Changes),
-        ("webhook add crm --url https://crm.example/hook", Effect::Changes),
-        ("webhook list", Effect::Reads),
-        ("webhook remove crm", Effect::Changes),
-        ("webhook test crm", Effect::Changes),
-        ("drill run site-loss --site lviv", Effect::Changes),
-        ("drill list", Effect::Reads),
-        ("drill show", Effect::Reads),
-        ("drill abort 3", Effect::Changes),
+        ("snapshot restore f --site lviv --listen a:1 --data d --profile wan", Effect::Change),
+        ("identity issue vera --out f", Effect::Change),
+        ("identity list", Effect::Read),
+        ("identity revoke vera", Effect::Change),
+        ("identity rotate vera --out f", Effect::Change),
+        ("identity invite vera", Effect::Change),
+        ("identity delete-password vera", Effect::Change),
+        ("webhook add crm --url https://crm.example/hook", Effect::Change),
+        ("webhook list", Effect::Read),
+        ("webhook remove crm", Effect::Change),
+        ("webhook test crm", Effect::Change),
+        ("drill run site-loss --site lviv", Effect::Change),
+        ("drill list", Effect::Read),
+        ("drill show", Effect::Read),
+        ("drill abort 3", Effect::Change),
         ("context add there", Effect::None),
         ("context use there", Effect::None),
-        ("find 0138 10:42", Effect::Reads),
-        ("report queues --by 30m", Effect::Reads),
-        ("report agents --from 2026-12-20", Effect::Reads),
-        ("report sites --from 7d --to 1d", Effect::Reads),
-        ("report contacts --outcome abandoned", Effect::Reads),
+        ("find 0138 10:42", Effect::Read),
+        ("report queues --by 30m", Effect::Read),
+        ("report agents --from 2026-12-20", Effect::Read),
+        ("report sites --from 7d --to 1d", Effect::Read),
+        ("report contacts --outcome abandoned", Effect::Read),
         ("report mail --to noc@example.com queues.xlsx", Effect::None),
-        ("customer show +380441234567", Effect::Reads),
-        ("customer export +380441234567", Effect::Reads),
+        ("customer show +380441234567", Effect::Read),
+        ("customer export +380441234567", Effect::Read),
         ("context list", Effect::None),
         ("context remove there", Effect::None),
-        ("apply -f f", Effect::Changes),
-        ("diff -f f", Effect::Reads),
+        ("apply -f f", Effect::Change),
+        ("diff -f f", Effect::Read),
     ];
 
     /// Mutating commands without `--dry-run`. Monitoring, backups and test events change only the
@@ -190,13 +190,13 @@ mod tests {
     }
 
     /// Visits each leaf command with its path.
-    fn visit(command: &clap::Command, path: &str, see: &mut impl FnMut(&str, &clap::Command)) {
+    fn visit(command: &clap::Command, path: &str, visitor: &mut impl FnMut(&str, &clap::Command)) {
         let mut further = command.get_subcommands().filter(|c| c.get_name() != "help").peekable();
         if further.peek().is_none() {
-            see(path, command);
+            visitor(path, command);
         }
         for command in further {
-            visit(command, format!("{path} {}", command.get_name()).trim(), see);
+            visit(command, format!("{path} {}", command.get_name()).trim(), visitor);
         }
     }
 
@@ -239,9 +239,9 @@ mod tests {
             seen += 1;
             let has_plan = command.get_arguments().any(|arg| arg.get_long() == Some("dry-run"));
             if has_plan {
-                assert_eq!(effect(&format!("{line} --dry-run")), Effect::Reads, "{line}");
+                assert_eq!(effect(&format!("{line} --dry-run")), Effect::Read, "{line}");
             }
-            let needs_plan = *expected == Effect::Changes && !WITHOUT_PLAN.contains(&path);
+            let needs_plan = *expected == Effect::Change && !WITHOUT_PLAN.contains(&path);
             assert_eq!(has_plan, needs_plan, "--dry-run of `{path}`");
         });
         assert_eq!(seen, LINES.len(), "a line refers to a nonexistent command");

@@ -2,8 +2,8 @@
 
 use acd::command::{
     AgentCommand as A, ClusterCommand as L, Command, ConfigCommand as C, ContactCommand as K,
-    DrillCommand, DutyCommand as D, IdentityCommand as I, LeaderChoice, Put, SiteCommand as S,
-    Subject,
+    DrillCommand, IdentityCommand as I, LeaderChoice, OperationsCommand as D, Put,
+    SiteCommand as S, Subject,
 };
 use acd::config::{Assignment, Object};
 use acd::drill::{DrillPlan, Scenario, StopRule};
@@ -19,23 +19,23 @@ use crate::output::{duration, time};
 /// Returns a command's name in the audit log, and its target.
 pub(super) fn name_of(command: &Command) -> (&'static str, String) {
     // Only a later release could audit a command that has no name here.
-    (command.terms().name.unwrap_or(UNKNOWN), object(command))
+    (command.metadata().name.unwrap_or(UNKNOWN), describe_target(command))
 }
 
 /// Returns the equivalent command line without the binary name, if there is one.
 ///
 /// The expected revision and the reason are omitted, because running the line produces a new plan.
 pub(super) fn line_of(command: &Command) -> Option<Vec<String>> {
-    line(command).map(CommandLine::arguments)
+    build_line(command).map(CommandLine::arguments)
 }
 
 /// Formats `arguments` as a shell command, including the binary name.
 pub(crate) fn shell_line(arguments: &[String]) -> String {
-    format!("quorumcall {}", typed(arguments))
+    format!("quorumcall {}", shell_join(arguments))
 }
 
 /// Joins `arguments` with shell quoting.
-pub(crate) fn typed(arguments: &[String]) -> String {
+pub(crate) fn shell_join(arguments: &[String]) -> String {
     arguments.iter().map(|argument| quoted(argument)).collect::<Vec<_>>().join(" ")
 }
 
@@ -60,7 +60,7 @@ impl CommandLine {
     /// Starts a line with the command's name and target. Returns `None` for non-administrative
     /// commands.
     fn of(command: &Command) -> Option<Self> {
-        let terms = command.terms();
+        let terms = command.metadata();
         let subject = (terms.subject != Subject::Centre).then(|| terms.subject.to_string());
         Some(Self { verb: terms.name?, subject, options: Vec::new() })
     }
@@ -80,7 +80,7 @@ impl CommandLine {
     }
 
     /// Adds an option if `value` is set.
-    fn maybe(self, name: &str, value: Option<impl ToString>) -> Self {
+    fn option_if_set(self, name: &str, value: Option<impl ToString>) -> Self {
         match value {
             Some(value) => self.option(name, value),
             None => self,
@@ -88,7 +88,7 @@ impl CommandLine {
     }
 
     /// Adds a positional argument.
-    fn word(mut self, word: impl ToString) -> Self {
+    fn positional(mut self, word: impl ToString) -> Self {
         self.options.push(word.to_string());
         self
     }
@@ -112,7 +112,7 @@ impl CommandLine {
 }
 
 /// Converts a duration for the command line, rounding up to at least one second.
-fn span(duration: Millis) -> Duration {
+fn cli_duration(duration: Millis) -> Duration {
     Duration(duration.max(Millis::seconds(1)))
 }
 
@@ -122,7 +122,7 @@ fn instant(at: LogTime) -> Option<jiff::Timestamp> {
 }
 
 /// Describes a command's target for the audit log: its id plus distinguishing details.
-fn object(command: &Command) -> String {
+fn describe_target(command: &Command) -> String {
     match command {
         Command::Cluster(command) => cluster_command_object(command),
         Command::Contact(K::Move { contact, to }) => {
@@ -174,7 +174,7 @@ fn object(command: &Command) -> String {
             format!("{}: {}", principal.id, principal.roles)
         }
         Command::Identity(I::PutSshKey { principal, name, .. }) => format!("{principal}: {name}"),
-        Command::Identity(I::DeleteSshKey { key }) if key.is_program() => key_id(key).to_owned(),
+        Command::Identity(I::DeleteSshKey { key }) if key.is_api_key() => key_id(key).to_owned(),
         Command::Identity(
             I::Issue { principal, serial, .. }
             | I::Renew { principal, serial, .. }
@@ -194,7 +194,7 @@ fn object(command: &Command) -> String {
         Command::Duty(D::ShelveAlarm { alarm, duration: ms }) if *ms != Millis::ZERO => {
             tr!("audit-target-alarm-shelved", alarm, duration = duration(ms.0))
         }
-        _ => command.terms().subject.to_string(),
+        _ => command.metadata().subject.to_string(),
     }
 }
 
@@ -238,7 +238,7 @@ fn cluster_command_object(command: &L) -> String {
 ///
 /// Returns `None` for configuration (which belongs in a file), for tokens, keys and certificates
 /// (each has a new secret), and for commands without a CLI equivalent.
-fn line(command: &Command) -> Option<CommandLine> {
+fn build_line(command: &Command) -> Option<CommandLine> {
     let plain = CommandLine::of(command)?;
     Some(match command {
         Command::Cluster(L::RaiseVersion { .. })
@@ -267,12 +267,14 @@ fn line(command: &Command) -> Option<CommandLine> {
             let serve =
                 queues.iter().map(|Assignment { queue, grade }| format!("{queue}={}", grade.get()));
             let moved = plain.option("serve", serve.collect::<Vec<_>>().join(","));
-            moved.maybe("to-site", home_site.as_ref()).maybe("for", duration.map(span))
+            moved
+                .option_if_set("to-site", home_site.as_ref())
+                .option_if_set("for", duration.map(cli_duration))
         }
-        Command::Identity(I::PutSshKey { principal, key, name, .. }) if !key.is_program() => {
+        Command::Identity(I::PutSshKey { principal, key, name, .. }) if !key.is_api_key() => {
             plain.subject(principal).option("key", key.as_str()).option("name", name)
         }
-        Command::Identity(I::DeleteSshKey { .. }) => plain.subject(object(command)),
+        Command::Identity(I::DeleteSshKey { .. }) => plain.subject(describe_target(command)),
         Command::Identity(I::Revoke { serial: Some(serial), .. }) => {
             plain.option("serial", format!("{serial:032x}"))
         }
@@ -300,11 +302,11 @@ fn site_command_line(plain: CommandLine, command: &S) -> Option<CommandLine> {
         }
         S::RetireNode { node, fewer, .. } => plain.subject(node.0).flag("fewer", *fewer),
         S::KeepNode { node, .. } => plain.subject(node.0),
-        S::MoveNode { node, address, .. } => plain.subject(node.0).word(address),
+        S::MoveNode { node, address, .. } => plain.subject(node.0).positional(address),
         S::DeclareLost { .. } => plain.verb("site failover").flag("unplanned", true),
         S::Drain { deadline, expiry, callback, force, .. } => plain
-            .option("deadline", span(*deadline))
-            .option("expiry", span(*expiry))
+            .option("deadline", cli_duration(*deadline))
+            .option("expiry", cli_duration(*expiry))
             .flag("callback", *callback)
             .flag("force", *force),
         _ => return None,
@@ -314,14 +316,14 @@ fn site_command_line(plain: CommandLine, command: &S) -> Option<CommandLine> {
 fn drill_command_line(plan: &DrillPlan) -> CommandLine {
     let Scenario::SiteLoss { site } = &plan.scenario;
     let StopRule { longest_wait, service_level } = plan.stop;
-    let wait = longest_wait.map(|wait| format!("longest-wait={}", span(wait)));
+    let wait = longest_wait.map(|wait| format!("longest-wait={}", cli_duration(wait)));
     let level = service_level.map(|percent| format!("service-level={percent}%"));
     CommandLine { verb: "drill run site-loss", subject: None, options: Vec::new() }
         .option("site", site)
-        .option("duration", span(plan.duration))
-        .maybe("objective", plan.objective.as_ref())
-        .maybe("abort-if", wait)
-        .maybe("abort-if", level)
+        .option("duration", cli_duration(plan.duration))
+        .option_if_set("objective", plan.objective.as_ref())
+        .option_if_set("abort-if", wait)
+        .option_if_set("abort-if", level)
         .flag("accept-load", plan.overload)
 }
 

@@ -26,21 +26,21 @@ pub struct Consent {
 }
 
 /// The confirmation that a change needs.
-pub(crate) enum Ask {
+pub(crate) enum Confirmation {
     /// The operator must type a name, so that a single key press cannot drop calls.
     Name {
         name: String,
         /// The action on the named object, such as `drain it`.
-        deed: &'static str,
+        action: &'static str,
     },
     /// The operator must type these words; "yes" is not enough.
     Phrase {
-        words: String,
-        question: String,
+        phrase: String,
+        prompt: String,
     },
     YesOrNo(String),
     /// No confirmation: the change is small or easily undone.
-    Nothing,
+    NotNeeded,
 }
 
 impl Consent {
@@ -54,12 +54,12 @@ impl Consent {
     pub(super) fn obtain(
         &self,
         text: &str,
-        ask: &Ask,
+        confirmation: &Confirmation,
         needs_reason: bool,
         terminal: &mut dyn Terminal,
     ) -> Result<Option<Label>, Failure> {
-        if let Ask::Nothing = ask {
-            return reason(text, self.reason.as_ref(), false, terminal);
+        if let Confirmation::NotNeeded = confirmation {
+            return obtain_reason(text, self.reason.as_ref(), false, terminal);
         }
         if self.yes {
             return match &self.reason {
@@ -75,22 +75,22 @@ impl Consent {
                 tr!("confirm-no-terminal-remedy"),
             ));
         }
-        let consents = match ask {
-            Ask::Name { name, deed } => {
+        let consents = match confirmation {
+            Confirmation::Name { name, action } => {
                 // The name comes first, because a narrow screen cuts off the end.
-                let question = tr!("confirm-type-name", name, deed);
-                terminal.ask(text, &question).map(|answer| answer == *name)
+                let prompt = tr!("confirm-type-name", name, deed = action);
+                terminal.prompt(text, &prompt).map(|answer| answer == *name)
             }
-            Ask::Phrase { words, question } => {
-                terminal.ask(text, question).map(|answer| answer == *words)
+            Confirmation::Phrase { phrase, prompt } => {
+                terminal.prompt(text, prompt).map(|answer| answer == *phrase)
             }
-            Ask::YesOrNo(question) => terminal.confirm(text, question),
-            Ask::Nothing => Ok(true),
+            Confirmation::YesOrNo(prompt) => terminal.confirm(text, prompt),
+            Confirmation::NotNeeded => Ok(true),
         };
-        if !consents.map_err(|error| unasked(&error))? {
+        if !consents.map_err(|error| prompt_failed(&error))? {
             return Err(not_confirmed(tr!("confirm-declined")));
         }
-        reason("", self.reason.as_ref(), needs_reason, terminal)
+        obtain_reason("", self.reason.as_ref(), needs_reason, terminal)
     }
 
     /// Prints a plan that `--yes` confirmed, if the output is human-readable.
@@ -112,7 +112,7 @@ impl Consent {
 ///
 /// In the console a single key can start a change, so the prompt shows `plan` unless it was already
 /// confirmed.
-pub(super) fn reason(
+pub(super) fn obtain_reason(
     plan: &str,
     given: Option<&Label>,
     needs_reason: bool,
@@ -121,20 +121,20 @@ pub(super) fn reason(
     if given.is_some() || !(needs_reason || terminal.is_console()) {
         return Ok(given.cloned());
     }
-    let usual = terminal.usual_reason();
-    let mut question = match &usual {
+    let usual = terminal.default_reason();
+    let mut prompt = match &usual {
         Some(usual) => tr!("confirm-reason-prompt-default", reason = usual),
         None if needs_reason => tr!("confirm-reason-prompt").to_owned(),
         None => tr!("confirm-reason-prompt-optional").to_owned(),
     };
     loop {
-        let reason = terminal.ask(plan, &question).map_err(|error| unasked(&error))?;
+        let reason = terminal.prompt(plan, &prompt).map_err(|error| prompt_failed(&error))?;
         match Label::new(&reason) {
             Ok(reason) => return Ok(Some(reason)),
             Err(_) if reason.is_empty() && (usual.is_some() || !needs_reason) => return Ok(usual),
             Err(why) if reason.is_empty() => return Err(not_confirmed(&rejection(&why))),
             // Ask again for the reason only, not for the confirmation.
-            Err(why) => question = tr!("confirm-reason-prompt-retry", why = rejection(&why)),
+            Err(why) => prompt = tr!("confirm-reason-prompt-retry", why = rejection(&why)),
         }
     }
 }
@@ -150,7 +150,7 @@ pub(super) fn no_reason() -> Failure {
 }
 
 /// The error for a prompt that was interrupted or could not be shown.
-pub(super) fn unasked(error: &std::io::Error) -> Failure {
+pub(super) fn prompt_failed(error: &std::io::Error) -> Failure {
     match error.kind() {
         ErrorKind::Interrupted => not_confirmed(tr!("confirm-cancelled")),
         _ => not_confirmed(&tr!("confirm-terminal-error", error)),
@@ -183,11 +183,11 @@ mod tests {
             true
         }
 
-        fn usual_reason(&self) -> Option<Label> {
+        fn default_reason(&self) -> Option<Label> {
             Label::new("night shift").ok()
         }
 
-        fn ask(&mut self, text: &str, _question: &str) -> std::io::Result<String> {
+        fn prompt(&mut self, text: &str, _prompt: &str) -> std::io::Result<String> {
             self.0.push(text.to_owned());
             Ok(String::new())
         }
@@ -201,7 +201,7 @@ mod tests {
     fn console_shows_plan_even_for_small_changes() {
         let consent = Consent { reason: None, yes: false, dry_run: false };
         let mut console = Console::default();
-        let reason = consent.obtain("token 2", &Ask::Nothing, false, &mut console);
+        let reason = consent.obtain("token 2", &Confirmation::NotNeeded, false, &mut console);
         assert_eq!(reason.expect("an answer").as_ref().map(Label::as_str), Some("night shift"));
         assert_eq!(console.0, ["token 2"]);
     }

@@ -7,7 +7,7 @@ use std::io::Write;
 use std::ops::RangeInclusive;
 use std::{iter, mem};
 
-use acd::naming::{plain, without_fillers};
+use acd::customer_id::{plain, without_fillers};
 use acd::text::Notes;
 use acd::time::Millis;
 use clap::{Args, Subcommand};
@@ -17,13 +17,13 @@ use serde::Serialize;
 
 pub use self::erase::CustomerEraseArgs;
 pub use self::erased::CustomerErasedArgs;
-use super::contact::{Live, add_multiline_fact};
+use super::contact::{LiveDetails, add_multiline_fact};
 use super::effect::Effect;
-use super::report::{Clock, Records};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use super::report::{CentreClock, ContactRecords};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, Output, ReadArgs};
-use crate::output::{Facts, Printable, json, print};
+use crate::output::{Printable, PropertyList, json, print};
 use crate::terminal::Terminal;
 use crate::values::parse_customer;
 
@@ -76,8 +76,8 @@ pub struct CustomerExportArgs {
 impl CustomerVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::Show(_) | Self::Export(_) | Self::Erased(_) => Effect::Reads,
-            Self::Erase(args) => Effect::unless(args.consent.dry_run),
+            Self::Show(_) | Self::Export(_) | Self::Erased(_) => Effect::Read,
+            Self::Erase(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -91,7 +91,7 @@ impl CustomerVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         let text = match self {
             Self::Show(CustomerShowArgs { customer, last, read }) => {
                 let conversation = ClusterConnection::open(options)?;
@@ -102,8 +102,12 @@ impl CustomerVerb {
                 };
                 // Machine-readable output uses exact matches only.
                 let is_for_people = options.output == Output::Table;
-                let list = if is_for_people { Records::read_by_suffix } else { Records::read };
-                let clock = Clock::of(&conversation, *read)?;
+                let list = if is_for_people {
+                    ContactRecords::read_by_suffix
+                } else {
+                    ContactRecords::read
+                };
+                let clock = CentreClock::of(&conversation, *read)?;
                 let records = list(&conversation, request, *last as usize, clock)?;
                 print(&CustomerDetails { records }, options.output)
             }
@@ -116,21 +120,22 @@ impl CustomerVerb {
                     live: true,
                     ..api::ListRecordsRequest::default()
                 };
-                let clock = Clock::of(&conversation, *read)?;
-                let mut records = Records::export(&conversation, request, usize::MAX, clock)?;
+                let clock = CentreClock::of(&conversation, *read)?;
+                let mut records =
+                    ContactRecords::export(&conversation, request, usize::MAX, clock)?;
                 // Warn on the terminal too, since a field in an exported file is easily missed.
                 if let Some(warning) = records.warning() {
                     terminal.say(&warning);
                 }
                 let now_ms = records.freshness.now_ms;
                 let live = mem::take(&mut records.live).into_iter();
-                let live = live.map(|contact| Live::of(contact, now_ms)).collect();
+                let live = live.map(|contact| LiveDetails::of(contact, now_ms)).collect();
                 json(&CustomerExport { records, live })
             }
             Self::Erase(args) => return erase::run(options, args, terminal, out),
             Self::Erased(args) => erased::run(options, args),
         };
-        text.map(Answer::from)
+        text.map(CommandOutput::from)
     }
 }
 
@@ -138,16 +143,16 @@ impl CustomerVerb {
 #[derive(Serialize)]
 struct CustomerExport {
     #[serde(flatten)]
-    records: Records,
+    records: ContactRecords,
     /// The customer's live contacts.
-    live: Vec<Live>,
+    live: Vec<LiveDetails>,
 }
 
 /// A customer's most recent contacts, followed by the agents' notes.
 #[derive(Serialize)]
 struct CustomerDetails {
     #[serde(flatten)]
-    records: Records,
+    records: ContactRecords,
 }
 
 impl Printable for CustomerDetails {
@@ -166,8 +171,8 @@ impl Printable for CustomerDetails {
 impl CustomerDetails {
     /// Returns the notes per contact, read from the JSON form. Amendments are appended, as in the
     /// agent workspace.
-    fn notes(&self) -> Facts {
-        let mut facts = Facts::default();
+    fn notes(&self) -> PropertyList {
+        let mut facts = PropertyList::default();
         let contacts = serde_json::to_value(&self.records.contacts).unwrap_or_default();
         for contact in contacts.as_array().into_iter().flatten() {
             let later = contact["amendments"].as_array().into_iter().flatten();
@@ -203,15 +208,15 @@ fn similar_numbers(
     if !DIGITS.contains(&digits.len()) || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return Ok(Vec::new());
     }
-    let clock = Clock::of(conversation, read)?;
+    let clock = CentreClock::of(conversation, read)?;
     let request = api::ListRecordsRequest {
         linearizable: read.linearizable,
         // Limit the range, because the node scans every contact in it.
-        from_ms: clock.before(SIMILAR_SEARCH_WINDOW),
+        from_ms: clock.ago(SIMILAR_SEARCH_WINDOW),
         text: Some(digits.to_owned()),
         ..api::ListRecordsRequest::default()
     };
-    let found = Records::read(conversation, request, SIMILAR_SEARCH_MAX, clock)?;
+    let found = ContactRecords::read(conversation, request, SIMILAR_SEARCH_MAX, clock)?;
     let numbers = found.numbers_ending(digits).into_iter();
     Ok(numbers.filter(|number| *number != written).collect())
 }
@@ -222,14 +227,14 @@ fn records(
     last: usize,
     read: ReadArgs,
     wanted: api::ListRecordsRequest,
-) -> Result<Records, Failure> {
-    let clock = Clock::of(conversation, read)?;
+) -> Result<ContactRecords, Failure> {
+    let clock = CentreClock::of(conversation, read)?;
     let request = api::ListRecordsRequest {
         linearizable: read.linearizable,
         customer: Some(customer.to_owned()),
         ..wanted
     };
-    Records::read(conversation, request, last, clock)
+    ContactRecords::read(conversation, request, last, clock)
 }
 
 #[cfg(test)]
@@ -238,8 +243,8 @@ mod tests {
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
 
-    use crate::cli::tests::is_documented;
-    use crate::testing::Node;
+    use crate::cli::tests::assert_documented;
+    use crate::testing::TestNode;
 
     /// Returns a recorded contact from `number`.
     pub(super) fn caller(number: &str) -> api::RecordedContact {
@@ -252,10 +257,10 @@ mod tests {
     #[test]
     fn customer_show_has_notes_and_export_has_live_contacts() {
         use stored::amendment::What;
-        let node = Node::start();
-        let nobody = node.run(&["customer", "show", "0441234567"]).ok().out;
-        assert!(nobody.contains("+ and the country code"), "{nobody}");
-        node.inside().boards.alike = vec![caller("+380441234567"), caller("+380671234567")];
+        let node = TestNode::start();
+        let unknown = node.run(&["customer", "show", "0441234567"]).ok().out;
+        assert!(unknown.contains("+ and the country code"), "{unknown}");
+        node.state().canned.search_hits = vec![caller("+380441234567"), caller("+380671234567")];
         for ending in ["(044) 123-45-67", "4567", "41234567"] {
             let alike = node.run(&["customer", "show", ending]).ok().out;
             assert!(alike.contains("+380441234567"), "{alike}");
@@ -279,7 +284,7 @@ mod tests {
         let later = stored::Amendment { contact: "c-2".into(), what: Some(later) };
         let recorded = |record, amendments| api::RecordedContact { record, amendments };
         let consult_of = Some("c-2".to_owned());
-        let question =
+        let consultation =
             stored::ContactRecord { consult_of, ..record("ask", Some("she has two cards")) };
         let from = stored::Attribute { name: "from".into(), value: "+380441234567".into() };
         let attributes = stored::Attributes { items: vec![from] }.encode_to_vec().into();
@@ -290,23 +295,23 @@ mod tests {
             ..api::ContactStatus::default()
         };
         let another = api::ContactStatus { id: "c-4".into(), ..api::ContactStatus::default() };
-        node.inside().boards.contacts = vec![callback, another];
-        node.inside().boards.records = vec![
+        node.state().canned.contacts = vec![callback, another];
+        node.state().canned.records = vec![
             recorded(Some(record("c-1", None)), vec![]),
             recorded(Some(record("c-2", Some("lost card"))), vec![later]),
-            recorded(Some(question), vec![]),
+            recorded(Some(consultation), vec![]),
         ];
         let text = node.run(&["customer", "show", "+380441234567"]).ok().out;
         assert!(text.ends_with("\n\nc-2  lost card\n     blocked\n"), "{text}");
         let json = node.run(&["customer", "export", "+380441234567"]).ok().json();
         assert_eq!(json["contacts"][1]["notes"], "lost card");
         assert_eq!(json["contacts"][1]["amendments"][0]["notes"], "lost card\nblocked");
-        let question = &json["contacts"][2];
+        let consultation = &json["contacts"][2];
         assert_eq!(
-            (&question["consult_of"], &question["notes"]),
+            (&consultation["consult_of"], &consultation["notes"]),
             (&"c-2".into(), &"she has two cards".into())
         );
-        is_documented(&json);
+        assert_documented(&json);
         let live = json["live"].as_array().expect("a list");
         assert_eq!(live.len(), 1, "{live:?}");
         assert_eq!((&live[0]["id"], &live[0]["stage"]), (&"c-3".into(), &"scheduled".into()));

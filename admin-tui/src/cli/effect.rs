@@ -3,16 +3,16 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Effect {
     /// A read or a dry run.
-    Reads,
+    Read,
     /// A change, even if only to the audit log.
-    Changes,
+    Change,
     /// The command uses no cluster, or creates its own.
     None,
 }
 
 impl Effect {
-    /// Returns `Changes`, or `Reads` for a dry run.
-    pub(super) fn unless(dry_run: bool) -> Self {
-        if dry_run { Self::Reads } else { Self::Changes }
+    /// Returns `Change`, or `Read` for a dry run.
+    pub(super) fn for_dry_run(dry_run: bool) -> Self {
+        if dry_run { Self::Read } else { Self::Change }
     }
 }

@@ -21,11 +21,11 @@ use language::tr;
 use proto::stored::v1 as stored;
 
 use super::audit::attribute_stale_plan;
-use super::consent::{Ask, Consent};
+use super::consent::{Confirmation, Consent};
 use super::outcome::Outcome;
-use super::plan::{Plan, Report};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::plan::{Plan, PlanReport};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Printable, print, print_plan};
 use crate::terminal::Terminal;
@@ -38,24 +38,24 @@ pub(crate) struct Proposal<R> {
     /// prints this without an outcome.
     pub report: R,
     /// The failed precondition, if any.
-    pub obstacle: Option<Failure>,
-    pub ask: Ask,
+    pub failed_precondition: Option<Failure>,
+    pub confirmation: Confirmation,
     /// Whether the audit log requires a reason.
     pub needs_reason: bool,
 }
 
 /// A planned change that consists of one command.
-pub(super) struct Act {
+pub(super) struct PlannedCommand {
     /// The failed precondition, if any.
-    pub obstacle: Option<Failure>,
-    pub ask: Ask,
+    pub failed_precondition: Option<Failure>,
+    pub confirmation: Confirmation,
     /// Whether the audit log requires a reason.
     pub needs_reason: bool,
     pub command: Command,
 }
 
 /// Drives a change from plan to outcome, interacting with the operator at `terminal`.
-pub(crate) struct Flow<'a> {
+pub(crate) struct ChangeFlow<'a> {
     pub options: &'a Options,
     pub consent: &'a Consent,
     pub terminal: &'a mut dyn Terminal,
@@ -64,22 +64,22 @@ pub(crate) struct Flow<'a> {
     pub out: &'a mut dyn Write,
 }
 
-impl Flow<'_> {
+impl ChangeFlow<'_> {
     /// Confirms a change, sends its one command, and reports the outcome.
     pub(super) fn send(
         self,
         conversation: &ClusterConnection,
         plan: impl Plan,
-        act: Act,
-    ) -> Result<Answer, Failure> {
-        let Act { obstacle, ask, needs_reason, command } = act;
-        let (text, report) = (plan.text(), Report::planned(plan));
-        let proposal = Proposal { text, report, obstacle, ask, needs_reason };
-        self.carry_out(proposal, |report, reason, _| {
-            let sent = Sent::command(conversation, &command, reason.as_ref())?;
+        change: PlannedCommand,
+    ) -> Result<CommandOutput, Failure> {
+        let PlannedCommand { failed_precondition, confirmation, needs_reason, command } = change;
+        let (text, report) = (plan.text(), PlanReport::planned(plan));
+        let proposal = Proposal { text, report, failed_precondition, confirmation, needs_reason };
+        self.execute(proposal, |report, reason, _| {
+            let sent = SentCommand::command(conversation, &command, reason.as_ref())?;
             report.outcome = sent.outcome();
             let mut failure = sent.failure(&report.plan);
-            if let (Some(failure), Some(made_ms)) = (&mut failure, report.plan.made_ms()) {
+            if let (Some(failure), Some(made_ms)) = (&mut failure, report.plan.planned_at_ms()) {
                 attribute_stale_plan(failure, conversation, &command, made_ms);
             }
             Ok(failure)
@@ -90,17 +90,18 @@ impl Flow<'_> {
     ///
     /// `make` records the outcome in the report, and returns a failure if the change was not
     /// applied as planned.
-    pub(crate) fn carry_out<R: Printable>(
+    pub(crate) fn execute<R: Printable>(
         self,
         proposal: Proposal<R>,
         make: impl FnOnce(&mut R, Option<Label>, &mut dyn Terminal) -> Result<Option<Failure>, Failure>,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         let Self { options, consent, terminal, out } = self;
-        let Proposal { text, mut report, obstacle, ask, needs_reason } = proposal;
-        if consent.dry_run || obstacle.is_some() {
-            return print_plan(text, &report, options.output, obstacle);
+        let Proposal { text, mut report, failed_precondition, confirmation, needs_reason } =
+            proposal;
+        if consent.dry_run || failed_precondition.is_some() {
+            return print_plan(text, &report, options.output, failed_precondition);
         }
-        let reason = match consent.obtain(&text, &ask, needs_reason, terminal) {
+        let reason = match consent.obtain(&text, &confirmation, needs_reason, terminal) {
             Ok(reason) => reason,
             // The operator has already seen the plan.
             Err(failure) if failure.code == ErrorCode::NotConfirmed => return Err(failure),
@@ -108,23 +109,23 @@ impl Flow<'_> {
         };
         consent.print_preconfirmed(&text, options, out)?;
         let failure = make(&mut report, reason, terminal)?;
-        Ok(Answer { text: print(&report, options.output)?, failure })
+        Ok(CommandOutput { text: print(&report, options.output)?, failure })
     }
 }
 
 /// A sent command's request id and the cluster's reply.
-pub(crate) struct Sent {
+pub(crate) struct SentCommand {
     pub request: RequestId,
-    pub answer: Result<Committed, ClientError>,
+    pub reply: Result<Committed, ClientError>,
 }
 
-impl Sent {
+impl SentCommand {
     pub(super) fn command(
         conversation: &ClusterConnection,
         command: &Command,
         reason: Option<&Label>,
     ) -> Result<Self, Failure> {
-        conversation.ask(|client| async move {
+        conversation.request(|client| async move {
             Ok::<_, Failure>(Self::send_concurrent(&client, command, reason).await)
         })
     }
@@ -135,8 +136,8 @@ impl Sent {
         command: &Command,
         reason: Option<&Label>,
     ) -> Self {
-        let (id, answer) = client.administer_traced(command, reason.map(Label::as_str)).await;
-        Self { request: request_id(&id), answer }
+        let (id, reply) = client.administer_traced(command, reason.map(Label::as_str)).await;
+        Self { request: request_id(&id), reply }
     }
 
     /// Sends a new request using a custom `send` function.
@@ -147,9 +148,11 @@ impl Sent {
     where
         F: Future<Output = Result<Committed, ClientError>>,
     {
-        conversation.ask(|client| async move {
-            let asked = client.clone();
-            Ok::<_, Failure>(Self::with_new_request(&asked, |request| send(client, request)).await)
+        conversation.request(|client| async move {
+            let task_client = client.clone();
+            Ok::<_, Failure>(
+                Self::with_new_request(&task_client, |request| send(client, request)).await,
+            )
         })
     }
 
@@ -162,25 +165,25 @@ impl Sent {
         F: Future<Output = Result<Committed, ClientError>>,
     {
         let request = client.new_request().await;
-        Self { request: request_id(&request.id), answer: send(request).await }
+        Self { request: request_id(&request.id), reply: send(request).await }
     }
 
     pub(super) fn outcome(&self) -> Outcome {
-        Outcome::of(self.request, &self.answer)
+        Outcome::of(self.request, &self.reply)
     }
 
     /// Returns the failure or unknown outcome of `plan`, or `None` if it was committed.
     pub(super) fn failure(&self, plan: &impl Plan) -> Option<Failure> {
-        let failure = Failure::from_error(self.answer.as_ref().err()?);
-        Some(match (failure.code, plan.overtaken()) {
+        let failure = Failure::from_error(self.reply.as_ref().err()?);
+        Some(match (failure.code, plan.conflict_message()) {
             (ErrorCode::StalePlan, Some(what)) => Failure {
                 what: tr!("plan-stale", what),
-                remedy: tr!("plan-stale-remedy", command = plan.look()),
+                remedy: tr!("plan-stale-remedy", command = plan.inspect_command()),
                 ..failure
             },
             (ErrorCode::OutcomeUnknown, _) => {
-                let look = format!("`{}`{}", plan.look(), plan.sign());
-                failure.in_doubt(&plan.doubt(), &look, self.request)
+                let hint = format!("`{}`{}", plan.inspect_command(), plan.success_hint());
+                failure.in_doubt(&plan.uncertainty(), &hint, self.request)
             }
             _ => failure,
         })
@@ -190,10 +193,10 @@ impl Sent {
     ///
     /// If the outcome is unknown, the failure describes the open question `whether` and suggests
     /// the command `look` to resolve it.
-    pub(super) fn committed(self, whether: &str, look: &str) -> Result<Committed, Failure> {
-        self.answer.map_err(|error| match Failure::from_error(&error) {
+    pub(super) fn committed(self, whether: &str, hint: &str) -> Result<Committed, Failure> {
+        self.reply.map_err(|error| match Failure::from_error(&error) {
             failure if failure.code == ErrorCode::OutcomeUnknown => {
-                failure.in_doubt(whether, &format!("`{look}`"), self.request)
+                failure.in_doubt(whether, &format!("`{hint}`"), self.request)
             }
             failure => failure,
         })
@@ -206,15 +209,15 @@ pub(super) fn request_id(bytes: &[u8]) -> RequestId {
 
 #[cfg(test)]
 mod tests {
-    use crate::testing::{Fault, Node};
+    use crate::testing::{Fault, TestNode};
 
     #[test]
     fn unknown_outcome_without_plan_names_its_request() {
-        let node = Node::start();
+        let node = TestNode::start();
         let token = proto::stored::v1::JoinToken { id: 1, ..Default::default() };
         let cluster = proto::api::v1::ClusterStatus { tokens: vec![token], ..Default::default() };
-        node.inside().boards.cluster = Some(cluster);
-        node.inside().fault = Fault::Unsure;
+        node.state().canned.cluster = Some(cluster);
+        node.state().fault = Fault::UnknownOutcome;
         let lines = [
             "alarm acknowledge site-lost:lviv",
             "alarm shelve site-lost:lviv --for 1h",
@@ -226,10 +229,10 @@ mod tests {
                 let node = &node;
                 threads.spawn(move || {
                     let args: Vec<_> = line.split(' ').chain(["--timeout", "2s"]).collect();
-                    let ran = node.run(&args);
-                    assert_eq!(ran.error(), "E-OUTCOME-UNKNOWN", "{line}");
-                    let look = "`quorumcall audit list --request ";
-                    assert!(ran.err.contains(look), "{line}: {}", ran.err);
+                    let output = node.run(&args);
+                    assert_eq!(output.error(), "E-OUTCOME-UNKNOWN", "{line}");
+                    let hint = "`quorumcall audit list --request ";
+                    assert!(output.err.contains(hint), "{line}: {}", output.err);
                 });
             }
         });

@@ -10,22 +10,22 @@ use jiff::Timestamp;
 use jiff::civil::{DateTime, Time};
 use language::tr;
 
-use super::status::Status;
+use super::status::StatusReport;
 use crate::centre_file::Duration;
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{duration, time, zone_of_people};
 
 /// A duration or end time from the command line, with its permitted range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Length {
-    end: End,
-    least: Millis,
-    most: Millis,
+pub struct PeriodArg {
+    end: PeriodEnd,
+    min: Millis,
+    max: Millis,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum End {
+enum PeriodEnd {
     After(Millis),
     At(LogTime),
     /// A date and time in the user's time zone.
@@ -37,18 +37,18 @@ enum End {
 
 /// Returns a parser for lengths from `least` to `most`.
 pub(crate) fn length(
-    least: Millis,
-    most: Millis,
-) -> impl Fn(&str) -> Result<Length, String> + Clone + Send + Sync + 'static {
-    move |text: &str| match End::parse(text) {
-        Some(End::After(after)) if !(least..=most).contains(&after) => Err(limits(least, most)),
-        Some(end) => Ok(Length { end, least, most }),
-        None => Err(limits(least, most)),
+    min: Millis,
+    max: Millis,
+) -> impl Fn(&str) -> Result<PeriodArg, String> + Clone + Send + Sync + 'static {
+    move |text: &str| match PeriodEnd::parse(text) {
+        Some(PeriodEnd::After(after)) if !(min..=max).contains(&after) => Err(limits(min, max)),
+        Some(end) => Ok(PeriodArg { end, min, max }),
+        None => Err(limits(min, max)),
     }
 }
 
 /// Parses with the default limits.
-impl FromStr for Length {
+impl FromStr for PeriodArg {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -61,7 +61,7 @@ fn limits(least: Millis, most: Millis) -> String {
     tr!("duration-or-end-invalid", least, most)
 }
 
-impl End {
+impl PeriodEnd {
     fn parse(text: &str) -> Option<Self> {
         if let Ok(Duration(after)) = text.parse() {
             return Some(Self::After(after));
@@ -91,11 +91,11 @@ fn parse_time_of_day(text: &str) -> Option<Time> {
     time.ok().filter(|_| minute.len() == 2)
 }
 
-impl Length {
+impl PeriodArg {
     /// Returns the duration, or `None` if an end time was given.
-    pub(crate) fn plain(self) -> Option<Millis> {
+    pub(crate) fn duration(self) -> Option<Millis> {
         match self.end {
-            End::After(length) => Some(length),
+            PeriodEnd::After(length) => Some(length),
             _ => None,
         }
     }
@@ -103,10 +103,10 @@ impl Length {
     /// Fetches the centre's time zone if the end is a local time. During an upgrade, older nodes
     /// report it only in the cluster status.
     pub(crate) fn fetch_time_zone(self, conversation: &ClusterConnection) -> Result<(), Failure> {
-        if matches!(self.end, End::After(_) | End::At(_)) {
+        if matches!(self.end, PeriodEnd::After(_) | PeriodEnd::At(_)) {
             return Ok(());
         }
-        Status::ask(conversation, false).map(drop)
+        StatusReport::query(conversation, false).map(drop)
     }
 
     /// Returns the end, starting from cluster time `now`. The result may be in the past. Returns
@@ -114,11 +114,11 @@ impl Length {
     pub(crate) fn end(self, now: LogTime) -> Option<LogTime> {
         let zone = zone_of_people();
         match self.end {
-            End::After(length) => Some(now.plus(length)),
-            End::At(at) => Some(at),
-            End::On(there) => zone.opening_at(there).ok(),
-            End::Next(time) => zone.next(now, time),
-            End::Tomorrow(time) => {
+            PeriodEnd::After(length) => Some(now.plus(length)),
+            PeriodEnd::At(at) => Some(at),
+            PeriodEnd::On(local) => zone.opening_at(local).ok(),
+            PeriodEnd::Next(time) => zone.next(now, time),
+            PeriodEnd::Tomorrow(time) => {
                 let tomorrow = zone.date_at(now).ok()?.tomorrow().ok()?;
                 zone.opening_at(tomorrow.to_datetime(time)).ok()
             }
@@ -130,23 +130,23 @@ impl Length {
     /// # Errors
     ///
     /// Fails if the end is in the past or outside the permitted range.
-    pub(crate) fn begin(self, now: LogTime) -> Result<Begun, Failure> {
+    pub(crate) fn start(self, now: LogTime) -> Result<StartedPeriod, Failure> {
         let end = self.end(now).unwrap_or(LogTime(u64::MAX));
         let length = end.since(now);
         let why = match length {
             Millis::ZERO => {
                 tr!("end-time-in-past", end = time(end.0), now = time(now.0))
             }
-            length if (self.least..=self.most).contains(&length) => {
-                let end = self.plain().is_none().then_some(end);
-                return Ok(Begun { length, end, since: Instant::now() });
+            length if (self.min..=self.max).contains(&length) => {
+                let end = self.duration().is_none().then_some(end);
+                return Ok(StartedPeriod { length, end, since: Instant::now() });
             }
             _ => tr!(
                 "end-time-out-of-range",
                 end = time(end.0),
                 length = duration(length.0),
-                least = duration(self.least.0),
-                most = duration(self.most.0)
+                least = duration(self.min.0),
+                most = duration(self.max.0)
             ),
         };
         Err(Failure::new(
@@ -161,14 +161,14 @@ impl Length {
 /// A period that has started. If an end time was given, the period shrinks while the operator reads
 /// the plan.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Begun {
+pub(crate) struct StartedPeriod {
     pub length: Millis,
     /// `None` if a duration was given.
     end: Option<LogTime>,
     since: Instant,
 }
 
-impl Begun {
+impl StartedPeriod {
     /// Returns the remaining time, at least 1 ms.
     pub(crate) fn left(&self) -> Millis {
         let gone = match self.end {
@@ -179,7 +179,7 @@ impl Begun {
     }
 
     /// Formats the period as `for 2h` or `until 2027-02-01 12:00:00Z`.
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         match self.end {
             Some(end) => tr!("time-until", time = time(end.0)),
             None => tr!("duration-for", duration = duration(self.length.0)),
@@ -194,7 +194,7 @@ mod tests {
     /// 2027-02-01 10:00:00 UTC. A centre without a time zone uses UTC.
     const NOW: LogTime = LogTime(1_801_476_000_000);
 
-    fn parse(text: &str) -> Result<Length, String> {
+    fn parse(text: &str) -> Result<PeriodArg, String> {
         length(Millis::minutes(1), Millis::days(7))(text)
     }
 
@@ -214,11 +214,12 @@ mod tests {
             ("2027-02-01T12:00:00Z", 120),
             ("2027-02-01T15:00+03:00", 120),
         ] {
-            let begun = parse(text).expect(text).begin(NOW).expect(text);
-            assert_eq!(begun.length, Millis::minutes(minutes), "{text}");
+            let period = parse(text).expect(text).start(NOW).expect(text);
+            assert_eq!(period.length, Millis::minutes(minutes), "{text}");
         }
-        for wrong in ["", "18", "18:0", "25:00", "+8:00", "0s", "8d", "soon", "tomorrow", "-1:30"] {
-            let why = parse(wrong).expect_err(wrong);
+        for invalid in ["", "18", "18:0", "25:00", "+8:00", "0s", "8d", "soon", "tomorrow", "-1:30"]
+        {
+            let why = parse(invalid).expect_err(invalid);
             assert!(
                 why.starts_with("expected a duration from 1m to 7d, or an end time such as 18:00"),
                 "{why}"
@@ -238,7 +239,7 @@ mod tests {
                 "2027-02-09 10:00:00Z is 8d from now, outside the allowed range of 1m to 7d",
             ),
         ] {
-            let failure = parse(text).expect("a time").begin(NOW).expect_err(text);
+            let failure = parse(text).expect("a time").start(NOW).expect_err(text);
             assert_eq!((failure.code, failure.why.as_str()), (ErrorCode::Precondition, why));
         }
     }

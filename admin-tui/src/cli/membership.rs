@@ -4,7 +4,7 @@ use std::io::Write;
 
 use acd::command::{Command, SiteCommand};
 use acd::ids::{NodeId, Revision, SiteId};
-use acd::members::{Seat, spread_replacing, survival};
+use acd::members::{VoterCandidate, spread_replacing, survival};
 use acd::site::NodeRole;
 use clap::Args;
 use language::{fixed, tr};
@@ -12,16 +12,16 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::consent::{Ask, Consent};
-use super::flow::{Act, Flow};
+use super::consent::{Confirmation, Consent};
+use super::flow::{ChangeFlow, PlannedCommand};
 use super::outcome::Outcome;
-use super::plan::{Plan, Report};
-use super::status::{NodeRow, losses};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::plan::{Plan, PlanReport};
+use super::status::{NodeRow, format_tolerance};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::labels;
 use crate::options::Options;
-use crate::output::{Facts, Freshness, incomplete, print};
+use crate::output::{Freshness, PropertyList, incomplete, print};
 use crate::terminal::Terminal;
 
 /// Arguments of `quorumcall node promote`, `witness` and `keep`.
@@ -37,7 +37,7 @@ pub struct RoleArgs {
 
 /// Arguments of `quorumcall node demote` and `quorumcall node remove`.
 #[derive(Debug, Args)]
-pub struct FewerArgs {
+pub struct DemoteArgs {
     /// Node number.
     #[arg(value_name = "NODE")]
     pub node: u64,
@@ -51,31 +51,31 @@ pub struct FewerArgs {
 
 /// A change of a node's membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Deed {
+pub(super) enum MembershipChange {
     /// The node gets this role.
     Role(NodeRole),
     /// The node leaves the cluster.
     Remove,
     /// The removal of the node is cancelled.
-    Keep,
+    CancelRemoval,
 }
 
-impl Deed {
+impl MembershipChange {
     /// Returns the confirmation prompt.
-    fn ask(self, node: u64, site: &str) -> Ask {
-        let question = match self {
+    fn confirmation(self, node: u64, site: &str) -> Confirmation {
+        let prompt = match self {
             Self::Role(NodeRole::Voter) => tr!("node-promote-confirm", node),
             Self::Role(NodeRole::Learner) => tr!("node-demote-confirm", node),
             Self::Role(NodeRole::Witness) => tr!("node-witness-confirm", node),
-            Self::Keep => tr!("node-keep-confirm", node),
+            Self::CancelRemoval => tr!("node-keep-confirm", node),
             Self::Remove => {
-                return Ask::Name {
+                return Confirmation::Name {
                     name: site.to_owned(),
-                    deed: tr!("node-remove-confirm-action"),
+                    action: tr!("node-remove-confirm-action"),
                 };
             }
         };
-        Ask::YesOrNo(question)
+        Confirmation::YesOrNo(prompt)
     }
 
     /// Returns whether the change can remove the node's vote.
@@ -88,7 +88,7 @@ impl Deed {
         Command::Site(match self {
             Self::Role(role) => SiteCommand::SetNodeRole { node, role, fewer, expected },
             Self::Remove => SiteCommand::RetireNode { node, fewer, expected },
-            Self::Keep => SiteCommand::KeepNode { node, expected },
+            Self::CancelRemoval => SiteCommand::KeepNode { node, expected },
         })
     }
 }
@@ -129,11 +129,11 @@ struct NodeFacts {
     is_voter: bool,
 }
 
-fn known(nodes: &[api::NodeStatus]) -> Vec<NodeFacts> {
-    nodes.iter().filter(|node| !node.leaving).filter_map(known_of).collect()
+fn node_facts(nodes: &[api::NodeStatus]) -> Vec<NodeFacts> {
+    nodes.iter().filter(|node| !node.leaving).filter_map(facts_of).collect()
 }
 
-fn known_of(node: &api::NodeStatus) -> Option<NodeFacts> {
+fn facts_of(node: &api::NodeStatus) -> Option<NodeFacts> {
     Some(NodeFacts {
         node: node.node,
         site: SiteId::new(&node.site).ok()?,
@@ -145,17 +145,17 @@ fn known_of(node: &api::NodeStatus) -> Option<NodeFacts> {
 /// Returns the intended voters and the site losses they would not survive. Voters of `cluster` that
 /// are not in `nodes` are treated as leaving.
 fn projected_voters(cluster: &api::ClusterStatus, nodes: &[NodeFacts]) -> (Vec<u64>, String) {
-    let stays = |row: &api::NodeStatus| nodes.iter().any(|known| known.node == row.node);
-    let leaving = cluster.nodes.iter().filter(|row| row.voter && !stays(row));
-    let leaving: Vec<_> = leaving.filter_map(known_of).collect();
-    let vacated: Vec<_> = leaving.iter().map(|known| &known.site).collect();
-    let meant = nodes.iter().filter(|node| node.votes);
-    let seats = meant.map(|known| Seat {
-        node: NodeId(known.node),
-        site: &known.site,
-        votes: known.is_voter,
+    let is_remaining = |row: &api::NodeStatus| nodes.iter().any(|facts| facts.node == row.node);
+    let leaving = cluster.nodes.iter().filter(|row| row.voter && !is_remaining(row));
+    let leaving: Vec<_> = leaving.filter_map(facts_of).collect();
+    let vacated: Vec<_> = leaving.iter().map(|facts| &facts.site).collect();
+    let intended = nodes.iter().filter(|node| node.votes);
+    let candidates = intended.map(|facts| VoterCandidate {
+        node: NodeId(facts.node),
+        site: &facts.site,
+        votes: facts.is_voter,
     });
-    let voters = spread_replacing(&seats.collect::<Vec<_>>(), &vacated);
+    let voters = spread_replacing(&candidates.collect::<Vec<_>>(), &vacated);
     let voters: Vec<u64> = voters.into_iter().map(|node| node.0).collect();
     let sites = nodes.iter().filter(|node| voters.contains(&node.node)).map(|node| &node.site);
     let losses = survival(sites).why;
@@ -163,7 +163,11 @@ fn projected_voters(cluster: &api::ClusterStatus, nodes: &[NodeFacts]) -> (Vec<u
 }
 
 impl NodePlan {
-    fn of(cluster: &api::ClusterStatus, node: u64, deed: Deed) -> Result<Self, Failure> {
+    fn of(
+        cluster: &api::ClusterStatus,
+        node: u64,
+        change: MembershipChange,
+    ) -> Result<Self, Failure> {
         let row = cluster.nodes.iter().find(|row| row.node == node).ok_or_else(|| {
             Failure::new(
                 ErrorCode::NotFound,
@@ -172,14 +176,14 @@ impl NodePlan {
                 tr!("node-not-found-remedy"),
             )
         })?;
-        let mut nodes = known(&cluster.nodes);
+        let mut nodes = node_facts(&cluster.nodes);
         let (voters, losses) = projected_voters(cluster, &nodes);
-        match deed {
-            Deed::Remove => nodes.retain(|known| known.node != node),
-            Deed::Keep => nodes.extend(known_of(row).filter(|_| row.leaving)),
-            Deed::Role(role) => {
-                for known in nodes.iter_mut().filter(|known| known.node == node) {
-                    known.votes = role.votes();
+        match change {
+            MembershipChange::Remove => nodes.retain(|facts| facts.node != node),
+            MembershipChange::CancelRemoval => nodes.extend(facts_of(row).filter(|_| row.leaving)),
+            MembershipChange::Role(role) => {
+                for facts in nodes.iter_mut().filter(|facts| facts.node == node) {
+                    facts.votes = role.votes();
                 }
             }
         }
@@ -188,13 +192,16 @@ impl NodePlan {
             node,
             site: row.site.clone(),
             role: if row.leaving { "none" } else { labels::node_role(row.role()) },
-            then: match deed {
-                Deed::Remove => "none",
-                Deed::Keep => labels::node_role(row.role()),
-                Deed::Role(role) => role.word(),
+            then: match change {
+                MembershipChange::Remove => "none",
+                MembershipChange::CancelRemoval => labels::node_role(row.role()),
+                MembershipChange::Role(role) => role.word(),
             },
             revision: cluster.members_revision,
-            ends_sessions: matches!(deed, Deed::Remove | Deed::Role(NodeRole::Witness)),
+            ends_sessions: matches!(
+                change,
+                MembershipChange::Remove | MembershipChange::Role(NodeRole::Witness)
+            ),
             // A node receives the key only on becoming a voter, so one that never finished joining
             // has none.
             keeps_key: row.voter && !voters_then.contains(&node),
@@ -210,24 +217,24 @@ impl NodePlan {
     /// With a spare in the cluster, the new machine temporarily makes five voters out of three. Going back to three then
     /// needs no `--fewer`: five voters with one down tolerate no more failures than three.
     fn completes_replacement(&self, rows: &[NodeRow]) -> bool {
-        let is_down = rows.iter().any(|row| row.id == self.node && row.is_silent());
+        let is_down = rows.iter().any(|row| row.id == self.node && row.is_unreachable());
         let is_heir = |row: &NodeRow| {
             row.site == self.site && row.id > self.node && self.voters_then.contains(&row.id)
         };
-        let has_heir = rows.iter().any(|row| is_heir(row) && !row.is_silent());
+        let has_heir = rows.iter().any(|row| is_heir(row) && !row.is_unreachable());
         is_down && has_heir && self.losses_then.is_empty()
     }
 
     /// Returns the failure that `--fewer` overrides: the number of voters is kept, but too many are
     /// at one site. A reduction in voters is rejected by the state machine itself.
-    fn check_voter_spread(&self, deed: Deed) -> Option<Failure> {
+    fn check_voter_spread(&self, change: MembershipChange) -> Option<Failure> {
         let is_worse = self.losses.is_empty() && !self.losses_then.is_empty();
         let are_as_many = self.voters_then.len() >= self.voters.len();
-        (deed.can_remove_vote() && is_worse && are_as_many).then(|| {
+        (change.can_remove_vote() && is_worse && are_as_many).then(|| {
             Failure::new(
                 ErrorCode::Precondition,
                 tr!("node-not-changed", node = self.node),
-                tr!("node-change-loses-tolerance", losses = losses(&self.losses_then)),
+                tr!("node-change-loses-tolerance", losses = format_tolerance(&self.losses_then)),
                 tr!("node-change-loses-tolerance-remedy"),
             )
         })
@@ -242,17 +249,17 @@ impl Plan for NodePlan {
     fn text(&self) -> String {
         let list = |nodes: &[u64]| nodes.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         let (role, then) = (fixed(self.role), fixed(self.then));
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("node", tr!("node-at-site", node = self.node, site = self.site))
             .fact("target role", format!("{role} → {then}"))
             .fact("voters", format!("{} → {}", list(&self.voters), list(&self.voters_then)))
-            .fact("tolerance now", losses(&self.losses))
-            .fact("tolerance after", losses(&self.losses_then))
+            .fact("tolerance now", format_tolerance(&self.losses))
+            .fact("tolerance after", format_tolerance(&self.losses_then))
             .fact("revision", self.revision.to_string());
         if self.ends_sessions {
-            let people = tr!("node-change-agents-warning");
-            facts.fact("people", people);
+            let note = tr!("node-change-agents-warning");
+            facts.fact("people", note);
         }
         if self.keeps_key {
             let key = tr!("node-change-ca-key-warning");
@@ -261,25 +268,25 @@ impl Plan for NodePlan {
         facts.text()
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         "quorumcall node list".into()
     }
 
-    fn overtaken(&self) -> Option<String> {
+    fn conflict_message(&self) -> Option<String> {
         Some(tr!("node-change-stale").into())
     }
 
-    fn doubt(&self) -> String {
+    fn uncertainty(&self) -> String {
         tr!("node-change-outcome-unknown", node = self.node)
     }
 
-    fn told(&self, outcome: &Outcome) -> String {
-        let told = format!("{}: {}", self.name(), outcome.words());
+    fn format_outcome(&self, outcome: &Outcome) -> String {
+        let text = format!("{}: {}", self.name(), outcome.describe());
         if !outcome.is_done() {
-            return format!("{told}\n");
+            return format!("{text}\n");
         }
         let rest = tr!("node-change-in-progress");
-        format!("{told}; {rest}\n")
+        format!("{text}; {rest}\n")
     }
 }
 
@@ -287,35 +294,35 @@ impl Plan for NodePlan {
 pub(super) fn change(
     options: &Options,
     node: u64,
-    deed: Deed,
+    change: MembershipChange,
     fewer: bool,
     consent: &Consent,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetClusterRequest { linearizable: true })?;
     let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
     let rows = NodeRow::all(cluster.nodes.clone(), &Freshness::of(answer.freshness)?);
-    let plan = NodePlan::of(&cluster, node, deed)?;
+    let plan = NodePlan::of(&cluster, node, change)?;
     let is_leaving = cluster.nodes.iter().any(|row| row.node == node && row.leaving);
     // The state machine counts intended voters, but a node that is not yet a voter removes no
     // actual vote.
     let votes = cluster.nodes.iter().any(|row| row.node == node && row.voter);
     let may_be_fewer =
-        fewer || (deed.can_remove_vote() && (!votes || plan.completes_replacement(&rows)));
-    if deed == Deed::Keep && !is_leaving {
-        let report = Report { plan, outcome: Outcome::unchanged() };
-        return print(&report, options.output).map(Answer::from);
+        fewer || (change.can_remove_vote() && (!votes || plan.completes_replacement(&rows)));
+    if change == MembershipChange::CancelRemoval && !is_leaving {
+        let report = PlanReport { plan, outcome: Outcome::unchanged() };
+        return print(&report, options.output).map(CommandOutput::from);
     }
-    let act = Act {
+    let planned = PlannedCommand {
         // With `--dry-run`, the plan itself shows this.
-        obstacle: plan.check_voter_spread(deed).filter(|_| !fewer && !consent.dry_run),
-        ask: deed.ask(node, &plan.site),
+        failed_precondition: plan.check_voter_spread(change).filter(|_| !fewer && !consent.dry_run),
+        confirmation: change.confirmation(node, &plan.site),
         needs_reason: true,
-        command: deed.command(node, may_be_fewer, plan.revision),
+        command: change.command(node, may_be_fewer, plan.revision),
     };
-    Flow { options, consent, terminal, out }.send(&conversation, plan, act)
+    ChangeFlow { options, consent, terminal, out }.send(&conversation, plan, planned)
 }
 
 #[cfg(test)]
@@ -335,7 +342,7 @@ mod tests {
     #[test]
     fn node_that_never_voted_has_no_ca_key() {
         let cluster = cluster(&["kyiv", "lviv", "dnipro", "odesa", "kharkiv"]);
-        let plan = |node| NodePlan::of(&cluster, node, Deed::Remove).unwrap();
+        let plan = |node| NodePlan::of(&cluster, node, MembershipChange::Remove).unwrap();
         assert!(plan(5).voters.contains(&5), "the node is planned as a voter");
         assert_eq!([3, 5].map(|node| plan(node).keeps_key), [true, false]);
     }
@@ -351,10 +358,13 @@ mod tests {
         let is_waived = |node, down: usize| {
             let mut nodes = cluster.nodes.clone();
             nodes[down - 1].heard_ms = Some(60_000);
-            let plan = NodePlan::of(&cluster, node, Deed::Remove).unwrap();
+            let plan = NodePlan::of(&cluster, node, MembershipChange::Remove).unwrap();
             plan.completes_replacement(&NodeRow::all(nodes, &freshness))
         };
-        assert_eq!(NodePlan::of(&cluster, 3, Deed::Remove).unwrap().voters_then, [1, 2, 5]);
+        assert_eq!(
+            NodePlan::of(&cluster, 3, MembershipChange::Remove).unwrap().voters_then,
+            [1, 2, 5]
+        );
         assert!(is_waived(3, 3));
         assert!(!is_waived(3, 4), "node 3 is healthy");
         assert!(!is_waived(2, 2), "nothing replaces node 2");
@@ -364,7 +374,9 @@ mod tests {
     fn quorum_in_one_site_requires_fewer_flag() {
         let cluster = cluster(&["kyiv", "lviv", "dnipro", "kyiv"]);
         let obstacle = |node| {
-            NodePlan::of(&cluster, node, Deed::Remove).unwrap().check_voter_spread(Deed::Remove)
+            NodePlan::of(&cluster, node, MembershipChange::Remove)
+                .unwrap()
+                .check_voter_spread(MembershipChange::Remove)
         };
         let refused = obstacle(3).expect("Kyiv would have two of three voters");
         assert!(refused.remedy.contains("--fewer"), "{refused}");

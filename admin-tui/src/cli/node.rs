@@ -16,11 +16,11 @@ use self::address::NodeAddressArgs;
 use self::island::IslandVerb;
 use self::wait::ExplicitTimeout;
 use super::effect::Effect;
-use super::membership::{self, Deed, FewerArgs, RoleArgs};
-use super::status::{NodeRow, Status};
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::membership::{self, DemoteArgs, MembershipChange, RoleArgs};
+use super::status::{NodeRow, StatusReport};
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printable, print};
+use crate::output::{Freshness, Printable, PropertyList, print};
 use crate::terminal::Terminal;
 
 /// Node subcommands.
@@ -36,7 +36,7 @@ pub enum NodeVerb {
     /// Promote a node to voter, once it has caught up and a voter slot is available.
     Promote(RoleArgs),
     /// Demote a voter to learner.
-    Demote(FewerArgs),
+    Demote(DemoteArgs),
     /// Make a node a witness: it votes, transfers leadership away when possible, and accepts no
     /// agents or ingresses.
     Witness(RoleArgs),
@@ -44,7 +44,7 @@ pub enum NodeVerb {
     /// the cluster.
     ///
     /// The node number is never reused; the machine can rejoin with an empty data directory.
-    Remove(FewerArgs),
+    Remove(DemoteArgs),
     /// Cancel the retirement of a node that is still a member.
     #[command(visible_alias = "cancel-remove")]
     Keep(RoleArgs),
@@ -80,12 +80,12 @@ pub struct NodeWaitArgs {
 impl NodeVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) | Self::Show(_) | Self::Wait(_) => Effect::Reads,
+            Self::List(_) | Self::Show(_) | Self::Wait(_) => Effect::Read,
             Self::Promote(args) | Self::Witness(args) | Self::Keep(args) => {
-                Effect::unless(args.consent.dry_run)
+                Effect::for_dry_run(args.consent.dry_run)
             }
-            Self::Demote(args) | Self::Remove(args) => Effect::unless(args.consent.dry_run),
-            Self::Address(args) => Effect::unless(args.consent.dry_run),
+            Self::Demote(args) | Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Address(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Island(verb) => verb.effect(),
         }
     }
@@ -95,28 +95,36 @@ impl NodeVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
-        let mut change = |node, deed, fewer, consent| {
-            membership::change(options, node, deed, fewer, consent, terminal, out)
+    ) -> Result<CommandOutput, Failure> {
+        let mut change = |node, membership_change, fewer, consent| {
+            membership::change(options, node, membership_change, fewer, consent, terminal, out)
         };
         match self {
             Self::Address(args) => address::change(options, args, terminal, out),
             Self::Island(verb) => verb.run(options, terminal, out),
             Self::Promote(args) => {
-                change(args.node, Deed::Role(NodeRole::Voter), false, &args.consent)
+                change(args.node, MembershipChange::Role(NodeRole::Voter), false, &args.consent)
             }
             Self::Witness(args) => {
-                change(args.node, Deed::Role(NodeRole::Witness), false, &args.consent)
+                change(args.node, MembershipChange::Role(NodeRole::Witness), false, &args.consent)
             }
-            Self::Demote(args) => {
-                change(args.node, Deed::Role(NodeRole::Learner), args.fewer, &args.consent)
+            Self::Demote(args) => change(
+                args.node,
+                MembershipChange::Role(NodeRole::Learner),
+                args.fewer,
+                &args.consent,
+            ),
+            Self::Keep(args) => {
+                change(args.node, MembershipChange::CancelRemoval, false, &args.consent)
             }
-            Self::Keep(args) => change(args.node, Deed::Keep, false, &args.consent),
-            Self::Remove(args) => change(args.node, Deed::Remove, args.fewer, &args.consent),
-            Self::List(read) => list(Status::read(options, *read)?, options).map(Answer::from),
-            Self::Show(args) => {
-                show(Status::read(options, args.read)?, args.node, options).map(Answer::from)
+            Self::Remove(args) => {
+                change(args.node, MembershipChange::Remove, args.fewer, &args.consent)
             }
+            Self::List(read) => {
+                list(StatusReport::read(options, *read)?, options).map(CommandOutput::from)
+            }
+            Self::Show(args) => show(StatusReport::read(options, args.read)?, args.node, options)
+                .map(CommandOutput::from),
             Self::Wait(args) => {
                 let limit = args.timeout.0.then_some(options.timeout);
                 let status = wait::wait_for_safe_restart(options, args.node, limit, terminal)?;
@@ -124,18 +132,18 @@ impl NodeVerb {
                     Some(node) => show(status, node, options),
                     None => list(status, options),
                 }
-                .map(Answer::from)
+                .map(CommandOutput::from)
             }
         }
     }
 }
 
-fn list(status: Status, options: &Options) -> Result<String, Failure> {
+fn list(status: StatusReport, options: &Options) -> Result<String, Failure> {
     let freshness = status.freshness().clone();
     print(&NodeList { freshness, nodes: status.nodes }, options.output)
 }
 
-fn show(status: Status, node: u64, options: &Options) -> Result<String, Failure> {
+fn show(status: StatusReport, node: u64, options: &Options) -> Result<String, Failure> {
     let freshness = status.freshness().clone();
     let row = status.nodes.into_iter().find(|row| row.id == node);
     let node = row.ok_or_else(|| unknown_node(node))?;
@@ -144,11 +152,11 @@ fn show(status: Status, node: u64, options: &Options) -> Result<String, Failure>
 
 /// Explains why retired nodes without a vote are still members, one line each.
 fn pending_removals(nodes: &[NodeRow]) -> String {
-    let line = |row: &NodeRow| match row.is_silent() {
+    let line = |row: &NodeRow| match row.is_unreachable() {
         true => tr!("node-retired-unreachable-note", node = row.id),
         false => tr!("node-retired-note", node = row.id),
     };
-    let retired = nodes.iter().filter(|row| row.leaving && !row.votes());
+    let retired = nodes.iter().filter(|row| row.leaving && !row.is_voting());
     retired.map(|row| line(row) + "\n").collect()
 }
 
@@ -170,8 +178,9 @@ struct NodeList {
 impl Printable for NodeList {
     fn table(&self) -> String {
         let nodes = NodeRow::table(&self.nodes, self.freshness.now_ms);
-        let (fetching, removals) = (NodeRow::fetching(&self.nodes), pending_removals(&self.nodes));
-        format!("{nodes}\n{fetching}{removals}{}", self.freshness.line())
+        let (fetching, removals) =
+            (NodeRow::fetch_progress(&self.nodes), pending_removals(&self.nodes));
+        format!("{nodes}\n{fetching}{removals}{}", self.freshness.footer())
     }
 }
 
@@ -187,7 +196,7 @@ impl Printable for NodeDetails {
         let text =
             |text: String| if text.is_empty() { tr!("value-not-known").into() } else { text };
         let number = |n: Option<u64>| text(n.map(|n| n.to_string()).unwrap_or_default());
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("node", node.id.to_string())
             .fact("site", &node.site)
@@ -203,8 +212,8 @@ impl Printable for NodeDetails {
             .fact("supported level", number(node.rules_known.map(u64::from)))
             .fact("disk free", text(node.disk_text()))
             .fact("certificate", text(node.certificate_text(self.freshness.now_ms)));
-        let fetching = NodeRow::fetching(slice::from_ref(node));
+        let fetching = NodeRow::fetch_progress(slice::from_ref(node));
         let removal = pending_removals(slice::from_ref(node));
-        format!("{}\n{fetching}{removal}{}", facts.text(), self.freshness.line())
+        format!("{}\n{fetching}{removal}{}", facts.text(), self.freshness.footer())
     }
 }

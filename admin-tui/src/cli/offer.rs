@@ -10,7 +10,7 @@ use crate::output::decimal_mark;
 
 /// Why an agent was selected: the routing keys, in order of comparison.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Reason {
+pub(super) struct SelectionReason {
     /// Whether the contact waited for this agent.
     pub preferred: bool,
     /// The earliest routing step (zero-based) at which the agent is eligible.
@@ -31,7 +31,7 @@ pub(super) struct Reason {
 /// The grade of a named agent who does not serve the queue.
 const NAMED_AGENT_GRADE: u32 = 11;
 
-impl Reason {
+impl SelectionReason {
     /// Returns `None` if the node sent no reason.
     pub(super) fn of(stored: Option<&stored::OfferReason>) -> Option<Self> {
         let stored = stored?;
@@ -76,7 +76,7 @@ impl Reason {
 
 /// A contact's current offer or assignment to an agent.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct With {
+pub(super) struct CurrentOffer {
     /// The fencing token.
     pub token: u64,
     pub agent: String,
@@ -85,12 +85,12 @@ pub(super) struct With {
     /// When the offer was made.
     pub offered_ms: u64,
     /// Why this agent was selected.
-    pub reason: Option<Reason>,
+    pub reason: Option<SelectionReason>,
 }
 
-impl With {
+impl CurrentOffer {
     pub(super) fn of(stored: stored::Engagement) -> Self {
-        let reason = Reason::of(stored.reason.as_ref());
+        let reason = SelectionReason::of(stored.reason.as_ref());
         let stored::Engagement { token, agent, site, offered_ms, reason: _ } = stored;
         Self { token, agent, site, offered_ms, reason }
     }
@@ -110,7 +110,7 @@ pub(super) struct PastOffer {
     /// The end of the cool-down during which this agent is not offered the contact again, if any.
     pub excluded_until_ms: Option<u64>,
     /// Why this agent was selected.
-    pub reason: Option<Reason>,
+    pub reason: Option<SelectionReason>,
     /// The human-readable form of `end`.
     #[serde(skip)]
     pub end_text: &'static str,
@@ -118,7 +118,7 @@ pub(super) struct PastOffer {
 
 impl PastOffer {
     pub(super) fn of(stored: stored::PastOffer) -> Self {
-        let reason = Reason::of(stored.reason.as_ref());
+        let reason = SelectionReason::of(stored.reason.as_ref());
         let (end, end_text) = labels::offer_end(stored.end());
         let stored::PastOffer { token, agent, offered_ms, ended_ms, excluded_until_ms, .. } =
             stored;
@@ -132,11 +132,11 @@ mod tests {
     use stored::SiteChoice;
 
     fn text(reason: stored::OfferReason) -> String {
-        Reason::of(Some(&reason)).expect("there").text
+        SelectionReason::of(Some(&reason)).expect("there").text
     }
 
     #[test]
-    fn the_keys_that_won_are_told_in_words() {
+    fn winning_routing_keys_are_described() {
         let reason = stored::OfferReason {
             preferred: false,
             step: 0,
@@ -163,6 +163,6 @@ mod tests {
              another site, after the local wait expired, lowest occupancy among equally ranked \
              agents (41.25%)"
         );
-        assert!(Reason::of(None).is_none());
+        assert!(SelectionReason::of(None).is_none());
     }
 }

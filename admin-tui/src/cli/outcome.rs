@@ -6,15 +6,15 @@ use client::{ClientError, Committed};
 use language::{fixed, tr};
 use serde::Serialize;
 
-use crate::client_failure::told;
+use crate::client_failure::localised_message;
 use crate::failure::Failure;
 
 impl Failure {
     /// Describes an unknown outcome: what is uncertain, how to check it, and the request id.
-    pub(super) fn in_doubt(self, whether: &str, look: &str, request: RequestId) -> Self {
+    pub(super) fn in_doubt(self, whether: &str, hint: &str, request: RequestId) -> Self {
         Self {
             what: tr!("outcome-unknown", whether),
-            remedy: tr!("outcome-unknown-remedy", look, request = hex(request)),
+            remedy: tr!("outcome-unknown-remedy", look = hint, request = hex(request)),
             request: Some(request),
             ..self
         }
@@ -93,7 +93,7 @@ impl Outcome {
     }
 
     /// The object has been created but is not complete yet.
-    pub(crate) fn begun(request: RequestId) -> Self {
+    pub(crate) fn created(request: RequestId) -> Self {
         Self { request: Some(hex(request)), ..Self::with_label("begun") }
     }
 
@@ -105,8 +105,8 @@ impl Outcome {
             ClientError::Unknown { .. } => ("unknown", String::new()),
             _ => ("unavailable", String::new()),
         };
-        let (message, told) = (error.to_string(), told(error));
-        let error = Some(OutcomeError { code, message, told });
+        let (message, details) = (error.to_string(), localised_message(error));
+        let error = Some(OutcomeError { code, message, told: details });
         Self { request: Some(hex(request)), error, ..Self::with_label(outcome) }
     }
 
@@ -126,20 +126,20 @@ impl Outcome {
     }
 
     /// Returns a human-readable description.
-    pub(super) fn words(&self) -> String {
-        let mut words = fixed(self.outcome).to_owned();
+    pub(super) fn describe(&self) -> String {
+        let mut text = fixed(self.outcome).to_owned();
         if matches!(self.outcome, "refused" | "unknown" | "unavailable") {
             // Capitals mark outcomes that need attention.
-            words = words.to_uppercase();
+            text = text.to_uppercase();
         }
         if let Some(revision) = self.new_revision {
-            words += ", ";
-            words += &tr!("revision-numbered", revision);
+            text += ", ";
+            text += &tr!("revision-numbered", revision);
         }
         if let Some(error) = &self.error {
-            words += &format!(" ({})", error.told);
+            text += &format!(" ({})", error.told);
         }
-        words
+        text
     }
 }
 

@@ -31,7 +31,7 @@ pub(super) fn outline(preconditions: &[Precondition], consequences: &[String]) -
 }
 
 /// Returns a stale-plan failure if `expected` is set and differs from `revision`.
-pub(super) fn stale(object: &str, revision: u64, expected: Option<u64>) -> Option<Failure> {
+pub(super) fn stale_plan(object: &str, revision: u64, expected: Option<u64>) -> Option<Failure> {
     expected.filter(|expected| *expected != revision).map(|expected| {
         Failure::new(
             ErrorCode::StalePlan,
@@ -50,11 +50,11 @@ pub(super) trait Plan: Serialize {
     fn text(&self) -> String;
 
     /// Returns the command that shows the current state, such as `quorumcall queue show billing`.
-    fn look(&self) -> String;
+    fn inspect_command(&self) -> String;
 
-    /// Returns a hint on how the output of [`look`](Self::look) reveals whether the change was
+    /// Returns a hint on how the output of [`inspect_command`](Self::inspect_command) reveals whether the change was
     /// made, such as ` has revision 3 as long as it was not`.
-    fn sign(&self) -> String {
+    fn success_hint(&self) -> String {
         String::new()
     }
 
@@ -63,55 +63,55 @@ pub(super) trait Plan: Serialize {
     }
 
     /// Returns the first failed precondition, if any.
-    fn obstacle(&self) -> Option<Failure> {
+    fn failed_precondition(&self) -> Option<Failure> {
         let first = self.preconditions().iter().find(|precondition| !precondition.holds)?;
         Some(Failure::new(
             ErrorCode::Precondition,
             tr!("plan-not-possible", name = self.name()),
             plain(&first.text).into_owned(),
-            tr!("remedy-check-current-state", command = self.look()),
+            tr!("remedy-check-current-state", command = self.inspect_command()),
         ))
     }
 
     /// Returns the log time of the state that the plan is based on. If `None`, a conflict is not
     /// attributed to a user.
-    fn made_ms(&self) -> Option<u64> {
+    fn planned_at_ms(&self) -> Option<u64> {
         None
     }
 
     /// Returns the message for a conflicting concurrent change, or `None` to use the rejection's
     /// own message.
-    fn overtaken(&self) -> Option<String> {
+    fn conflict_message(&self) -> Option<String> {
         Some(tr!("plan-concurrent-change", name = self.name()))
     }
 
     /// Describes what is uncertain if no reply arrives, such as `whether lviv was drained`.
-    fn doubt(&self) -> String {
+    fn uncertainty(&self) -> String {
         tr!("plan-outcome-unknown", name = self.name())
     }
 
     /// Formats the outcome for display.
-    fn told(&self, outcome: &Outcome) -> String {
-        format!("{}: {}\n", plain(&self.name()), outcome.words())
+    fn format_outcome(&self, outcome: &Outcome) -> String {
+        format!("{}: {}\n", plain(&self.name()), outcome.describe())
     }
 }
 
 /// A plan and its outcome.
 #[derive(Debug, Serialize)]
-pub(super) struct Report<P> {
+pub(super) struct PlanReport<P> {
     pub plan: P,
     pub outcome: Outcome,
 }
 
-impl<P: Plan> Report<P> {
+impl<P: Plan> PlanReport<P> {
     /// Creates a report for a plan that has not been executed yet.
     pub(super) fn planned(plan: P) -> Self {
         Self { plan, outcome: Outcome::planned() }
     }
 }
 
-impl<P: Plan> Printable for Report<P> {
+impl<P: Plan> Printable for PlanReport<P> {
     fn table(&self) -> String {
-        self.plan.told(&self.outcome)
+        self.plan.format_outcome(&self.outcome)
     }
 }

@@ -7,8 +7,8 @@ use clap::{Args, Subcommand};
 use language::tr;
 use serde::Serialize;
 
-use super::flow::Sent;
-use crate::conversation::ClusterConnection;
+use super::flow::SentCommand;
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::Options;
 use crate::output::{Printable, print};
@@ -62,7 +62,7 @@ impl RecordingVerb {
     pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
         let Self::Play(RecordingPlayArgs { contact, phone, site, reason }) = self;
         let conversation = ClusterConnection::open(options)?;
-        let sent = Sent::by(&conversation, |client, request| async move {
+        let sent = SentCommand::by(&conversation, |client, request| async move {
             client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
         })?;
         sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
@@ -82,17 +82,17 @@ mod tests {
     use acd::roles::{Role, Roles};
     use acd::text::Label;
 
-    use crate::cli::tests::is_documented;
-    use crate::testing::{ADMIN, Node, principal};
+    use crate::cli::tests::assert_documented;
+    use crate::testing::{ADMIN, TestNode, principal};
 
     #[test]
     fn recording_is_played_to_phone_if_it_exists() {
-        let node = Node::at_work();
+        let node = TestNode::with_live_work();
         let play = ["recording", "play", "c-1", "--phone", "7001", "--reason", "complaint"];
         let none = node.run(&play);
         assert!(none.err.contains("recording of c-1 not found"), "{}", none.err);
         {
-            let mut inside = node.inside();
+            let mut inside = node.state();
             let kyiv = SiteId::new("kyiv").expect("a valid ID");
             let mut grant = |who, roles, site| {
                 let (principal, roles) = (principal(who), Roles::of(roles));
@@ -104,17 +104,17 @@ mod tests {
             grant("pbx", &[Role::Ingress, Role::Gateway], Some(kyiv));
             grant(ADMIN, &[Role::Admin, Role::Operator, Role::Supervisor, Role::Listener], None);
             let attach = ContactCommand::Attach { ingress: principal("pbx"), node: NodeId(1) };
-            inside.must("pbx", attach);
+            inside.must_apply("pbx", attach);
             let contact = ContactId::new("c-1").expect("a valid ID");
             let reference = Label::new("kyiv:2026-12-21/c-1-*").expect("a label");
-            inside.must("edge", ContactCommand::SetRecording { contact, reference });
+            inside.must_apply("edge", ContactCommand::SetRecording { contact, reference });
         }
-        let ran = node.run(&play).ok();
-        assert_eq!(ran.out, "ringing 7001 to play the recording of c-1\n");
-        let ran = node.run(&[&play[..], &["--site", "kyiv", "-o", "json"]].concat()).ok();
-        is_documented(&ran.json());
+        let output = node.run(&play).ok();
+        assert_eq!(output.out, "ringing 7001 to play the recording of c-1\n");
+        let output = node.run(&[&play[..], &["--site", "kyiv", "-o", "json"]].concat()).ok();
+        assert_documented(&output.json());
         let at: Vec<_> = node
-            .sent()
+            .sent_commands()
             .into_iter()
             .map(|command| match command {
                 Command::Contact(ContactCommand::PlayRecording { phone, .. }) => phone.site,

@@ -1,7 +1,7 @@
 //! Tests of the command line against in-process nodes: requests, output and exit codes.
 
-mod boards;
 mod exports;
+mod fixtures;
 mod islands;
 mod nodes;
 mod parser;
@@ -10,8 +10,8 @@ mod reports;
 
 use std::io;
 
-use boards::node;
 use clap::Parser;
+use fixtures::node;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde_json::Value;
@@ -19,14 +19,14 @@ use serde_json::Value;
 use crate::cli::Cli;
 use crate::dispatch::dispatch;
 use crate::terminal::Terminal;
-use crate::testing::{ADMIN, Node};
+use crate::testing::{ADMIN, TestNode};
 
 const REFERENCE: &str = include_str!("../../../docs/cli.md");
 
 /// Asserts that the reference documents every field of `json`, except for user-defined keys.
-pub(super) fn is_documented(json: &Value) {
+pub(super) fn assert_documented(json: &Value) {
     /// Fields whose keys are user-defined.
-    const NAMED: [&str; 8] = [
+    const USER_KEYED_FIELDS: [&str; 8] = [
         "queues",
         "skills",
         "capacity",
@@ -40,70 +40,70 @@ pub(super) fn is_documented(json: &Value) {
         Value::Object(fields) => {
             for (name, value) in fields {
                 assert!(REFERENCE.contains(&format!("`{name}`")), "`{name}` is not documented");
-                if !NAMED.contains(&&**name) || value.is_array() {
-                    is_documented(value);
+                if !USER_KEYED_FIELDS.contains(&&**name) || value.is_array() {
+                    assert_documented(value);
                 }
             }
         }
-        Value::Array(list) => list.iter().for_each(is_documented),
+        Value::Array(list) => list.iter().for_each(assert_documented),
         _ => {}
     }
 }
 
 /// An unattended terminal.
-struct Unattended<F> {
+struct UnattendedTerminal<F> {
     /// The messages printed so far.
-    said: Vec<String>,
+    messages: Vec<String>,
     /// Runs after each message.
-    meanwhile: F,
+    on_message: F,
 }
 
-impl<F: FnMut()> Terminal for Unattended<F> {
+impl<F: FnMut()> Terminal for UnattendedTerminal<F> {
     fn is_attended(&self) -> bool {
         false
     }
 
-    fn ask(&mut self, _: &str, _: &str) -> io::Result<String> {
+    fn prompt(&mut self, _: &str, _: &str) -> io::Result<String> {
         Err(io::Error::other("nobody is there"))
     }
 
     fn say(&mut self, line: &str) {
-        self.said.push(line.to_owned());
-        (self.meanwhile)();
+        self.messages.push(line.to_owned());
+        (self.on_message)();
     }
 
     fn progress(&mut self, _: usize, _: usize) {}
 }
 
 /// Runs a command on an unattended terminal and asserts success. Returns its output and messages.
-fn run_unattended(node: &Node, line: &str, meanwhile: impl FnMut()) -> (String, Vec<String>) {
+fn run_unattended(node: &TestNode, line: &str, on_message: impl FnMut()) -> (String, Vec<String>) {
     let identity = node.identity(ADMIN, &[node.address]);
     let program = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
     let cli = Cli::try_parse_from(program.into_iter().chain(line.split(' ')));
-    let mut terminal = Unattended { said: Vec::new(), meanwhile };
+    let mut terminal = UnattendedTerminal { messages: Vec::new(), on_message };
     let answer = dispatch(&cli.expect("a command"), &mut terminal, &mut io::sink()).expect(line);
-    (answer.text, terminal.said)
+    (answer.text, terminal.messages)
 }
 
 #[test]
 fn audit_list_reads_all_pages() {
-    let ran = node().run(&["audit", "list", "--since", "1d"]).ok();
-    assert!(ran.out.contains("site return lviv"), "{}", ran.out);
-    assert!(ran.out.contains("REJECTED stale-revision"), "{}", ran.out);
-    assert!(!ran.out.contains('\u{202e}'), "{}", ran.out);
+    let run_result = node().run(&["audit", "list", "--since", "1d"]).ok();
+    assert!(run_result.out.contains("site return lviv"), "{}", run_result.out);
+    assert!(run_result.out.contains("REJECTED stale-revision"), "{}", run_result.out);
+    assert!(!run_result.out.contains('\u{202e}'), "{}", run_result.out);
     let json = node().run(&["audit", "list", "-o", "json"]).ok().json();
     assert_eq!(json["acts"].as_array().map(Vec::len), Some(2));
     assert_eq!(json["acts"][0]["inverse"]["command"], "site cancel-drain");
     let undo = "quorumcall site cancel-drain lviv";
     assert_eq!(json["acts"][0]["undo"], undo);
-    assert!(ran.out.contains(undo), "{}", ran.out);
+    assert!(run_result.out.contains(undo), "{}", run_result.out);
     let last = node().run(&["audit", "list", "--last", "1", "-o", "json"]).ok().json();
     assert_eq!(last["acts"][0]["refused"]["code"], "stale-revision");
-    is_documented(&json);
+    assert_documented(&json);
 }
 
 /// All read-only commands.
-const READS: [&[&str]; 14] = [
+const READ_COMMANDS: [&[&str]; 14] = [
     &["cluster", "status"],
     &["site", "list"],
     &["site", "show", "kyiv"],
@@ -123,24 +123,28 @@ const READS: [&[&str]; 14] = [
 #[test]
 fn reads_support_both_formats_and_report_freshness() {
     let node = node();
-    for args in READS {
-        let ran = node.run(args).ok();
-        assert!(ran.out.contains("as of 0.2 s ago, lag 0, leader node 1 (kyiv)"), "{}", ran.out);
+    for args in READ_COMMANDS {
+        let run_result = node.run(args).ok();
         assert!(
-            !ran.out.contains('\u{202e}'),
+            run_result.out.contains("as of 0.2 s ago, lag 0, leader node 1 (kyiv)"),
+            "{}",
+            run_result.out
+        );
+        assert!(
+            !run_result.out.contains('\u{202e}'),
             "the output contains a bidirectional override: {}",
-            ran.out
+            run_result.out
         );
         let json = node.run(&[args, &["-o", "json"]].concat()).ok().json();
         assert_eq!(json["freshness"]["age_ms"], 200, "{args:?}");
         assert_eq!(json["freshness"]["halted"], Value::Null, "{args:?}");
-        is_documented(&json);
+        assert_documented(&json);
     }
-    assert_eq!(node.inside().linearizable, 0);
-    for args in READS {
+    assert_eq!(node.state().linearizable_reads, 0);
+    for args in READ_COMMANDS {
         node.run(&[args, &["--linearizable"]].concat()).ok();
     }
-    assert!(node.inside().linearizable >= READS.len() as u64);
+    assert!(node.state().linearizable_reads >= READ_COMMANDS.len() as u64);
 }
 
 #[test]
@@ -173,8 +177,8 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
 
     let alarm = acd::ids::AlarmId::new("site-lost:lviv").expect("a valid alarm ID");
     let text = acd::text::Label::new("it is lost").expect("a label");
-    let raise = acd::command::DutyCommand::RaiseAlarm { alarm, text, critical: true };
-    let mut inside = node.inside();
+    let raise = acd::command::OperationsCommand::RaiseAlarm { alarm, text, critical: true };
+    let mut inside = node.state();
     inside
         .configure(acd::command::SiteCommand::AddNode {
             site: acd::ids::SiteId::new("kyiv").expect("a slug"),
@@ -185,18 +189,20 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
     drop(inside);
     let steer = |args: &[&str]| node.run(&[&["alarm"], args].concat()).ok().out;
     for option in ["--reason", "--note"] {
-        let known = steer(&["acknowledge", "site-lost:lviv", option, "on it"]);
-        assert_eq!(known, "site-lost:lviv is acknowledged\n");
-        let note = node.inside().centre.alarms()[0].note.clone();
+        let acknowledged = steer(&["acknowledge", "site-lost:lviv", option, "on it"]);
+        assert_eq!(acknowledged, "site-lost:lviv is acknowledged\n");
+        let note = node.state().centre.alarms()[0].note.clone();
         assert_eq!(note.as_ref().map(acd::text::Label::as_str), Some("on it"));
     }
     steer(&["shelve", "site-lost:lviv", "--for", "2h"]);
     {
-        let inside = node.inside();
+        let inside = node.state();
         let alarms = inside.centre.alarms();
         assert!(alarms[0].is_shelved(inside.centre.now()), "{alarms:?}");
     }
-    is_documented(&node.run(&["alarm", "unshelve", "site-lost:lviv", "-o", "json"]).ok().json());
+    assert_documented(
+        &node.run(&["alarm", "unshelve", "site-lost:lviv", "-o", "json"]).ok().json(),
+    );
     let gone = node.run(&["alarm", "acknowledge", "site-lost:odesa"]);
     assert_eq!(gone.error(), "E-REFUSED");
 }
@@ -209,8 +215,8 @@ fn alarm_list_shows_owners_notes_and_closed_queues() {
     assert!(listed.lines().any(acknowledged), "{listed}");
     assert!(listed.contains("handover notes\nsite-lost:lviv  the carrier"), "{listed}");
     {
-        let mut inside = node.inside();
-        let boards = &mut inside.boards;
+        let mut inside = node.state();
+        let boards = &mut inside.canned;
         boards.cluster.as_mut().expect("there").alarms.clear();
         let queue = &mut boards.queues[0];
         (queue.open, queue.closed_until_ms) = (false, Some(1_801_476_000_000));
@@ -219,7 +225,7 @@ fn alarm_list_shows_owners_notes_and_closed_queues() {
     assert!(listed.starts_with("no alarms\nbilling is closed until 2027-02-"), "{listed}");
     let json = node.run(&["alarm", "list", "-o", "json"]).ok().json();
     assert_eq!(json["closed_queues"][0]["queue"], "billing");
-    is_documented(&json);
+    assert_documented(&json);
     let queues = node.run(&["queue", "list"]).ok().out;
     assert!(queues.contains("  closed until 2027-02-"), "{queues}");
 }
@@ -229,8 +235,12 @@ fn long_lists_are_paginated() {
     let node = node();
     let page = node.run(&["agent", "list", "--limit", "2", "-o", "json"]).ok().json();
     assert_eq!((&page["total"], &page["next"]), (&3.into(), &"agent-1".into()));
-    let ran = node.run(&["agent", "list", "--limit", "2"]).ok();
-    assert!(ran.out.contains("showing 2 of 3 agents; next page: --after agent-1"), "{}", ran.out);
+    let run_result = node.run(&["agent", "list", "--limit", "2"]).ok();
+    assert!(
+        run_result.out.contains("showing 2 of 3 agents; next page: --after agent-1"),
+        "{}",
+        run_result.out
+    );
     let last = node.run(&["agent", "list", "--after", "agent-1", "-o", "json"]).ok().json();
     assert_eq!(last["agents"].as_array().map(Vec::len), Some(1));
     assert_eq!(last["next"], Value::Null);
@@ -245,8 +255,8 @@ fn long_lists_are_paginated() {
 #[test]
 fn missing_object_exits_with_code_1() {
     let node = node();
-    node.inside().boards.contact = None;
-    node.inside().boards.explanation = None;
+    node.state().canned.contact = None;
+    node.state().canned.explanation = None;
     for args in [
         &["site", "show", "odesa"][..],
         &["node", "show", "9"],
@@ -258,20 +268,20 @@ fn missing_object_exits_with_code_1() {
         assert_eq!(node.run(args).error(), "E-NOT-FOUND", "{args:?}");
     }
     // A closed contact is shown as closed.
-    node.inside().boards.contact = Some(api::GetContactResponse {
+    node.state().canned.contact = Some(api::GetContactResponse {
         closed: Some(stored::ClosedContact {
             outcome: stored::Outcome::Abandoned.into(),
             ..stored::ClosedContact::default()
         }),
         ..api::GetContactResponse::default()
     });
-    let ran = node.run(&["contact", "explain", "c-9"]).ok();
+    let run_result = node.run(&["contact", "explain", "c-9"]).ok();
     assert!(
-        ran.out.starts_with("contact c-9: closed: abandoned before being answered"),
+        run_result.out.starts_with("contact c-9: closed: abandoned before being answered"),
         "{}",
-        ran.out
+        run_result.out
     );
-    is_documented(&node.run(&["contact", "explain", "c-9", "-o", "json"]).ok().json());
+    assert_documented(&node.run(&["contact", "explain", "c-9", "-o", "json"]).ok().json());
 }
 
 #[test]
@@ -283,8 +293,9 @@ fn dry_run_shows_but_creates_nothing() {
         expires_ms: u64::MAX,
         ..stored::JoinToken::default()
     };
-    node.inside().boards.cluster.as_mut().expect("there").tokens = vec![token];
-    let centre = node.file("centre.toml", "[[skill]]\nid = \"english\"\nname = \"English\"\n");
+    node.state().canned.cluster.as_mut().expect("there").tokens = vec![token];
+    let centre =
+        node.write_file("centre.toml", "[[skill]]\nid = \"english\"\nname = \"English\"\n");
     let centre = centre.to_str().expect("UTF-8");
     for (args, part) in [
         (
@@ -296,11 +307,11 @@ fn dry_run_shows_but_creates_nothing() {
         (&["apply", "-f", centre], "+ skill english"),
     ] {
         let dry = [args, &["--dry-run"]].concat();
-        let ran = node.run(&dry).ok();
-        assert!(ran.out.contains(part), "{part}: {}", ran.out);
-        is_documented(&node.run(&[&dry[..], &["-o", "json"]].concat()).ok().json());
+        let run_result = node.run(&dry).ok();
+        assert!(run_result.out.contains(part), "{part}: {}", run_result.out);
+        assert_documented(&node.run(&[&dry[..], &["-o", "json"]].concat()).ok().json());
     }
-    assert_eq!(node.sent(), []);
+    assert_eq!(node.sent_commands(), []);
     let nothing = node.run(&["cluster", "revoke-token", "8", "--dry-run"]);
     assert_eq!(nothing.error(), "E-NOT-FOUND");
 }
@@ -310,15 +321,19 @@ fn contact_with_only_amendments_is_shown() {
     use stored::amendment::What;
     let node = node();
     let amendment = |what| stored::Amendment { contact: "c-9".into(), what: Some(what) };
-    node.inside().boards.contact = Some(api::GetContactResponse {
+    node.state().canned.contact = Some(api::GetContactResponse {
         amendments: vec![amendment(What::Csat(90)), amendment(What::Resolved(true))],
         ..api::GetContactResponse::default()
     });
-    let ran = node.run(&["contact", "show", "c-9"]).ok();
-    assert!(ran.out.contains("90 of 100") && ran.out.contains("resolved"), "{}", ran.out);
+    let run_result = node.run(&["contact", "show", "c-9"]).ok();
+    assert!(
+        run_result.out.contains("90 of 100") && run_result.out.contains("resolved"),
+        "{}",
+        run_result.out
+    );
     let json = node.run(&["contact", "show", "c-9", "-o", "json"]).ok().json();
     assert_eq!(json["amendments"][1]["resolved"], true);
-    is_documented(&json);
+    assert_documented(&json);
 }
 
 #[test]
@@ -338,7 +353,7 @@ fn duplicate_amendments_are_shown_once() {
         resolved: Some(true),
         ..stored::ContactRecord::default()
     };
-    node.inside().boards.contact = Some(api::GetContactResponse {
+    node.state().canned.contact = Some(api::GetContactResponse {
         records: vec![record],
         // Newest first.
         amendments: ["lost card", "new card", "new card", "lost card"].map(said).into(),

@@ -16,15 +16,15 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::consent::{Ask, Consent};
-use super::flow::{Flow, Proposal, Sent};
+use super::consent::{Confirmation, Consent};
+use super::flow::{ChangeFlow, Proposal, SentCommand};
 use super::node::unknown_node;
-use super::status::{losses, read_cluster_linearizable};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::status::{format_tolerance, read_cluster_linearizable};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Facts, Freshness, Printable, Table, ahead, duration, incomplete, left, print, right,
+    Freshness, Printable, PropertyList, Table, ahead, duration, incomplete, left, print, right,
 };
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, parse_role, parse_site, parse_ttl};
@@ -72,7 +72,7 @@ pub struct RevokeTokenArgs {
 
 /// A new token. Its secret is not stored anywhere else.
 #[derive(Debug, Serialize)]
-struct Issued {
+struct IssuedToken {
     token: String,
     id: u64,
     site: String,
@@ -82,7 +82,7 @@ struct Issued {
     expires_ms: u64,
 }
 
-impl Printable for Issued {
+impl Printable for IssuedToken {
     /// Prints only the token, so that scripts can capture it.
     fn table(&self) -> String {
         format!("{}\n", self.token)
@@ -90,7 +90,7 @@ impl Printable for Issued {
 }
 
 #[derive(Debug, Serialize)]
-struct Planned {
+struct TokenPlan {
     site: String,
     role: &'static str,
     /// The member that the joining node replaces.
@@ -103,15 +103,15 @@ struct Planned {
     losses_then: String,
 }
 
-impl Printable for Planned {
+impl Printable for TokenPlan {
     fn table(&self) -> String {
         let (role, site) = (fixed(self.role), &self.site);
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("plan", tr!("token-plan", role, site))
             .fact("valid for", duration(self.ttl_ms))
             .fact("joins via", self.addresses.join(", "))
-            .fact("tolerance after", losses(&self.losses_then));
+            .fact("tolerance after", format_tolerance(&self.losses_then));
         if let Some(node) = self.replaces {
             facts.fact("replacement", replacement_effect(node));
         }
@@ -123,8 +123,8 @@ impl Printable for Planned {
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum JoinTokenOutput {
-    Planned(Planned),
-    Issued(Issued),
+    Planned(TokenPlan),
+    Issued(IssuedToken),
 }
 
 impl Printable for JoinTokenOutput {
@@ -180,7 +180,7 @@ pub(super) fn issue(
     options: &Options,
     args: &JoinTokenArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let cluster = read_cluster_linearizable(&conversation)?;
     let (site, role) = placement(&cluster, args)?;
@@ -194,7 +194,7 @@ pub(super) fn issue(
     }
     let losses = fault_tolerance_advice(&cluster, &site, role, replaces);
     let is_for_itself = !addresses.is_empty() && addresses.iter().all(|a| is_loopback(a));
-    let planned = Planned {
+    let planned = TokenPlan {
         site: site.to_string(),
         role: role.word(),
         replaces,
@@ -205,21 +205,21 @@ pub(super) fn issue(
     let proposal = Proposal {
         text: planned.table(),
         report: JoinTokenOutput::Planned(planned),
-        obstacle: None,
+        failed_precondition: None,
         // No confirmation: a token has no effect until used, and can be revoked.
-        ask: Ask::Nothing,
+        confirmation: Confirmation::NotNeeded,
         needs_reason: false,
     };
     let consent = Consent { reason: args.reason.clone(), yes: false, dry_run: args.dry_run };
-    let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |token, reason, terminal| {
+    let flow = ChangeFlow { options, consent: &consent, terminal, out: &mut io::sink() };
+    flow.execute(proposal, |token, reason, terminal| {
         let secret = Secret::draw();
         let hash = secret.hash();
         let command = Command::Site(match replaces {
             Some(node) => SiteCommand::IssueReplacementToken { hash, node: NodeId(node), ttl },
             None => SiteCommand::IssueToken { hash, site: site.clone(), role, ttl },
         });
-        let sent = Sent::command(&conversation, &command, reason.as_ref())?;
+        let sent = SentCommand::command(&conversation, &command, reason.as_ref())?;
         let committed =
             sent.committed(tr!("token-creation-in-doubt"), "quorumcall cluster tokens")?;
         let Reply::TokenIssued { token: id, expires } = committed.reply else {
@@ -244,7 +244,7 @@ pub(super) fn issue(
             terminal.say(tr!("token-local-only-warning"));
         }
         let own = conversation.identity();
-        *token = JoinTokenOutput::Issued(Issued {
+        *token = JoinTokenOutput::Issued(IssuedToken {
             token: secret.token(own, addresses, site, stored_role, expires.0),
             id: id.0,
             site: site.into(),
@@ -288,22 +288,23 @@ pub(super) fn revoke(
     options: &Options,
     args: &RevokeTokenArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let list = TokenList::read(&conversation, ReadArgs { linearizable: true })?.only(args.token)?;
+    let list =
+        TokenList::read(&conversation, ReadArgs { linearizable: true })?.retain_id(args.token)?;
     let proposal = Proposal {
         text: list.table(),
         report: Revocation::Planned(Box::new(list)),
-        obstacle: None,
+        failed_precondition: None,
         // No confirmation: a token is easily reissued.
-        ask: Ask::Nothing,
+        confirmation: Confirmation::NotNeeded,
         needs_reason: false,
     };
     let consent = Consent { reason: args.reason.clone(), yes: false, dry_run: args.dry_run };
-    let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |revocation, reason, _| {
+    let flow = ChangeFlow { options, consent: &consent, terminal, out: &mut io::sink() };
+    flow.execute(proposal, |revocation, reason, _| {
         let command = Command::Site(SiteCommand::RevokeToken { token: Seq(args.token) });
-        let sent = Sent::command(&conversation, &command, reason.as_ref())?;
+        let sent = SentCommand::command(&conversation, &command, reason.as_ref())?;
         let whether = tr!("token-revocation-in-doubt", token = args.token);
         sent.committed(&whether, "quorumcall cluster tokens")?;
         *revocation = Revocation::Revoked { id: args.token };
@@ -382,8 +383,8 @@ struct TokenList {
 
 impl TokenList {
     fn read(conversation: &ClusterConnection, read: ReadArgs) -> Result<Self, Failure> {
-        let ask = api::GetClusterRequest { linearizable: read.linearizable };
-        let answer = conversation.read(ask)?;
+        let request = api::GetClusterRequest { linearizable: read.linearizable };
+        let answer = conversation.read(request)?;
         let freshness = Freshness::of(answer.freshness)?;
         let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
         let tokens = cluster.tokens.iter().map(|token| TokenRow::of(token, freshness.now_ms));
@@ -391,7 +392,7 @@ impl TokenList {
     }
 
     /// Keeps only the token `id`, or fails if there is none.
-    fn only(mut self, id: u64) -> Result<Self, Failure> {
+    fn retain_id(mut self, id: u64) -> Result<Self, Failure> {
         self.tokens.retain(|token| token.id == id);
         match self.tokens.is_empty() {
             false => Ok(self),
@@ -429,6 +430,6 @@ impl Printable for TokenList {
                 expires,
             ]);
         }
-        format!("{}\n{}", table.text("no tokens"), self.freshness.line())
+        format!("{}\n{}", table.text("no tokens"), self.freshness.footer())
     }
 }

@@ -9,11 +9,11 @@ use clap::Args;
 use language::tr;
 use serde::Serialize;
 
-use super::consent::{Ask, Consent};
-use super::flow::{Flow, Proposal, Sent};
-use super::status::{Status, node_at};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::consent::{Confirmation, Consent};
+use super::flow::{ChangeFlow, Proposal, SentCommand};
+use super::status::{StatusReport, node_at};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Freshness, Printable, plain, print};
 use crate::terminal::Terminal;
@@ -39,28 +39,31 @@ pub(super) fn run(
     options: &Options,
     args: &TransferLeaderArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let status = Status::ask(&conversation, false)?;
+    let status = StatusReport::query(&conversation, false)?;
     let plan = TransferPlan::make(&status, args)?;
-    if plan.is_met_by(&plan.from) {
+    if plan.is_satisfied_by(&plan.from) {
         let done = Transfer::of(&status, &plan, &plan.from, None);
-        return print(&done, options.output).map(Answer::from);
+        return print(&done, options.output).map(CommandOutput::from);
     }
     let returns_to = plan.returns_to.as_ref().map(|(site, _)| site.clone());
     let proposal = Proposal {
         text: plan.text(),
-        obstacle: None,
-        ask: Ask::YesOrNo(tr!("leader-transfer-confirm", cluster = plain(&plan.cluster))),
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!(
+            "leader-transfer-confirm",
+            cluster = plain(&plan.cluster)
+        )),
         needs_reason: true,
         report: Transfer { returns_to, ..Transfer::of(&status, &plan, &plan.from, None) },
     };
-    let flow = Flow { options, consent: &args.consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |report, reason, _| {
+    let flow = ChangeFlow { options, consent: &args.consent, terminal, out: &mut io::sink() };
+    flow.execute(proposal, |report, reason, _| {
         let (choice, reason) = (&plan.choice, reason.as_ref().map(Label::as_str));
         let mut leader = None;
         let told = &mut leader;
-        let sent = Sent::by(&conversation, |client, request| async move {
+        let sent = SentCommand::by(&conversation, |client, request| async move {
             let moved = client.transfer_leader_as(request, choice, reason).await;
             moved.map(|(committed, leader)| {
                 *told = leader;
@@ -72,13 +75,13 @@ pub(super) fn run(
         // The responding node may not know the leader, or the outcome may have been looked up
         // afterwards.
         let leader = match leader {
-            None => Status::ask(&conversation, false)?.leader,
+            None => StatusReport::query(&conversation, false)?.leader,
             known => known,
         };
-        let leader = Place::of(&status, leader.unwrap_or(plan.from.node));
+        let leader = NodeLocation::of(&status, leader.unwrap_or(plan.from.node));
         *report = Transfer::of(&status, &plan, &leader, Some(committed.index));
-        Ok((!plan.is_met_by(&leader)).then(|| {
-            let choice = chosen(&plan.choice);
+        Ok((!plan.is_satisfied_by(&leader)).then(|| {
+            let choice = describe_choice(&plan.choice);
             let why = tr!("leader-transfer-missed-cause");
             Failure::new(
                 ErrorCode::LeaderElsewhere,
@@ -92,27 +95,27 @@ pub(super) fn run(
 
 /// A node and its site.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Place {
+struct NodeLocation {
     node: u64,
     /// `None` for a node that has just joined.
     site: Option<SiteId>,
 }
 
-impl Place {
-    fn of(status: &Status, node: u64) -> Self {
+impl NodeLocation {
+    fn of(status: &StatusReport, node: u64) -> Self {
         let row = status.nodes.iter().find(|row| row.id == node);
         Self { node, site: row.and_then(|row| SiteId::new(&row.site).ok()) }
     }
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for NodeLocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&node_at(self.node, self.site.as_ref().map(SiteId::as_str)))
     }
 }
 
 /// Describes the requested leader.
-fn chosen(choice: &LeaderChoice) -> String {
+fn describe_choice(choice: &LeaderChoice) -> String {
     match choice {
         LeaderChoice::Node(node) => node_at(node.0, None),
         LeaderChoice::Site(site) => tr!("leader-target-site", site),
@@ -123,7 +126,7 @@ fn chosen(choice: &LeaderChoice) -> String {
 
 struct TransferPlan {
     cluster: String,
-    from: Place,
+    from: NodeLocation,
     term: u64,
     choice: LeaderChoice,
     /// A site with a higher leader priority than the target, and that priority.
@@ -131,7 +134,7 @@ struct TransferPlan {
 }
 
 impl TransferPlan {
-    fn make(status: &Status, args: &TransferLeaderArgs) -> Result<Self, Failure> {
+    fn make(status: &StatusReport, args: &TransferLeaderArgs) -> Result<Self, Failure> {
         let leader = status.leader.ok_or_else(|| {
             let remedy = tr!("leader-transfer-no-leader-remedy");
             Failure::new(
@@ -146,12 +149,12 @@ impl TransferPlan {
             (None, Some(site)) => LeaderChoice::Site(site.clone()),
             (None, None) => LeaderChoice::NotNode(NodeId(leader)),
         };
-        let is_there = match &choice {
+        let exists = match &choice {
             LeaderChoice::Node(node) => status.nodes.iter().any(|row| row.id == node.0),
             LeaderChoice::Site(site) => status.sites.iter().any(|row| row.id == site.as_str()),
             LeaderChoice::NotNode(_) | LeaderChoice::NotSite(_) => true,
         };
-        if !is_there {
+        if !exists {
             let (what, why, remedy) = match &args.to_site {
                 Some(site) => (
                     tr!("site-not-found", site),
@@ -166,17 +169,17 @@ impl TransferPlan {
             };
             return Err(Failure::new(ErrorCode::NotFound, what, why, remedy));
         }
-        let returns_to = returns_to(status, &choice);
+        let returns_to = failback_site(status, &choice);
         let cluster = status.freshness().cluster.clone();
-        let from = Place::of(status, leader);
+        let from = NodeLocation::of(status, leader);
         Ok(Self { cluster, from, term: status.term, choice, returns_to })
     }
 
-    fn is_met_by(&self, place: &Place) -> bool {
+    fn is_satisfied_by(&self, place: &NodeLocation) -> bool {
         self.choice.is(NodeId(place.node), place.site.as_ref())
     }
 
-    fn returns(&self) -> String {
+    fn failback_notice(&self) -> String {
         self.returns_to.as_ref().map_or_else(String::new, |(site, priority)| {
             let why = tr!("leader-transfer-priority-warning", site, priority);
             format!("{why}\n")
@@ -187,16 +190,16 @@ impl TransferPlan {
         let Self { from, term, choice, .. } = self;
         format!(
             "{}\n{}\n{}",
-            tr!("leader-transfer-plan", from, term, choice = chosen(choice)),
+            tr!("leader-transfer-plan", from, term, choice = describe_choice(choice)),
             tr!("leader-transfer-impact"),
-            self.returns()
+            self.failback_notice()
         )
     }
 }
 
 /// Returns the site that would take leadership back, and its priority. Returns `None` if no site
 /// outranks the target.
-fn returns_to(status: &Status, choice: &LeaderChoice) -> Option<(String, u32)> {
+fn failback_site(status: &StatusReport, choice: &LeaderChoice) -> Option<(String, u32)> {
     // Only voters at active sites can lead.
     let site_of =
         |id: &str| status.sites.iter().find(|site| site.id == id && site.state == "active");
@@ -204,9 +207,10 @@ fn returns_to(status: &Status, choice: &LeaderChoice) -> Option<(String, u32)> {
         let voters = status.nodes.iter().filter(|node| node.role == "voter");
         voters.filter_map(|node| Some((node.id, site_of(&node.site)?)))
     };
-    let is_meant = |node: u64, site: &str| choice.is(NodeId(node), SiteId::new(site).ok().as_ref());
-    let meant = voters().filter(|(node, site)| is_meant(*node, &site.id));
-    let goes_to = meant.map(|(_, site)| site.leader_priority).max()?;
+    let is_target =
+        |node: u64, site: &str| choice.is(NodeId(node), SiteId::new(site).ok().as_ref());
+    let targets = voters().filter(|(node, site)| is_target(*node, &site.id));
+    let goes_to = targets.map(|(_, site)| site.leader_priority).max()?;
     let (_, best) = voters().max_by_key(|(_, site)| site.leader_priority)?;
     (best.leader_priority > goes_to).then(|| (best.id.clone(), best.leader_priority))
 }
@@ -233,13 +237,18 @@ struct Transfer {
 }
 
 impl Transfer {
-    fn of(status: &Status, plan: &TransferPlan, leader: &Place, index: Option<u64>) -> Self {
+    fn of(
+        status: &StatusReport,
+        plan: &TransferPlan,
+        leader: &NodeLocation,
+        index: Option<u64>,
+    ) -> Self {
         let from = &plan.from;
         let moved = leader.node != from.node;
         let text = match moved {
             true => {
                 let now = tr!("leader-transferred", leader, from);
-                format!("{now}\n{}", plan.returns())
+                format!("{now}\n{}", plan.failback_notice())
             }
             false => format!("{}\n", tr!("leader-unchanged", leader)),
         };

@@ -7,13 +7,13 @@ use clap::Args;
 use language::{fixed, tr};
 use serde::Serialize;
 
-use super::consent::{Ask, Consent};
-use super::flow::{Flow, Proposal, Sent};
+use super::consent::{Confirmation, Consent};
+use super::flow::{ChangeFlow, Proposal, SentCommand};
 use super::outcome::Outcome;
-use super::plan::{Plan, Report};
-use super::status::{Held, Progress, Status, named};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::plan::{Plan, PlanReport};
+use super::status::{BlockingNode, StatusReport, UpgradeProgress, format_blockers};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Table, left, plain, print, right};
 use crate::terminal::Terminal;
@@ -33,7 +33,7 @@ struct UpgradePlan {
     /// The feature level after the upgrade. `None` if there is no higher level.
     next: Option<u32>,
     state: &'static str,
-    waits_for: Vec<Held>,
+    waits_for: Vec<BlockingNode>,
     nodes: Vec<PlannedNode>,
 }
 
@@ -48,8 +48,8 @@ struct PlannedNode {
 }
 
 impl UpgradePlan {
-    fn of(status: &Status) -> Self {
-        let Progress { state, next, waits_for } = status.upgrade.clone();
+    fn of(status: &StatusReport) -> Self {
+        let UpgradeProgress { state, next, waits_for } = status.upgrade.clone();
         let nodes = status.nodes.iter().map(|row| PlannedNode {
             id: row.id,
             site: row.site.clone(),
@@ -84,7 +84,7 @@ impl Plan for UpgradePlan {
                 plain(&node.site).into_owned(),
                 fixed(node.state).into(),
                 plain(node.program.as_deref().unwrap_or_default()).into_owned(),
-                node.rules_known.map(|known| known.to_string()).unwrap_or_default(),
+                node.rules_known.map(|supported| supported.to_string()).unwrap_or_default(),
             ]);
         }
         let then = match self.next {
@@ -94,7 +94,7 @@ impl Plan for UpgradePlan {
         format!("{}\n{then}\n", table.text("no nodes"))
     }
 
-    fn obstacle(&self) -> Option<Failure> {
+    fn failed_precondition(&self) -> Option<Failure> {
         let failure = |why: String, remedy: &str| {
             Failure::new(ErrorCode::Precondition, tr!("upgrade-blocked"), why, remedy)
         };
@@ -104,33 +104,33 @@ impl Plan for UpgradePlan {
                 tr!("upgrade-node-too-old-remedy"),
             )),
             ("waits", Some(next)) => Some(failure(
-                tr!("upgrade-blocked-cause", next, nodes = named(&self.waits_for)),
+                tr!("upgrade-blocked-cause", next, nodes = format_blockers(&self.waits_for)),
                 tr!("upgrade-blocked-remedy"),
             )),
             _ => None,
         }
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         "quorumcall cluster status".into()
     }
 
-    fn sign(&self) -> String {
+    fn success_hint(&self) -> String {
         format!(" {}", tr!("upgrade-level-hint"))
     }
 
-    fn doubt(&self) -> String {
+    fn uncertainty(&self) -> String {
         tr!("upgrade-in-doubt").into()
     }
 
-    fn told(&self, outcome: &Outcome) -> String {
+    fn format_outcome(&self, outcome: &Outcome) -> String {
         match self.next {
             None => {
                 let now = self.now;
                 let all = tr!("upgrade-nothing-to-finalise", now);
                 format!("{all}\n")
             }
-            Some(_) => format!("{}: {}\n", self.name(), outcome.words()),
+            Some(_) => format!("{}: {}\n", self.name(), outcome.describe()),
         }
     }
 }
@@ -141,28 +141,28 @@ pub(super) fn run(
     args: &FinalizeUpgradeArgs,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let status = Status::ask(&conversation, true)?;
+    let status = StatusReport::query(&conversation, true)?;
     let plan = UpgradePlan::of(&status);
-    let obstacle = plan.obstacle();
-    if plan.next.is_none() && obstacle.is_none() && !args.consent.dry_run {
-        let report = Report { plan, outcome: Outcome::unchanged() };
-        return print(&report, options.output).map(Answer::from);
+    let failed_precondition = plan.failed_precondition();
+    if plan.next.is_none() && failed_precondition.is_none() && !args.consent.dry_run {
+        let report = PlanReport { plan, outcome: Outcome::unchanged() };
+        return print(&report, options.output).map(CommandOutput::from);
     }
     // Without a higher level there is nothing to confirm.
     let next = plan.next.unwrap_or(plan.now);
     let proposal = Proposal {
         text: plan.text(),
-        obstacle,
-        ask: Ask::YesOrNo(tr!("upgrade-confirm", next)),
+        failed_precondition,
+        confirmation: Confirmation::YesOrNo(tr!("upgrade-confirm", next)),
         needs_reason: true,
-        report: Report::planned(plan),
+        report: PlanReport::planned(plan),
     };
-    let flow = Flow { options, consent: &args.consent, terminal, out };
-    flow.carry_out(proposal, |report, reason, _| {
+    let flow = ChangeFlow { options, consent: &args.consent, terminal, out };
+    flow.execute(proposal, |report, reason, _| {
         let reason = reason.as_ref().map(Label::as_str);
-        let sent = Sent::by(&conversation, |client, request| async move {
+        let sent = SentCommand::by(&conversation, |client, request| async move {
             client.finalize_upgrade(next, request, reason).await
         })?;
         report.outcome = sent.outcome();

@@ -5,12 +5,12 @@
 
 use language::{fixed, tr};
 
-use super::bindings::ACTIONS;
+use super::bindings::BINDINGS;
 use super::demonstration::DemoFault;
 use super::failover::Loss;
 use super::key::KeyPress;
 use super::model::Model;
-use super::typed::{command_of, translate_help};
+use super::partial_command::{command_of, translate_help};
 use super::view;
 use super::views::View;
 use crate::cli::quoted;
@@ -21,7 +21,7 @@ pub(crate) enum On {
     Anywhere,
     Lists,
     /// Sortable lists.
-    Sorted,
+    SortableLists,
     /// The view with this name.
     View(&'static str),
     /// The failover view, for any kind of loss.
@@ -33,21 +33,21 @@ pub(crate) enum On {
     /// A command's plan.
     Plan,
     /// All views, in the demo console only.
-    Demonstration,
+    Demo,
 }
 
 /// The effect of a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Does {
+pub(crate) enum KeyAction {
     Go(usize),
     Help,
-    Type,
+    CommandLine,
     /// Starts a global search.
     Find,
     Filter,
     Back,
     Quit,
-    Stop,
+    Suspend,
     Freeze,
     ShowOutcome,
     Redraw,
@@ -55,7 +55,7 @@ pub(crate) enum Does {
     /// Executes the command whose plan is open.
     Execute,
     Open,
-    Move(Step),
+    Move(CursorMove),
     Mark,
     /// Marks from the last marked row to the selected one.
     MarkRange,
@@ -66,34 +66,34 @@ pub(crate) enum Does {
     /// Prepares the command that undoes the selected row.
     Undo,
     /// Prepares the recommended first command for the selected alarm.
-    Begin,
+    FirstStep,
     /// Copies the row's id and, on repeated presses, its other fields. In a text view, copies the
     /// whole text.
     Copy,
     /// Copies all phases of a failover.
     CopyPhases,
     /// Toggles mouse capture.
-    Pointer,
+    ToggleMouse,
     /// Opens the wall display view.
-    Wall,
+    WallDisplay,
     /// Opens the timeline of the past hours.
     Timeline,
     /// Moves through the timeline.
-    Travel(Travel),
+    MoveTimeline(TimelineMove),
     /// Opens the drill or the failover that is in progress.
     Failover,
     /// Opens the drill's report.
     Report,
     /// Injects this fault into a site.
-    Lose(DemoFault),
+    InjectFault(DemoFault),
     /// A command line template. `{one}` is the selected row, `{all}` the marked rows, and each `_`
     /// is filled in by the operator.
-    Line(&'static str),
+    Command(&'static str),
 }
 
 /// A cursor movement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Step {
+pub(crate) enum CursorMove {
     Rows(isize),
     /// Half screens.
     HalfScreens(isize),
@@ -103,7 +103,7 @@ pub(crate) enum Step {
 
 /// A navigation step in the timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Travel {
+pub(crate) enum TimelineMove {
     /// Moves this many cells along the chart.
     Cells(i64),
     /// Zooms out.
@@ -111,7 +111,7 @@ pub(crate) enum Travel {
     /// Zooms in.
     ZoomIn,
     /// Toggles the list between contact events and higher-level events.
-    Contacts,
+    ToggleContacts,
     /// Jumps to the time of the selected row.
     There,
     /// Leaves the timeline.
@@ -120,17 +120,17 @@ pub(crate) enum Travel {
 
 /// A key binding.
 #[derive(Debug)]
-pub(crate) struct Action {
+pub(crate) struct KeyBinding {
     pub keys: &'static [KeyPress],
     pub on: On,
-    pub does: Does,
+    pub action: KeyAction,
     /// A short label for hints.
     pub(super) name: &'static str,
     /// A one-sentence description for help. Empty for commands, which use the CLI's help.
-    pub(super) says: &'static str,
+    pub(super) help: &'static str,
 }
 
-impl Action {
+impl KeyBinding {
     /// Returns the localised label for hints.
     pub(crate) fn name(&self) -> &'static str {
         match self.name {
@@ -142,8 +142,8 @@ impl Action {
 
     /// Returns the help sentence. For a command it includes the command line, with `row` filled in
     /// if given.
-    pub(crate) fn says(&self, row: Option<&str>) -> String {
-        let Does::Line(line) = self.does else { return fixed(self.says).to_owned() };
+    pub(crate) fn help_text(&self, row: Option<&str>) -> String {
+        let KeyAction::Command(line) = self.action else { return fixed(self.help).to_owned() };
         let row = row.map(quoted);
         let [one, all] = ["ROW", "ROWS"].map(|any| row.as_deref().unwrap_or(any));
         let shown = line.replace("{one}", one).replace("{all}", all).replace(" _", " …");
@@ -151,30 +151,30 @@ impl Action {
     }
 
     /// Returns whether the binding is currently available.
-    pub(crate) fn is_there(&self, model: &Model) -> bool {
-        match (self.on, self.does) {
-            (On::Demonstration, _) => model.demonstration.is_some(),
+    pub(crate) fn is_available(&self, model: &Model) -> bool {
+        match (self.on, self.action) {
+            (On::Demo, _) => model.demo.is_some(),
             // The wallboard has other rows besides alarms.
-            (On::View("wallboard"), Does::Begin) => view::selected_alarm(model).is_some(),
+            (On::View("wallboard"), KeyAction::FirstStep) => view::selected_alarm(model).is_some(),
             _ => true,
         }
     }
 
-    pub(crate) fn is_on(&self, view: &View) -> bool {
+    pub(crate) fn applies_to(&self, view: &View) -> bool {
         match self.on {
-            On::Anywhere | On::Demonstration => true,
-            On::Lists => match self.does {
-                Does::Move(_) => *view != View::Wall,
-                Does::Open => view.is_list() || *view == View::Wallboard,
-                Does::Copy => {
+            On::Anywhere | On::Demo => true,
+            On::Lists => match self.action {
+                KeyAction::Move(_) => *view != View::WallDisplay,
+                KeyAction::Open => view.is_list() || *view == View::Wallboard,
+                KeyAction::Copy => {
                     let is_text = matches!(view, View::Page(_) | View::Outcome(_));
                     view.is_list() || is_text || *view == View::Wallboard
                 }
-                Does::Filter => view.is_list() || view.is_text(),
+                KeyAction::Filter => view.is_list() || view.is_text(),
                 _ => view.is_list(),
             },
             // Failover phases have a fixed order.
-            On::Sorted => view.is_list() && !matches!(view, View::Failover(_)),
+            On::SortableLists => view.is_list() && !matches!(view, View::Failover(_)),
             On::View(name) => view.name() == name,
             On::Loss => matches!(view, View::Failover(_)),
             On::Drill => matches!(view, View::Failover(Loss::Drill(_))),
@@ -185,23 +185,23 @@ impl Action {
 
     /// Returns the keys that trigger this action in `view`, excluding those shadowed by other
     /// bindings.
-    pub(crate) fn keys_on(&self, view: &View) -> impl Iterator<Item = KeyPress> {
+    pub(crate) fn keys_in(&self, view: &View) -> impl Iterator<Item = KeyPress> {
         let reaches = move |key: &KeyPress| {
-            let first = action(view, *key);
-            first.is_some_and(|first| (first.on, first.does) == (self.on, self.does))
+            let first = find_binding(view, *key);
+            first.is_some_and(|first| (first.on, first.action) == (self.on, self.action))
         };
         self.keys.iter().copied().filter(reaches)
     }
 }
 
 /// Looks up a key's binding in a view. View-specific bindings take precedence over global ones.
-pub(crate) fn action(view: &View, key: KeyPress) -> Option<&'static Action> {
-    ACTIONS.iter().find(|action| action.keys.contains(&key) && action.is_on(view))
+pub(crate) fn find_binding(view: &View, key: KeyPress) -> Option<&'static KeyBinding> {
+    BINDINGS.iter().find(|action| action.keys.contains(&key) && action.applies_to(view))
 }
 
 /// Returns the bindings available in a view, view-specific ones first.
-pub(crate) fn bindings_for(view: &View) -> impl Iterator<Item = &'static Action> {
-    ACTIONS.iter().filter(move |action| action.keys_on(view).next().is_some())
+pub(crate) fn bindings_for(view: &View) -> impl Iterator<Item = &'static KeyBinding> {
+    BINDINGS.iter().filter(move |action| action.keys_in(view).next().is_some())
 }
 
 /// Returns the CLI's description of a command.
@@ -215,12 +215,16 @@ pub(crate) struct FilledTemplate {
     pub words: Vec<String>,
     /// The words after the first placeholder that the operator must fill in. `None` if the line is
     /// complete.
-    pub after: Option<Vec<String>>,
+    pub after_placeholder: Option<Vec<String>>,
 }
 
 /// Fills rows into a template. Returns `None` if it needs a row and none is selected.
-pub(crate) fn fill(line: &str, one: Option<&str>, all: &[String]) -> Option<FilledTemplate> {
-    let (mut words, mut after, mut last) = (Vec::new(), None, Vec::new());
+pub(crate) fn fill_template(
+    line: &str,
+    one: Option<&str>,
+    all: &[String],
+) -> Option<FilledTemplate> {
+    let (mut words, mut after_placeholder, mut last) = (Vec::new(), None, Vec::new());
     for word in line.split(' ') {
         match word {
             // A contact id can look like an option.
@@ -228,12 +232,12 @@ pub(crate) fn fill(line: &str, one: Option<&str>, all: &[String]) -> Option<Fill
             "{one}" => words.push(one?.to_owned()),
             "{all}" if all.is_empty() => return None,
             "{all}" => words.extend(all.iter().cloned()),
-            "_" => _ = after.get_or_insert_with(Vec::new),
-            word => after.as_mut().unwrap_or(&mut words).push(word.to_owned()),
+            "_" => _ = after_placeholder.get_or_insert_with(Vec::new),
+            word => after_placeholder.as_mut().unwrap_or(&mut words).push(word.to_owned()),
         }
     }
-    after.as_mut().unwrap_or(&mut words).append(&mut last);
-    Some(FilledTemplate { words, after })
+    after_placeholder.as_mut().unwrap_or(&mut words).append(&mut last);
+    Some(FilledTemplate { words, after_placeholder })
 }
 
 #[cfg(test)]
@@ -244,23 +248,23 @@ mod tests {
     use super::*;
     use crate::cli::Cli;
     use crate::console::key::KeyPress::Char;
-    use crate::console::typed::commands;
+    use crate::console::partial_command::commands;
 
     #[test]
     fn every_bound_command_line_parses() {
-        for action in ACTIONS {
+        for action in BINDINGS {
             if let On::View(name) = action.on {
                 let contacts = View::Contacts(String::new());
-                let is_there = View::MAIN
+                let exists = View::MAIN
                     .iter()
                     .chain([&contacts, &View::Timeline])
                     .any(|view| view.name() == name);
-                assert!(is_there, "there is no view {name}");
+                assert!(exists, "there is no view {name}");
             }
-            let Does::Line(line) = action.does else { continue };
+            let KeyAction::Command(line) = action.action else { continue };
             let whole = line.replace("--to _", "--to x").replace(" _", " 1h");
             let FilledTemplate { words, .. } =
-                fill(&whole, Some("1"), &["anna".into(), "petro".into()]).expect("rows");
+                fill_template(&whole, Some("1"), &["anna".into(), "petro".into()]).expect("rows");
             let parsed = Cli::try_parse_from(std::iter::once("quorumcall".to_owned()).chain(words));
             assert!(parsed.is_ok(), "{line}: {parsed:?}");
             assert!(!command_description(line).is_empty(), "{line}");
@@ -270,8 +274,10 @@ mod tests {
     #[test]
     fn keys_and_commands_are_translated() {
         let check = || {
-            let keys = ACTIONS.iter().map(|action| (action.name.to_owned(), action.says(None)));
-            let names = ACTIONS.iter().map(|action| (action.name.to_owned(), action.name().into()));
+            let keys =
+                BINDINGS.iter().map(|action| (action.name.to_owned(), action.help_text(None)));
+            let names =
+                BINDINGS.iter().map(|action| (action.name.to_owned(), action.name().into()));
             for (name, text) in keys.chain(names).chain(commands()) {
                 let is_translated = text.contains(|c: char| c.is_alphabetic() && !c.is_ascii());
                 assert!(is_translated, "{:?}: {name}: {text}", Language::current());
@@ -283,14 +289,15 @@ mod tests {
 
     #[test]
     fn bindings_do_not_conflict_within_a_view() {
-        let losses = [Loss::Drill(3), Loss::City("lviv".into()), Loss::Drain("lviv".into())];
+        let losses = [Loss::Drill(3), Loss::Site("lviv".into()), Loss::Drain("lviv".into())];
         let others = [View::Contacts("billing".into()), View::Help];
         let others = losses.map(View::Failover).into_iter().chain(others);
         for view in View::MAIN.into_iter().chain(others) {
-            for action in ACTIONS.iter().filter(|action| action.is_on(&view)) {
-                let reached: Vec<_> = action.keys_on(&view).collect();
+            for action in BINDINGS.iter().filter(|action| action.applies_to(&view)) {
+                let reached: Vec<_> = action.keys_in(&view).collect();
                 // In lists and texts, `/` filters instead of searching.
-                let is_filter = |key: &KeyPress| action.does == Does::Find && *key == Char('/');
+                let is_filter =
+                    |key: &KeyPress| action.action == KeyAction::Find && *key == Char('/');
                 let mut keys = action.keys.iter();
                 let is_reached = keys.all(|key| reached.contains(key) || is_filter(key));
                 assert!(is_reached, "{} in {}: {reached:?}", action.name, view.name());
@@ -299,22 +306,23 @@ mod tests {
         // A view-specific binding shadows a global one, which is then omitted from the hints.
         let plan = View::for_plan(vec!["site".into(), "drain".into(), "lviv".into()]);
         for (view, key, name) in [(plan, 'E', "execute"), (View::Timeline, 't', "now")] {
-            let keys = bindings_for(&view).filter(|it| it.keys_on(&view).any(|it| it == Char(key)));
+            let keys = bindings_for(&view).filter(|it| it.keys_in(&view).any(|it| it == Char(key)));
             assert_eq!(keys.map(|it| it.name).collect::<Vec<_>>(), [name]);
         }
     }
 
     #[test]
     fn template_without_row_is_not_filled() {
-        assert_eq!(fill("site drain {one}", None, &[]), None);
-        assert_eq!(fill("agent ready {all}", Some("anna"), &[]), None);
+        assert_eq!(fill_template("site drain {one}", None, &[]), None);
+        assert_eq!(fill_template("agent ready {all}", Some("anna"), &[]), None);
     }
 
     #[test]
     fn template_accepts_any_row_id() {
         let filled = |line, one| {
-            let FilledTemplate { words, after } = fill(line, Some(one), &[]).expect("a row");
-            (words.join(" "), after.map(|words| words.join(" ")))
+            let FilledTemplate { words, after_placeholder } =
+                fill_template(line, Some(one), &[]).expect("a row");
+            (words.join(" "), after_placeholder.map(|words| words.join(" ")))
         };
         let line = "contact move {one} --to _";
         assert_eq!(filled(line, "c1"), ("contact move c1 --to".into(), Some(String::new())));

@@ -11,7 +11,7 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use super::theme::{Look, Tone};
+use super::theme::{Appearance, Tone};
 use crate::output::plain;
 
 /// A line of text and its tone.
@@ -20,32 +20,32 @@ pub(super) type StyledLine<'a> = (Cow<'a, str>, Tone);
 /// A region of the screen to draw on.
 pub(crate) struct Canvas<'a> {
     buffer: &'a mut Buffer,
-    pub look: Look,
+    pub appearance: Appearance,
     pub area: Rect,
     /// Whether the content is stale, in which case it is dimmed.
     pub stale: bool,
 }
 
 impl<'a> Canvas<'a> {
-    pub(crate) fn new(buffer: &'a mut Buffer, look: Look) -> Self {
+    pub(crate) fn new(buffer: &'a mut Buffer, appearance: Appearance) -> Self {
         let area = buffer.area;
-        Self { buffer, look, area, stale: false }
+        Self { buffer, appearance, area, stale: false }
     }
 
     /// Returns a canvas clipped to `area`.
-    pub(crate) fn part(&mut self, area: Rect) -> Canvas<'_> {
+    pub(crate) fn clipped(&mut self, area: Rect) -> Canvas<'_> {
         let area = self.area.intersection(area);
-        Canvas { buffer: self.buffer, look: self.look, area, stale: self.stale }
+        Canvas { buffer: self.buffer, appearance: self.appearance, area, stale: self.stale }
     }
 
     fn style(&self, tone: Tone) -> Style {
         if !self.stale {
-            return self.look.theme.style(tone);
+            return self.appearance.theme.style(tone);
         }
         // Stale healthy values lose their colour. Stale problems still stand out, but less than
         // current ones.
         let tone = if tone == Tone::Good { Tone::Plain } else { tone };
-        self.look.theme.style(tone).add_modifier(Modifier::DIM)
+        self.appearance.theme.style(tone).add_modifier(Modifier::DIM)
     }
 
     /// Writes at most `width` cells of text at column `x` of row `y`. Returns the number of cells
@@ -56,14 +56,14 @@ impl<'a> Canvas<'a> {
         if width == 0 || y >= height {
             return 0;
         }
-        let shown = shown(text, usize::from(width), self.look);
+        let shown = fit_text(text, usize::from(width), self.appearance);
         let style = self.style(tone);
         let (end, _) = self.buffer.set_stringn(left + x, top + y, shown, usize::from(width), style);
         end.saturating_sub(left + x)
     }
 
     /// Draws an input line, scrolled so that the cursor after `before` is visible.
-    pub(crate) fn typed(&mut self, y: u16, sign: &str, before: &str, text: &str) {
+    pub(crate) fn input_line(&mut self, y: u16, sign: &str, before: &str, text: &str) {
         let room = usize::from(self.area.width).saturating_sub(sign.width() + 1);
         let after = &text[before.len()..];
         let (under, rest) = match after.chars().next() {
@@ -75,18 +75,18 @@ impl<'a> Canvas<'a> {
             seen.next();
         }
         let (before, rest) = ((seen.as_str(), Tone::Plain), (rest, Tone::Plain));
-        self.parts(0, y, &[(sign, Tone::Key), before, (under, Tone::Selected), rest]);
+        self.spans(0, y, &[(sign, Tone::Key), before, (under, Tone::Selected), rest]);
     }
 
     /// Writes right-aligned text that ends at column `x + width`.
     pub(crate) fn text_right(&mut self, x: u16, y: u16, width: u16, text: &str, tone: Tone) {
-        let taken = shown(text, usize::from(width), self.look).width();
+        let taken = fit_text(text, usize::from(width), self.appearance).width();
         let free = width.saturating_sub(u16::try_from(taken).unwrap_or(width));
         self.text(x + free, y, width - free, text, tone);
     }
 
     /// Writes `parts` consecutively. Returns the column after the last part.
-    pub(crate) fn parts(&mut self, x: u16, y: u16, parts: &[(&str, Tone)]) -> u16 {
+    pub(crate) fn spans(&mut self, x: u16, y: u16, parts: &[(&str, Tone)]) -> u16 {
         let end = self.area.width;
         parts
             .iter()
@@ -97,14 +97,14 @@ impl<'a> Canvas<'a> {
     pub(crate) fn paint_row(&mut self, y: u16, tone: Tone) {
         if y < self.area.height {
             let row = Rect { y: self.area.y + y, height: 1, ..self.area };
-            let style = self.look.theme.style(tone);
+            let style = self.appearance.theme.style(tone);
             self.buffer.set_style(row, style);
         }
     }
 
     /// Draws a horizontal rule across the area.
     pub(crate) fn rule(&mut self, y: u16) {
-        let line = self.look.symbols().line.repeat(usize::from(self.area.width));
+        let line = self.appearance.symbols().rule.repeat(usize::from(self.area.width));
         self.text(0, y, self.area.width, &line, Tone::Dim);
     }
 
@@ -119,9 +119,9 @@ impl<'a> Canvas<'a> {
 }
 
 /// Strips control characters and truncates the text to `width` cells.
-fn shown(text: &str, width: usize, look: Look) -> String {
+fn fit_text(text: &str, width: usize, appearance: Appearance) -> String {
     let text = plain(text);
-    let text = match look.unicode {
+    let text = match appearance.unicode {
         true => text.into_owned(),
         false => text.chars().map(ascii).collect(),
     };
@@ -134,7 +134,7 @@ fn shown(text: &str, width: usize, look: Look) -> String {
         taken < width
     };
     let mut cut: String = text.chars().take_while(fits).collect();
-    cut.push_str(look.symbols().cut);
+    cut.push_str(appearance.symbols().ellipsis);
     cut
 }
 
@@ -156,9 +156,9 @@ mod tests {
     use super::*;
     use crate::console::theme::Theme;
 
-    fn drawn(text: &str, width: u16, unicode: bool) -> Vec<String> {
+    fn render(text: &str, width: u16, unicode: bool) -> Vec<String> {
         let mut buffer = Buffer::empty(Rect::new(0, 0, width + 2, 1));
-        let mut canvas = Canvas::new(&mut buffer, Look { theme: Theme::Mono, unicode });
+        let mut canvas = Canvas::new(&mut buffer, Appearance { theme: Theme::Mono, unicode });
         canvas.text(0, 0, width, text, Tone::Plain);
         canvas.text(width, 0, 1, "|", Tone::Plain);
         buffer.content().iter().map(|cell| cell.symbol().to_owned()).collect()
@@ -174,21 +174,21 @@ mod tests {
             "\u{1b}[2J\u{202e}x",
             "",
         ] {
-            assert_eq!(drawn(text, 7, true)[7], "|", "{text:?}");
-            assert_eq!(drawn(text, 7, false)[7], "|", "{text:?}");
+            assert_eq!(render(text, 7, true)[7], "|", "{text:?}");
+            assert_eq!(render(text, 7, false)[7], "|", "{text:?}");
         }
     }
 
     #[test]
     fn control_sequences_are_stripped() {
-        let cells = drawn("a\u{1b}[31mb\u{9b}\u{202e}", 12, true).concat();
+        let cells = render("a\u{1b}[31mb\u{9b}\u{202e}", 12, true).concat();
         assert!(!cells.contains(|c: char| c.is_control() || c == '\u{202e}'), "{cells:?}");
-        assert!(drawn("Київ", 8, false).concat().is_ascii());
+        assert!(render("Київ", 8, false).concat().is_ascii());
     }
 
     #[test]
     fn truncated_text_ends_with_marker() {
-        assert_eq!(drawn("longest-idle", 7, true).concat(), "longes…| ");
-        assert_eq!(drawn("longest-idle", 7, false).concat(), "longes~| ");
+        assert_eq!(render("longest-idle", 7, true).concat(), "longes…| ");
+        assert_eq!(render("longest-idle", 7, false).concat(), "longes~| ");
     }
 }

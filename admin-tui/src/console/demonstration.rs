@@ -6,7 +6,7 @@ use std::time::Duration;
 use language::tr;
 use tokio::sync::{mpsc, watch};
 
-use super::failover::{Course, Loss};
+use super::failover::{FailoverProgress, Loss};
 use super::model::Model;
 use super::navigation::{go, open};
 use super::update::{Effect, Message};
@@ -23,48 +23,51 @@ pub enum DemoFault {
     /// The site's nodes are killed.
     Killed,
     /// The site is partitioned and enters island mode.
-    CutOff,
+    Partitioned,
 }
 
 /// The narration of what happens to callers when a site is lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Story {
+pub struct Narration {
     /// The sequence number of the loss.
     pub number: u64,
     /// The lost site.
     pub site: String,
     /// A single sentence, updated as the failover progresses.
-    pub words: String,
+    pub text: String,
     /// Whether the site is back in service.
     pub is_over: bool,
 }
 
 /// The channels between the demo and its console.
 #[derive(Clone, Debug)]
-pub struct Demonstration {
+pub struct DemoChannels {
     /// Injects one fault per message, sequentially.
-    pub lose: mpsc::UnboundedSender<DemoFault>,
-    pub story: watch::Receiver<Option<Story>>,
+    pub faults: mpsc::UnboundedSender<DemoFault>,
+    pub narration: watch::Receiver<Option<Narration>>,
 }
 
 /// A session's demo state.
 #[derive(Debug, Default)]
 pub(crate) struct DemoState {
-    story: Option<Story>,
+    narration: Option<Narration>,
     /// The log time at which the narration began.
     began_ms: u64,
     /// The session time of the last narration update.
-    calm: Duration,
+    updated_at: Duration,
     /// Whether a failure has been suggested since `calm`.
-    is_offered: bool,
+    fault_suggested: bool,
 }
 
 /// Forwards each narration update to the session.
-pub(super) async fn follow(mut story: watch::Receiver<Option<Story>>, told: mpsc::Sender<Message>) {
-    while story.changed().await.is_ok() {
-        let now = story.borrow_and_update().clone();
+pub(super) async fn forward_narration(
+    mut narration: watch::Receiver<Option<Narration>>,
+    told: mpsc::Sender<Message>,
+) {
+    while narration.changed().await.is_ok() {
+        let now = narration.borrow_and_update().clone();
         if let Some(now) = now
-            && told.send(Message::Story(now)).await.is_err()
+            && told.send(Message::Narration(now)).await.is_err()
         {
             return;
         }
@@ -73,69 +76,73 @@ pub(super) async fn follow(mut story: watch::Receiver<Option<Story>>, told: mpsc
 
 /// Applies a narration update. A new loss opens its failover view, unless the user is typing or
 /// answering a prompt.
-pub(super) fn take(model: &mut Model, story: Story, effects: &mut Vec<Effect>) {
+pub(super) fn on_narration(model: &mut Model, narration: Narration, effects: &mut Vec<Effect>) {
     let (now, now_ms) = (model.now, model.now_ms());
-    let is_busy = model.entry.is_some() || !model.questions.is_empty();
-    let Some(spectacle) = &mut model.demonstration else { return };
-    let is_new = spectacle.story.as_ref().is_none_or(|before| before.number != story.number);
-    let site = story.site.clone();
-    (spectacle.story, spectacle.calm, spectacle.is_offered) = (Some(story), now, false);
+    let is_busy = model.input.is_some() || !model.prompts.is_empty();
+    let Some(spectacle) = &mut model.demo else { return };
+    let is_new =
+        spectacle.narration.as_ref().is_none_or(|before| before.number != narration.number);
+    let site = narration.site.clone();
+    (spectacle.narration, spectacle.updated_at, spectacle.fault_suggested) =
+        (Some(narration), now, false);
     if is_new {
         spectacle.began_ms = now_ms;
         // Clear the notice that announced this failure.
         model.notice = None;
         if !is_busy {
             go(model, View::Wallboard, effects);
-            open(model, View::Failover(Loss::City(site)), effects);
+            open(model, View::Failover(Loss::Site(site)), effects);
         }
     }
 }
 
 /// Injects a fault, unless a site is still out of service.
-pub(super) fn lose(model: &mut Model, mishap: DemoFault, effects: &mut Vec<Effect>) {
-    match out(model) {
+pub(super) fn inject_fault(model: &mut Model, mishap: DemoFault, effects: &mut Vec<Effect>) {
+    match out_of_service_site(model) {
         Some(site) => model.say(tr!("console-demo-site-still-down", site)),
         None => {
-            effects.push(Effect::Lose(mishap));
+            effects.push(Effect::InjectFault(mishap));
             model.say(match mishap {
                 DemoFault::Killed => tr!("console-demo-killing"),
-                DemoFault::CutOff => tr!("console-demo-partitioning"),
+                DemoFault::Partitioned => tr!("console-demo-partitioning"),
             });
         }
     }
 }
 
 /// Returns a site that is out of service for any reason. The cluster tolerates only one.
-fn out(model: &Model) -> Option<String> {
-    let story = model.demonstration.as_ref().and_then(|spectacle| spectacle.story.as_ref());
-    let told = story.filter(|story| !story.is_over).map(|story| story.site.clone());
-    let mut sites = model.latest().into_iter().flat_map(|board| &board.sites);
+fn out_of_service_site(model: &Model) -> Option<String> {
+    let narration = model.demo.as_ref().and_then(|spectacle| spectacle.narration.as_ref());
+    let told =
+        narration.filter(|narration| !narration.is_over).map(|narration| narration.site.clone());
+    let mut sites = model.latest().into_iter().flat_map(|dashboard| &dashboard.sites);
     told.or_else(|| sites.find(|site| site.state != "active").map(|site| site.id.clone()))
 }
 
 /// Suggests killing a site once the wallboard has been quiet for a while.
-pub(super) fn offer(model: &mut Model) {
-    let is_free = model.notice.is_none() && model.entry.is_none() && model.questions.is_empty();
-    let is_first = *model.view() == View::Wallboard && out(model).is_none();
+pub(super) fn suggest_fault(model: &mut Model) {
+    let is_free = model.notice.is_none() && model.input.is_none() && model.prompts.is_empty();
+    let is_first = *model.view() == View::Wallboard && out_of_service_site(model).is_none();
     let now = model.now;
-    let Some(spectacle) = &mut model.demonstration else { return };
-    let is_due = now.saturating_sub(spectacle.calm) >= SUGGESTION_DELAY && !spectacle.is_offered;
+    let Some(spectacle) = &mut model.demo else { return };
+    let is_due =
+        now.saturating_sub(spectacle.updated_at) >= SUGGESTION_DELAY && !spectacle.fault_suggested;
     if is_due && is_free && is_first {
-        spectacle.is_offered = true;
+        spectacle.fault_suggested = true;
         model.say(tr!("console-demo-hint"));
     }
 }
 
 /// Returns the narration for the loss shown in the open view.
-pub(crate) fn told(model: &Model) -> Option<&Story> {
-    let View::Failover(Loss::City(site)) = model.view() else { return None };
-    let story = model.demonstration.as_ref()?.story.as_ref();
-    story.filter(|story| story.site == *site)
+pub(crate) fn current_narration(model: &Model) -> Option<&Narration> {
+    let View::Failover(Loss::Site(site)) = model.view() else { return None };
+    let narration = model.demo.as_ref()?.narration.as_ref();
+    narration.filter(|narration| narration.site == *site)
 }
 
 /// Returns whether `course` belongs to an earlier loss than the one being narrated. Nodes have a
 /// loss's events only once there is a leader again.
-pub(super) fn is_outdated(model: &Model, course: &Course) -> bool {
-    let began_ms = model.demonstration.as_ref().map_or(0, |spectacle| spectacle.began_ms);
-    told(model).is_some() && course.began_ms + DISTINCT_LOSS_GAP_MS < began_ms
+pub(super) fn is_outdated(model: &Model, progress: &FailoverProgress) -> bool {
+    let began_ms = model.demo.as_ref().map_or(0, |spectacle| spectacle.began_ms);
+    current_narration(model).is_some() && progress.began_ms + DISTINCT_LOSS_GAP_MS < began_ms
 }

@@ -1,6 +1,6 @@
 //! Large digits made of block characters, readable from a distance.
 
-use super::theme::Look;
+use super::theme::Appearance;
 
 /// The height and width of a digit, in pixels.
 const ROWS: usize = 5;
@@ -23,14 +23,14 @@ const DIGITS: [[u8; ROWS]; 10] = [
 const DASH: [u8; ROWS] = [0, 0, 0b111, 0, 0];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Size {
+pub(crate) enum DigitSize {
     /// A pixel is half a cell: digits are 3 cells wide and 3 lines high.
     Small,
     /// A pixel is two cells: digits are 6 cells wide and 5 lines high.
     Large,
 }
 
-impl Size {
+impl DigitSize {
     pub(crate) fn lines(self) -> u16 {
         match self {
             Self::Small => ROWS.div_ceil(2) as u16,
@@ -40,7 +40,7 @@ impl Size {
 }
 
 /// Renders a number as lines, top first. `None` is rendered as a dash.
-pub(crate) fn digits(look: Look, number: Option<u64>, size: Size) -> Vec<String> {
+pub(crate) fn digits(appearance: Appearance, number: Option<u64>, size: DigitSize) -> Vec<String> {
     let digits: Vec<[u8; ROWS]> = match number {
         Some(number) => {
             let digits = number.to_string().into_bytes().into_iter();
@@ -54,17 +54,17 @@ pub(crate) fn digits(look: Look, number: Option<u64>, size: Size) -> Vec<String>
     };
     let part = |digit: &[u8; ROWS], line: usize| -> String {
         match size {
-            Size::Small => {
+            DigitSize::Small => {
                 let halves = points(digit, 2 * line).into_iter().zip(points(digit, 2 * line + 1));
-                halves.map(|(upper, lower)| cell(look, upper, lower)).collect()
+                halves.map(|(upper, lower)| cell(appearance, upper, lower)).collect()
             }
-            Size::Large => {
+            DigitSize::Large => {
                 let points = points(digit, line).into_iter();
-                points.flat_map(|point| [cell(look, point, point); 2]).collect()
+                points.flat_map(|point| [cell(appearance, point, point); 2]).collect()
             }
         }
     };
-    let gap = if size == Size::Small { " " } else { "  " };
+    let gap = if size == DigitSize::Small { " " } else { "  " };
     let line = |line: u16| -> String {
         let parts: Vec<_> = digits.iter().map(|digit| part(digit, line.into())).collect();
         parts.join(gap)
@@ -72,8 +72,8 @@ pub(crate) fn digits(look: Look, number: Option<u64>, size: Size) -> Vec<String>
     (0..size.lines()).map(line).collect()
 }
 
-fn cell(look: Look, upper: bool, lower: bool) -> char {
-    match (upper, lower, look.unicode) {
+fn cell(appearance: Appearance, upper: bool, lower: bool) -> char {
+    match (upper, lower, appearance.unicode) {
         (false, false, _) => ' ',
         (true, true, true) => '█',
         (true, false, true) => '▀',
@@ -91,12 +91,15 @@ mod tests {
 
     #[test]
     fn digits_render_in_each_size_and_charset() {
-        let look = Look { theme: Theme::Mono, unicode: true };
-        assert_eq!(digits(look, Some(42), Size::Small), ["█ █ ▀▀█", "▀▀█ █▀▀", "  ▀ ▀▀▀"]);
-        let plain = Look { unicode: false, ..look };
-        assert_eq!(digits(plain, Some(1), Size::Small), ["_# ", " # ", "\"\"\""]);
-        let large = digits(plain, Some(7), Size::Large);
+        let appearance = Appearance { theme: Theme::Mono, unicode: true };
+        assert_eq!(
+            digits(appearance, Some(42), DigitSize::Small),
+            ["█ █ ▀▀█", "▀▀█ █▀▀", "  ▀ ▀▀▀"]
+        );
+        let plain = Appearance { unicode: false, ..appearance };
+        assert_eq!(digits(plain, Some(1), DigitSize::Small), ["_# ", " # ", "\"\"\""]);
+        let large = digits(plain, Some(7), DigitSize::Large);
         assert_eq!(large, ["######", "    ##", "    ##", "    ##", "    ##"]);
-        assert_eq!(digits(plain, None, Size::Small), ["   ", "\"\"\"", "   "]);
+        assert_eq!(digits(plain, None, DigitSize::Small), ["   ", "\"\"\"", "   "]);
     }
 }

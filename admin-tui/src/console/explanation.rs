@@ -17,7 +17,7 @@ pub fn register_explainer(explain: fn(&str) -> String) {
 }
 
 /// Returns the explanation if `line` is an `explain` command.
-pub(super) fn explained(line: &[String]) -> Option<String> {
+pub(super) fn explanation_for(line: &[String]) -> Option<String> {
     let [word, code] = line else { return None };
     let explain = EXPLAINER.get().filter(|_| word == EXPLAIN)?;
     Some(explain(code))

@@ -14,7 +14,7 @@ use stored::drill::NewLeader;
 use stored::event::Event;
 
 use crate::cli::drill_report;
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::output::incomplete;
@@ -27,7 +27,7 @@ const ELECTION_WINDOW_MS: u64 = 10_000;
 /// no callers.
 const FIRST_OFFER_WINDOW_MS: u64 = 60_000;
 /// Events per page.
-const PAGE: u32 = 1_000;
+const PAGE_SIZE: u32 = 1_000;
 /// The maximum number of pages read per query.
 const PAGES_MAX: usize = 10;
 
@@ -40,14 +40,14 @@ pub(crate) enum Loss {
     /// The drill with this id.
     Drill(u64),
     /// An unplanned loss of this site.
-    City(String),
+    Site(String),
     /// A drain or planned failover of this site.
     Drain(String),
 }
 
 /// The log time of each phase in milliseconds, or `None` if it was not reached or not reported.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Course {
+pub(crate) struct FailoverProgress {
     pub site: String,
     /// The start of the failure or, if unplanned, the last known moment before it. 0 if the start
     /// of a drain is unknown.
@@ -72,8 +72,8 @@ pub(crate) struct Course {
     pub deviations: Vec<String>,
 }
 
-impl Course {
-    pub(crate) fn of_drill(drill: stored::Drill, deviations: Vec<String>) -> Self {
+impl FailoverProgress {
+    pub(crate) fn for_drill(drill: stored::Drill, deviations: Vec<String>) -> Self {
         Self {
             site: drilled_site(&drill).to_owned(),
             began_ms: drill.started_ms,
@@ -197,7 +197,7 @@ pub(super) fn read(
     conversation: &ClusterConnection,
     loss: &Loss,
     now_ms: u64,
-) -> Result<Course, Failure> {
+) -> Result<FailoverProgress, Failure> {
     match loss {
         Loss::Drill(number) => {
             let report = drill_report(conversation, *number).map_err(|failure| match *number {
@@ -208,15 +208,18 @@ pub(super) fn read(
             });
             let api::DrillReport { drill, deviations, .. } = report?;
             let drill = drill.ok_or_else(|| incomplete(tr!("response-missing-drill-results")))?;
-            Ok(Course::of_drill(drill, deviations))
+            Ok(FailoverProgress::for_drill(drill, deviations))
         }
         Loss::Drain(site) => {
-            let found = conversation.ask(|client| read_events(client, loss, site, now_ms))?;
+            let found = conversation.request(|client| read_events(client, loss, site, now_ms))?;
             // The dashboard snapshot supplies the rest.
-            Ok(found.unwrap_or_else(|| Course { site: site.clone(), ..Course::default() }))
+            Ok(found.unwrap_or_else(|| FailoverProgress {
+                site: site.clone(),
+                ..FailoverProgress::default()
+            }))
         }
-        Loss::City(site) => {
-            let found = conversation.ask(|client| read_events(client, loss, site, now_ms))?;
+        Loss::Site(site) => {
+            let found = conversation.request(|client| read_events(client, loss, site, now_ms))?;
             found.ok_or_else(|| {
                 Failure::new(
                     ErrorCode::NotFound,
@@ -234,13 +237,13 @@ async fn read_events(
     loss: &Loss,
     site: &str,
     now_ms: u64,
-) -> Result<Option<Course>, ClientError> {
+) -> Result<Option<FailoverProgress>, ClientError> {
     let mut request = api::ListEventsRequest {
         from_ms: now_ms.saturating_sub(LOOKBACK_MS),
         // Include events that occur during the read.
         to_ms: now_ms + ELECTION_WINDOW_MS,
         kinds: vec![Kind::Cluster.into()],
-        size: PAGE,
+        size: PAGE_SIZE,
         before: None,
     };
     // Nodes return the newest event first.
@@ -250,18 +253,18 @@ async fn read_events(
         let page = client.events(&request).await?;
         events.extend(page.events);
         found = match loss {
-            Loss::Drain(_) => Course::latest_drain(site, events.iter().rev()),
-            _ => Course::latest_loss(site, events.iter().rev()),
+            Loss::Drain(_) => FailoverProgress::latest_drain(site, events.iter().rev()),
+            _ => FailoverProgress::latest_loss(site, events.iter().rev()),
         };
         let oldest_ms = events.last().map_or(0, |event| event.at_ms);
         // Read a little further back, since the election may precede the recorded loss.
-        let is_whole = |loss: &Course| oldest_ms + ELECTION_WINDOW_MS < loss.began_ms;
+        let is_whole = |loss: &FailoverProgress| oldest_ms + ELECTION_WINDOW_MS < loss.began_ms;
         request.before = page.next;
         if request.before.is_none() || found.as_ref().is_some_and(is_whole) {
             break;
         }
     }
-    if let (Loss::City(_), Some(loss)) = (loss, &mut found) {
+    if let (Loss::Site(_), Some(loss)) = (loss, &mut found) {
         let from_ms = loss.leader.as_ref().map_or(loss.began_ms, |leader| leader.at_ms);
         loss.offer_ms = first_offer(&client, site, from_ms, now_ms).await?;
     }
@@ -292,7 +295,7 @@ async fn first_offer(
             from_ms: begin_ms,
             to_ms: begin_ms + length_ms,
             kinds: vec![Kind::Contact.into()],
-            size: PAGE,
+            size: PAGE_SIZE,
             before: None,
         };
         let mut first = None;
@@ -333,25 +336,25 @@ mod tests {
         Event::Site(SiteChanged { site: site.into(), state })
     }
 
-    fn leads(leader: u64, gap_ms: u64) -> Event {
+    fn leader_elected(leader: u64, gap_ms: u64) -> Event {
         Event::TermStarted(TermStarted { leader, gap_ms })
     }
 
     #[test]
     fn leader_site_loss_begins_when_leadership_lapses() {
         let events = [
-            at(1_000, leads(1, 300)),
-            at(100_480, leads(3, 480)),
+            at(1_000, leader_elected(1, 300)),
+            at(100_480, leader_elected(3, 480)),
             at(100_500, site("kyiv", State::Suspect(Suspect {}))),
             at(103_000, site("kyiv", State::Lost(Lost {}))),
             at(104_000, site("lviv", State::Suspect(Suspect {}))),
             at(160_000, site("kyiv", State::Returning(Returning { until_ms: None }))),
         ];
-        let course = Course::latest_loss("kyiv", events.iter()).expect("a loss");
-        assert_eq!((course.began_ms, course.suspect_ms), (100_000, Some(100_500)));
-        assert_eq!((course.lost_ms, course.returning_ms), (Some(103_000), Some(160_000)));
-        assert_eq!(course.leader.map(|leader| (leader.node, leader.gap_ms)), Some((3, 480)));
-        assert_eq!(course.active_ms, None);
+        let progress = FailoverProgress::latest_loss("kyiv", events.iter()).expect("a loss");
+        assert_eq!((progress.began_ms, progress.suspect_ms), (100_000, Some(100_500)));
+        assert_eq!((progress.lost_ms, progress.returning_ms), (Some(103_000), Some(160_000)));
+        assert_eq!(progress.leader.map(|leader| (leader.node, leader.gap_ms)), Some((3, 480)));
+        assert_eq!(progress.active_ms, None);
     }
 
     #[test]
@@ -359,14 +362,14 @@ mod tests {
         let events = [
             at(1_000, site("lviv", State::Lost(Lost {}))),
             at(2_000, site("lviv", State::Active(Active {}))),
-            at(50_000, leads(2, 400)),
+            at(50_000, leader_elected(2, 400)),
             at(90_000, site("lviv", State::Suspect(Suspect {}))),
             at(92_500, site("lviv", State::Lost(Lost {}))),
         ];
-        let course = Course::latest_loss("lviv", events.iter()).expect("a loss");
-        assert_eq!((course.began_ms, course.lost_ms), (90_000, Some(92_500)));
-        assert_eq!((course.leader, course.active_ms), (None, None));
-        assert_eq!(Course::latest_loss("dnipro", events.iter()), None);
+        let progress = FailoverProgress::latest_loss("lviv", events.iter()).expect("a loss");
+        assert_eq!((progress.began_ms, progress.lost_ms), (90_000, Some(92_500)));
+        assert_eq!((progress.leader, progress.active_ms), (None, None));
+        assert_eq!(FailoverProgress::latest_loss("dnipro", events.iter()), None);
     }
 
     #[test]
@@ -375,13 +378,13 @@ mod tests {
         let events = [
             at(1_000, site("kyiv", State::Drained(Drained {}))),
             at(2_000, site("kyiv", State::Active(Active {}))),
-            at(50_000, leads(2, 0)),
+            at(50_000, leader_elected(2, 0)),
             at(50_300, site("kyiv", State::Draining(Draining {}))),
             at(61_000, site("kyiv", State::Drained(Drained {}))),
         ];
-        let course = Course::latest_drain("kyiv", events.iter()).expect("a drain");
-        assert_eq!((course.began_ms, course.drained_ms), (50_000, Some(61_000)));
-        assert_eq!(course.leader.map(|leader| leader.node), Some(2));
-        assert_eq!(Course::latest_drain("lviv", events.iter()), None);
+        let progress = FailoverProgress::latest_drain("kyiv", events.iter()).expect("a drain");
+        assert_eq!((progress.began_ms, progress.drained_ms), (50_000, Some(61_000)));
+        assert_eq!(progress.leader.map(|leader| leader.node), Some(2));
+        assert_eq!(FailoverProgress::latest_drain("lviv", events.iter()), None);
     }
 }

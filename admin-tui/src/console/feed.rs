@@ -23,7 +23,7 @@ use super::nodes::Nodes;
 use super::update::Message;
 
 /// The timeout for each snapshot, including the first.
-const ANSWER_WITHIN: Duration = Duration::from_secs(3);
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(3);
 /// The maximum interval between a node's snapshots.
 const SNAPSHOT_INTERVAL: Duration = Duration::from_secs(1);
 /// How long after a snapshot to start probing the node's liveness. An idle cluster sends only one
@@ -34,7 +34,7 @@ const PROBE_DELAY: Duration = Duration::from_millis(500);
 /// longer.
 const LATENESS_GRACE: Duration = Duration::from_millis(200);
 /// How long to stay with a node that has no quorum before trying another.
-const PATIENCE: Duration = Duration::from_secs(2);
+const NO_QUORUM_TIMEOUT: Duration = Duration::from_secs(2);
 /// The retry delay when no node responds.
 const RETRY_DELAY: Duration = Duration::from_millis(250);
 /// The retry delay when the nodes deny access, which takes an administrator to fix.
@@ -45,9 +45,9 @@ const DENIED_RETRY_DELAY: Duration = Duration::from_secs(5);
 /// Returns an error if no node will ever respond again because the SSH session has ended.
 pub(super) async fn follow(
     nodes: Nodes,
-    begun: Instant,
+    started: Instant,
     mut wanted: watch::Receiver<api::FollowRequest>,
-    told: mpsc::Sender<Message>,
+    sender: mpsc::Sender<Message>,
 ) -> Option<ClientError> {
     let mut all = nodes.all();
     let mut at = 0;
@@ -60,22 +60,30 @@ pub(super) async fn follow(
         let node = &all[at % all.len()];
         let others: Vec<_> = (1..all.len()).map(|step| &all[(at + step) % all.len()]).collect();
         // On a link so slow that all nodes appear unresponsive, wait for the last one.
-        let rivals: &[_] = if failed + 1 < all.len() { &others[..] } else { &[] };
-        let source = FeedSource { node, others: &others, rivals };
+        let fallbacks: &[_] = if failed + 1 < all.len() { &others[..] } else { &[] };
+        let source = FeedSource { node, others: &others, fallbacks };
         let left =
-            follow_node(source, &mut further, &mut took, begun, &mut wanted, &told, &nodes).await;
-        let (why, bars) = match left {
+            follow_node(source, &mut further, &mut took, started, &mut wanted, &sender, &nodes)
+                .await;
+        let (reason, access_denied) = match left {
             SwitchReason::Closed => return None,
-            SwitchReason::Broken {
+            SwitchReason::Failed {
                 error: Some(error @ ClientError::KeyNotGood { .. }), ..
             } => {
                 return Some(error);
             }
-            SwitchReason::Alone(island) => {
-                let source = FeedSource { node: &island, others: &[], rivals: &[] };
+            SwitchReason::Island(island) => {
+                let source = FeedSource { node: &island, others: &[], fallbacks: &[] };
                 let mut none = 0;
-                let followed =
-                    follow_node(source, &mut none, &mut took, begun, &mut wanted, &told, &nodes);
+                let followed = follow_node(
+                    source,
+                    &mut none,
+                    &mut took,
+                    started,
+                    &mut wanted,
+                    &sender,
+                    &nodes,
+                );
                 let left = tokio::select! {
                     left = followed => Some(left),
                     () = wait_for_quorum(&nodes) => None,
@@ -86,8 +94,8 @@ pub(super) async fn follow(
                 }
                 continue;
             }
-            SwitchReason::QuorumAt(steps) => {
-                at += steps;
+            SwitchReason::QuorumAt(offset) => {
+                at += offset;
                 failed = 0;
                 continue;
             }
@@ -97,42 +105,43 @@ pub(super) async fn follow(
                 all = now;
                 continue;
             }
-            SwitchReason::Silent { told_anything, steps } => {
-                failed = if told_anything { 1 } else { failed + 1 };
-                at += steps;
-                let (silent, asked) = (named(&node.0), named(&all[at % all.len()].0));
-                let words = tr!("console-feed-switched", silent, asked);
-                if told.send(Message::Noted(words)).await.is_err() {
+            SwitchReason::Unresponsive { received_any, offset } => {
+                failed = if received_any { 1 } else { failed + 1 };
+                at += offset;
+                let (unresponsive, fallback) =
+                    (display_name(&node.0), display_name(&all[at % all.len()].0));
+                let notice = tr!("console-feed-switched", silent = unresponsive, asked = fallback);
+                if sender.send(Message::Notice(notice)).await.is_err() {
                     return None;
                 }
                 continue;
             }
-            SwitchReason::Broken { told_anything, error } => {
-                failed = if told_anything { 1 } else { failed + 1 };
-                let bars = matches!(error, Some(ClientError::NotPermitted { .. }));
-                let why = error.map_or_else(
+            SwitchReason::Failed { received_any, error } => {
+                failed = if received_any { 1 } else { failed + 1 };
+                let access_denied = matches!(error, Some(ClientError::NotPermitted { .. }));
+                let reason = error.map_or_else(
                     || tr!("console-feed-no-response").to_owned(),
                     |error| received(&error.to_string()).into_owned(),
                 );
-                let why = match nodes.is_by_ssh && !bars {
-                    true => tr!("console-feed-log-in-elsewhere", why),
-                    false => format!("{}: {why}", named(&node.0)),
+                let reason = match nodes.via_ssh && !access_denied {
+                    true => tr!("console-feed-log-in-elsewhere", why = reason),
+                    false => format!("{}: {reason}", display_name(&node.0)),
                 };
-                (why, bars)
+                (reason, access_denied)
             }
         };
         at += 1;
         if failed >= all.len() {
-            if told.send(Message::Silent { why, bars }).await.is_err() {
+            if sender.send(Message::FeedDown { reason, access_denied }).await.is_err() {
                 return None;
             }
-            sleep(if bars { DENIED_RETRY_DELAY } else { RETRY_DELAY }).await;
+            sleep(if access_denied { DENIED_RETRY_DELAY } else { RETRY_DELAY }).await;
         }
     }
 }
 
 /// Returns an endpoint's display name.
-fn named(endpoint: &str) -> &str {
+fn display_name(endpoint: &str) -> &str {
     if endpoint == THIS_MACHINE { tr!("console-feed-local-node") } else { endpoint }
 }
 
@@ -143,21 +152,21 @@ struct FeedSource<'a> {
     /// All other nodes, in failover order.
     others: &'a [&'a (String, Channel)],
     /// The nodes to switch to if `node` is unresponsive.
-    rivals: &'a [&'a (String, Channel)],
+    fallbacks: &'a [&'a (String, Channel)],
 }
 
 impl FeedSource<'_> {
     /// Waits for `answer`, probing the node's liveness once `patience` has elapsed.
-    async fn answer<T>(
+    async fn await_response<T>(
         self,
-        patience: Duration,
+        probe_delay: Duration,
         answer: impl Future<Output = Result<T, ClientError>>,
     ) -> Result<T, NoResponse> {
         tokio::select! {
             biased;
-            answer = answer => answer.map_err(|error| NoResponse::Broken(Some(error))),
-            other = until_silent(self.node, self.rivals, patience) => Err(NoResponse::Silent(other + 1)),
-            () = sleep(ANSWER_WITHIN) => Err(NoResponse::Broken(None)),
+            answer = answer => answer.map_err(|error| NoResponse::Failed(Some(error))),
+            other = until_silent(self.node, self.fallbacks, probe_delay) => Err(NoResponse::Unresponsive(other + 1)),
+            () = sleep(SNAPSHOT_TIMEOUT) => Err(NoResponse::Failed(None)),
         }
     }
 }
@@ -165,16 +174,16 @@ impl FeedSource<'_> {
 /// Why no response arrived.
 enum NoResponse {
     /// The request failed, or timed out if `None`.
-    Broken(Option<ClientError>),
+    Failed(Option<ClientError>),
     /// The node is unresponsive, but the node at this offset responds.
-    Silent(usize),
+    Unresponsive(usize),
 }
 
 impl NoResponse {
-    fn left(self, told_anything: bool) -> SwitchReason {
+    fn left(self, received_any: bool) -> SwitchReason {
         match self {
-            Self::Broken(error) => SwitchReason::Broken { told_anything, error },
-            Self::Silent(steps) => SwitchReason::Silent { told_anything, steps },
+            Self::Failed(error) => SwitchReason::Failed { received_any, error },
+            Self::Unresponsive(offset) => SwitchReason::Unresponsive { received_any, offset },
         }
     }
 }
@@ -187,13 +196,13 @@ enum SwitchReason {
     /// for a fresh snapshot.
     QuorumAt(usize),
     /// No node has a quorum, and this island is serving.
-    Alone((String, Channel)),
+    Island((String, Channel)),
     /// The set of nodes has changed.
     NodesChanged,
     /// This node is unresponsive, but the node at offset `steps` responds.
-    Silent { told_anything: bool, steps: usize },
-    Broken {
-        told_anything: bool,
+    Unresponsive { received_any: bool, offset: usize },
+    Failed {
+        received_any: bool,
         /// `None` on a timeout.
         error: Option<ClientError>,
     },
@@ -203,30 +212,30 @@ async fn follow_node(
     mut source: FeedSource<'_>,
     further: &mut usize,
     took: &mut Duration,
-    begun: Instant,
+    started: Instant,
     wanted: &mut watch::Receiver<api::FollowRequest>,
-    told: &mpsc::Sender<Message>,
+    sender: &mpsc::Sender<Message>,
     nodes: &Nodes,
 ) -> SwitchReason {
     let first = wanted.borrow_and_update().clone();
     // When the pending request was sent, if there is one.
     let mut asked_at = Some(Instant::now());
     let opened = Boards::open(source.node.1.clone(), first);
-    let mut boards = match source.answer(LATENESS_GRACE.max(2 * *took), opened).await {
+    let mut boards = match source.await_response(LATENESS_GRACE.max(2 * *took), opened).await {
         Ok(boards) => boards,
         Err(gone) => return gone.left(false),
     };
     // When the last snapshot arrived.
-    let mut heard: Option<Instant> = None;
+    let mut last_seen: Option<Instant> = None;
     let mut old_since: Option<Instant> = None;
     loop {
         let usual = LATENESS_GRACE.max(2 * *took);
-        let patience = match asked_at {
+        let probe_delay = match asked_at {
             Some(at) => usual.saturating_sub(at.elapsed()),
             None if *took < PROBE_DELAY => PROBE_DELAY,
             None => SNAPSHOT_INTERVAL + usual,
         };
-        let answer = tokio::select! {
+        let response = tokio::select! {
             biased;
             changed = wanted.changed() => {
                 if changed.is_err() {
@@ -236,35 +245,35 @@ async fn follow_node(
                 asked_at = asked_at.or(Some(Instant::now()));
                 continue;
             }
-            answer = source.answer(patience, boards.next()) => answer,
+            response = source.await_response(probe_delay, boards.next()) => response,
         };
-        let answer = match answer {
-            Ok(answer) => answer,
-            Err(gone) => return gone.left(heard.is_some()),
+        let response = match response {
+            Ok(response) => response,
+            Err(gone) => return gone.left(last_seen.is_some()),
         };
         // This process was suspended or its terminal blocked, so more stale snapshots may be
         // buffered.
-        if heard.is_some_and(|at| at.elapsed() > ANSWER_WITHIN) {
+        if last_seen.is_some_and(|at| at.elapsed() > SNAPSHOT_TIMEOUT) {
             return SwitchReason::QuorumAt(0);
         }
-        heard = Some(Instant::now());
+        last_seen = Some(Instant::now());
         // The link has proved to work, so a later lack of response is the node's fault.
-        source.rivals = source.others;
+        source.fallbacks = source.others;
         if let Some(at) = asked_at.take() {
             // Decay the estimate gradually: this snapshot may have been sent before the request
             // arrived.
             *took = at.elapsed().max(*took / 2);
         }
-        old_since = if is_current(&answer) { None } else { old_since.or(Some(Instant::now())) };
-        let has_learned = nodes.learn(&answer);
-        let (answer, at) = (Box::new(answer), begun.elapsed());
-        if told.send(Message::Told { answer, at }).await.is_err() {
+        old_since = if is_current(&response) { None } else { old_since.or(Some(Instant::now())) };
+        let has_learned = nodes.discover(&response);
+        let (response, at) = (Box::new(response), started.elapsed());
+        if sender.send(Message::Snapshot { response, at }).await.is_err() {
             return SwitchReason::Closed;
         }
         if has_learned {
             return SwitchReason::NodesChanged;
         }
-        if old_since.is_some_and(|since| since.elapsed() >= PATIENCE) {
+        if old_since.is_some_and(|since| since.elapsed() >= NO_QUORUM_TIMEOUT) {
             // Other nodes at the same site may be partitioned too, so probe a different node each
             // time.
             if !source.others.is_empty() {
@@ -276,7 +285,7 @@ async fn follow_node(
             }
             let are_all_asked = *further >= source.others.len();
             if are_all_asked && let Some(island) = nodes.find_island().await {
-                return SwitchReason::Alone(island);
+                return SwitchReason::Island(island);
             }
             old_since = Some(Instant::now());
         }
@@ -286,7 +295,7 @@ async fn follow_node(
 /// Waits until any member has a quorum again.
 async fn wait_for_quorum(nodes: &Nodes) {
     loop {
-        sleep(PATIENCE).await;
+        sleep(NO_QUORUM_TIMEOUT).await;
         for (_, channel) in nodes.all() {
             if has_leader_contact(&channel).await {
                 return;
@@ -310,36 +319,36 @@ mod tests {
     use std::path::PathBuf;
     use std::thread;
 
-    use client::ssh_login::Visit;
+    use client::ssh_login::SshSession;
     use client::{Client, Identity};
     use proto::stored::v1 as stored;
     use tokio::runtime::Runtime;
 
     use super::*;
     use crate::options::Options;
-    use crate::testing::{ADMIN, Fault, Node};
+    use crate::testing::{ADMIN, Fault, TestNode};
 
     #[test]
     fn partitioned_site_shows_island_until_quorum_returns() {
-        let node = Node::start();
+        let node = TestNode::start();
         let path = node.identity(ADMIN, &[node.address]);
         let identity = Identity::load(&path).expect("the file was just written");
         let island = stored::Island { epoch: 7, site: "kyiv".into(), ..Default::default() };
         let state = api::island_status::State::Serves.into();
         let status = api::IslandStatus { island: Some(island), state, ..Default::default() };
         {
-            let mut inside = node.inside();
+            let mut inside = node.state();
             inside.freshness.leader = None;
-            let told = api::GetIslandResponse { island: Some(status), ..Default::default() };
-            inside.boards.island = Some(told);
+            let sender = api::GetIslandResponse { island: Some(status), ..Default::default() };
+            inside.canned.island = Some(sender);
         }
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
             let nodes = Nodes::new(client, identity, &Options::of(path));
             let mut island = nodes.island();
-            let (told, mut messages) = mpsc::channel(64);
+            let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
-            tokio::spawn(follow(nodes, Instant::now(), wanted, told));
+            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
             tokio::spawn(async move { while messages.recv().await.is_some() {} });
             let within = Duration::from_secs(20);
             let epoch = {
@@ -348,7 +357,7 @@ mod tests {
                 shown.as_ref().map(|island| island.epoch)
             };
             assert_eq!(epoch, Some(7));
-            node.inside().freshness.leader = Some(1);
+            node.state().freshness.leader = Some(1);
             let left = timeout(within, island.wait_for(Option::is_none)).await;
             assert!(left.expect("no timeout").is_ok(), "the cluster is shown again");
         });
@@ -356,25 +365,25 @@ mod tests {
 
     #[test]
     fn feed_leaves_unresponsive_node_and_shows_notice() {
-        let first = Node::start();
-        let second = first.another();
+        let first = TestNode::start();
+        let second = first.start_peer();
         let path = first.identity(ADMIN, &[first.address, second.address]);
         let identity = Identity::load(&path).expect("the file was just written");
         // The nodes have their own runtimes, which must not be dropped inside this one.
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
-            let (told, mut messages) = mpsc::channel(64);
+            let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
             let nodes = Nodes::new(client, identity, &Options::of(path));
-            tokio::spawn(follow(nodes, Instant::now(), wanted, told));
+            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
             let mut notes = Vec::new();
-            let mut told_by = async || {
+            let mut snapshot_from = async || {
                 loop {
                     let message = timeout(Duration::from_secs(20), messages.recv()).await;
                     match message.expect("no timeout").expect("the operation continues") {
-                        Message::Noted(note) => notes.push(note),
-                        Message::Told { answer, .. } => {
-                            return answer
+                        Message::Notice(note) => notes.push(note),
+                        Message::Snapshot { response, .. } => {
+                            return response
                                 .freshness
                                 .expect("the response has freshness, as a node's does")
                                 .node;
@@ -383,27 +392,27 @@ mod tests {
                     }
                 }
             };
-            let followed = told_by().await;
+            let followed = snapshot_from().await;
             let nodes = if followed == 1 { [&first, &second] } else { [&second, &first] };
             // Machine load can only add time, so take the shortest measurement for each node.
             let mut shortest = [Duration::MAX; 2];
             let are_left_in_time =
                 |shortest: &[Duration]| shortest.iter().all(|time| *time < Duration::from_secs(1));
             for at in [0, 1].into_iter().cycle().take(10) {
-                let (silent, other) = (nodes[at], nodes[1 - at]);
-                other.inside().fault = Fault::None;
-                silent.inside().fault = Fault::Hangs;
-                let (begun, number) = (Instant::now(), silent.inside().freshness.node);
-                while told_by().await == number {}
-                shortest[at] = shortest[at].min(begun.elapsed());
+                let (unresponsive, other) = (nodes[at], nodes[1 - at]);
+                other.state().fault = Fault::None;
+                unresponsive.state().fault = Fault::Hangs;
+                let (started, number) = (Instant::now(), unresponsive.state().freshness.node);
+                while snapshot_from().await == number {}
+                shortest[at] = shortest[at].min(started.elapsed());
                 if are_left_in_time(&shortest) {
                     break;
                 }
             }
             assert!(are_left_in_time(&shortest), "{shortest:?}");
-            for (silent, other) in [(&first, &second), (&second, &first)] {
-                let (silent, other) = (silent.address, other.address);
-                let note = format!("{silent} did not respond; tried {other}");
+            for (unresponsive, other) in [(&first, &second), (&second, &first)] {
+                let (unresponsive, other) = (unresponsive.address, other.address);
+                let note = format!("{unresponsive} did not respond; tried {other}");
                 assert!(notes.contains(&note), "{notes:?}");
             }
         });
@@ -411,44 +420,44 @@ mod tests {
 
     #[test]
     fn feed_fails_over_to_discovered_node() {
-        let first = Node::start();
-        let second = first.another();
-        let named = |site: &str, node: &Node| api::NodeStatus {
+        let first = TestNode::start();
+        let second = first.start_peer();
+        let named = |site: &str, node: &TestNode| api::NodeStatus {
             site: site.into(),
             address: node.address.to_string(),
             ..api::NodeStatus::default()
         };
         let nodes = vec![named("kyiv", &first), named("lviv", &second)];
         let cluster = api::ClusterStatus { nodes, ..api::ClusterStatus::default() };
-        first.inside().boards.cluster = Some(cluster);
+        first.state().canned.cluster = Some(cluster);
         let path = first.identity(ADMIN, &[first.address]);
         let identity = Identity::load(&path).expect("the file was just written");
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
-            let (told, mut messages) = mpsc::channel(64);
+            let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
             let nodes = Nodes::new(client, identity, &Options::of(path));
-            tokio::spawn(follow(nodes, Instant::now(), wanted, told));
-            let mut told_by = async |node: u64| {
+            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
+            let mut snapshot_from = async |node: u64| {
                 let mut teller = None;
                 while teller != Some(node) {
                     let message = timeout(Duration::from_secs(20), messages.recv()).await;
                     let message = message.expect("no timeout").expect("the operation continues");
-                    if let Message::Told { answer, .. } = message {
-                        teller = answer.freshness.as_ref().map(|freshness| freshness.node);
+                    if let Message::Snapshot { response, .. } = message {
+                        teller = response.freshness.as_ref().map(|freshness| freshness.node);
                     }
                 }
             };
-            told_by(1).await;
-            first.inside().fault = Fault::Hangs;
-            told_by(2).await;
+            snapshot_from(1).await;
+            first.state().fault = Fault::Hangs;
+            snapshot_from(2).await;
         });
     }
 
     #[test]
     fn ssh_user_is_advised_to_log_in_elsewhere() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let socket = folder.path().join("ssh");
+        let dir = tempfile::tempdir().expect("a folder");
+        let socket = dir.path().join("ssh");
         let listener = UnixListener::bind(&socket).expect("a socket");
         // The node accepts one login and then goes away.
         let node = thread::spawn(move || {
@@ -461,21 +470,21 @@ mod tests {
                 .expect("the peer reads the data");
         });
         let visit =
-            Visit::begin(&socket, "ticket", "connection", "ssh").expect("access is granted");
+            SshSession::begin(&socket, "ticket", "connection", "ssh").expect("access is granted");
         node.join().expect("no error occurred");
         let options = Options { visit: Some(visit.clone()), ..Options::of(PathBuf::new()) };
         let identity = Identity::of_visit(visit);
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("a way");
-            let (told, mut messages) = mpsc::channel(64);
+            let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
             let nodes = Nodes::new(client, identity, &options);
-            tokio::spawn(follow(nodes, Instant::now(), wanted, told));
+            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
             let message = timeout(Duration::from_secs(20), messages.recv()).await;
-            let Ok(Some(Message::Silent { why, bars: false })) = message else {
+            let Ok(Some(Message::FeedDown { reason, access_denied: false })) = message else {
                 panic!("the node is gone")
             };
-            assert!(why.starts_with("log in on another machine ("), "{why}");
+            assert!(reason.starts_with("log in on another machine ("), "{reason}");
         });
     }
 }

@@ -3,8 +3,8 @@
 use client::labels::drilled_now;
 use language::{Advice, tr};
 
-use super::keys::carry_out;
-use super::model::{Entry, Model};
+use super::key_handling::execute_line;
+use super::model::{InputLine, Model};
 use super::navigation::reject_without_row;
 use super::text_input::TextInput;
 use super::update::Effect;
@@ -12,7 +12,7 @@ use super::view;
 use super::views::View;
 
 fn advice(model: &Model, alarm: &str) -> Option<Advice> {
-    let drill = model.board()?.drill.as_ref();
+    let drill = model.dashboard()?.drill.as_ref();
     Advice::during(drill.and_then(|drill| drilled_now(drill, model.now_ms())), alarm)
 }
 
@@ -28,7 +28,7 @@ pub(crate) fn meaning(model: &Model, alarm: &str) -> &'static str {
 pub(crate) fn of(model: &Model, alarm: &str) -> Option<String> {
     let Advice { line, otherwise, .. } = advice(model, alarm)?;
     let (_, object) = alarm.split_once(':')?;
-    let mut queues = model.board()?.queues.iter();
+    let mut queues = model.dashboard()?.queues.iter();
     let has_breaks = queues.any(|queue| queue.id == object && queue.agents.not_ready > 0);
     Some(otherwise.filter(|_| !has_breaks).unwrap_or(line))
 }
@@ -44,7 +44,9 @@ pub(super) fn prepare(model: &mut Model, effects: &mut Vec<Effect>) {
         return model.refuse(tr!("console-alarm-kind-unknown"));
     };
     match line.strip_suffix('_') {
-        Some(begun) => model.entry = Some(Entry::Line(TextInput::new(begun), None)),
-        None => _ = carry_out(model, &line, effects),
+        Some(partial_line) => {
+            model.input = Some(InputLine::Command(TextInput::new(partial_line), None))
+        }
+        None => _ = execute_line(model, &line, effects),
     }
 }

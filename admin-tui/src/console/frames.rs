@@ -13,7 +13,7 @@ fn frame_interval(view: &View) -> Duration {
     match view {
         // Applies only when no snapshot arrives; see `snapshot_redraw_delay`.
         View::Wallboard => Duration::from_millis(3_500),
-        View::Wall => Duration::from_millis(1_250),
+        View::WallDisplay => Duration::from_millis(1_250),
         View::Agents => Duration::from_secs(1),
         _ => Duration::from_millis(250),
     }
@@ -23,7 +23,7 @@ fn frame_interval(view: &View) -> Duration {
 pub(super) fn snapshot_age_max(view: &View) -> Duration {
     match view {
         View::Wallboard => Duration::from_secs(3),
-        View::Wall => Duration::from_secs(1),
+        View::WallDisplay => Duration::from_secs(1),
         _ => Duration::ZERO,
     }
 }
@@ -36,7 +36,7 @@ pub(super) fn snapshot_age_max(view: &View) -> Duration {
 fn snapshot_redraw_delay(view: &View) -> Option<Duration> {
     match view {
         View::Wallboard => Some(Duration::from_millis(2_750)),
-        View::Wall => Some(Duration::from_millis(900)),
+        View::WallDisplay => Some(Duration::from_millis(900)),
         _ => None,
     }
 }
@@ -46,7 +46,7 @@ fn snapshot_redraw_delay(view: &View) -> Option<Duration> {
 #[derive(Default)]
 pub(super) struct FrameScheduler {
     /// When the last frame was drawn.
-    last: Duration,
+    last_drawn: Duration,
     next: NextFrame,
 }
 
@@ -65,14 +65,14 @@ impl FrameScheduler {
     pub(super) fn next_at(&self, view: &View) -> Option<Duration> {
         match self.next {
             NextFrame::AfterChange => None,
-            NextFrame::Throttled => Some(self.last + frame_interval(view)),
-            NextFrame::Immediate => Some(self.last),
+            NextFrame::Throttled => Some(self.last_drawn + frame_interval(view)),
+            NextFrame::Immediate => Some(self.last_drawn),
         }
     }
 
     /// Records that a frame was drawn.
-    pub(super) fn drawn(&mut self, now: Duration) {
-        (self.last, self.next) = (now, NextFrame::AfterChange);
+    pub(super) fn record_draw(&mut self, now: Duration) {
+        (self.last_drawn, self.next) = (now, NextFrame::AfterChange);
     }
 
     /// Applies a message to the model and schedules the next frame.
@@ -94,24 +94,26 @@ impl FrameScheduler {
         match message {
             // Operator input and the responses to it.
             Message::Key(_)
-            | Message::Pointed(_)
+            | Message::Mouse(_)
             | Message::Pasted(_)
             | Message::Resized(..)
-            | Message::Asked(_)
-            | Message::Ended { .. }
-            | Message::Read { .. }
+            | Message::Prompt(_)
+            | Message::TaskFinished { .. }
+            | Message::PageText { .. }
             | Message::Found { .. }
-            | Message::Course { .. }
+            | Message::Failover { .. }
             | Message::Drills { .. }
-            | Message::Past { .. }
+            | Message::History { .. }
             | Message::Agents(_)
             | Message::Elevated(_)
-            | Message::Story(_)
-            | Message::Noted(_) => true,
+            | Message::Narration(_)
+            | Message::Notice(_) => true,
             Message::Tick => false,
-            Message::Told { .. } if model.board().is_some() => snapshot_redraw_delay(model.view())
-                .is_some_and(|after| now.saturating_sub(self.last) >= after),
-            _ => model.board().is_none(),
+            Message::Snapshot { .. } if model.dashboard().is_some() => {
+                snapshot_redraw_delay(model.view())
+                    .is_some_and(|after| now.saturating_sub(self.last_drawn) >= after)
+            }
+            _ => model.dashboard().is_none(),
         }
     }
 }
@@ -122,27 +124,27 @@ struct UrgentState {
     /// Alarms, and whether each is critical.
     alarms: Vec<(String, bool)>,
     /// Each site's state, and whether it is unreachable.
-    cities: Vec<(&'static str, bool)>,
+    sites: Vec<(&'static str, bool)>,
     /// Flags for the leader, staleness, connectivity, and the data that loads after the first
     /// snapshot.
-    rest: [bool; 6],
+    flags: [bool; 6],
 }
 
 impl UrgentState {
     fn of(model: &Model) -> Self {
-        let board = model.board();
-        let alarms = board.into_iter().flat_map(|board| &board.alarms);
-        let cities = board.into_iter().flat_map(|board| &board.sites);
+        let dashboard = model.dashboard();
+        let alarms = dashboard.into_iter().flat_map(|dashboard| &dashboard.alarms);
+        let sites = dashboard.into_iter().flat_map(|dashboard| &dashboard.sites);
         Self {
             alarms: alarms.map(|alarm| (alarm.id.clone(), alarm.critical)).collect(),
-            cities: cities.map(|city| (city.state, city.silent)).collect(),
-            rest: [
-                board.is_some_and(|board| board.freshness.leader.is_some()),
-                board.is_some_and(|board| board.is_old(model.now)),
-                model.silence.is_none(),
-                board.is_some_and(|board| model.has_rows(board)),
-                model.reasons.told().is_some(),
-                model.recent_events.is_read(),
+            sites: sites.map(|site| (site.state, site.silent)).collect(),
+            flags: [
+                dashboard.is_some_and(|dashboard| dashboard.freshness.leader.is_some()),
+                dashboard.is_some_and(|dashboard| dashboard.is_stale(model.now)),
+                model.outage.is_none(),
+                dashboard.is_some_and(|dashboard| model.has_rows(dashboard)),
+                model.wait_reasons.reason().is_some(),
+                model.recent_events.is_loaded(),
             ],
         }
     }

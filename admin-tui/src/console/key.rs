@@ -31,7 +31,7 @@ impl KeyPress {
         }
         let ctrl = event.modifiers.contains(KeyModifiers::CONTROL);
         let key = match event.code {
-            KeyCode::Char(c) if ctrl => Self::Ctrl(latin(c).to_ascii_lowercase()),
+            KeyCode::Char(c) if ctrl => Self::Ctrl(to_latin(c).to_ascii_lowercase()),
             KeyCode::Char(c) => Self::Char(c),
             KeyCode::Enter => Self::Enter,
             KeyCode::Esc => Self::Esc,
@@ -66,7 +66,7 @@ impl KeyPress {
             Self::Char(',') => Self::Char('?'),
             Self::Char('Б') => Self::Char('<'),
             Self::Char('Ю') => Self::Char('>'),
-            Self::Char(c) => Self::Char(latin(c)),
+            Self::Char(c) => Self::Char(to_latin(c)),
             other => other,
         }
     }
@@ -88,7 +88,7 @@ impl KeyPress {
 /// Terminals send an arrow as Esc, `[` and a letter. If that directly follows a real Esc, crossterm
 /// merges the two Esc bytes and reports the rest as text.
 #[derive(Default)]
-pub(crate) struct Keyboard {
+pub(crate) struct KeyDecoder {
     /// The characters received since Esc. `None` outside a possible sequence.
     code: Option<String>,
 }
@@ -96,16 +96,16 @@ pub(crate) struct Keyboard {
 /// The maximum length of an escape sequence, such as a mouse report.
 const ESCAPE_SEQUENCE_MAX: usize = 24;
 
-impl Keyboard {
+impl KeyDecoder {
     /// Like [`KeyPress::of`], but also returns `None` in the middle of a sequence.
-    pub(crate) fn pressed(&mut self, event: &KeyEvent) -> Option<(KeyPress, Option<KeyPress>)> {
+    pub(crate) fn decode(&mut self, event: &KeyEvent) -> Option<(KeyPress, Option<KeyPress>)> {
         let (key, second) = KeyPress::of(event)?;
         match (self.code.take(), key) {
             (Some(code), KeyPress::Char(c)) if c == '[' || !code.is_empty() => {
                 let code = format!("{code}{c}");
                 // Parameter and intermediate bytes continue the sequence.
-                let goes_on = code == "[" || (' '..='?').contains(&c);
-                if goes_on && code.len() < ESCAPE_SEQUENCE_MAX {
+                let continues = code == "[" || (' '..='?').contains(&c);
+                if continues && code.len() < ESCAPE_SEQUENCE_MAX {
                     self.code = Some(code);
                     return None;
                 }
@@ -141,7 +141,7 @@ const LATIN: &str = "qwertyuiop[]asdfghjkl;'zxcvbnm,.";
 const CYRILLIC: [&str; 2] =
     ["йцукенгшщзхїфівапролджєячсмитьбю", "йцукенгшщзхъфывапролджэячсмитьбю"];
 
-fn latin(c: char) -> char {
+fn to_latin(c: char) -> char {
     let small = c.to_lowercase().next().unwrap_or(c);
     let is_large = small != c;
     let at = CYRILLIC.iter().find_map(|row| row.chars().position(|other| other == small));
@@ -179,12 +179,12 @@ mod tests {
     fn arrow_arriving_with_escape_is_not_text() {
         use KeyPress::{Char, Esc, PageUp, Up};
         let pressed = |text: &str| {
-            let mut keyboard = Keyboard::default();
+            let mut keyboard = KeyDecoder::default();
             let codes = text.chars().map(|c| match c {
                 '\u{1b}' => KeyCode::Esc,
                 c => KeyCode::Char(c),
             });
-            let keys = codes.filter_map(|code| keyboard.pressed(&code.into()));
+            let keys = codes.filter_map(|code| keyboard.decode(&code.into()));
             keys.map(|(key, _)| key).collect::<Vec<_>>()
         };
         assert_eq!(pressed("\u{1b}[A"), [Esc, Up]);

@@ -14,30 +14,30 @@ pub(crate) struct Column {
     /// The minimum width, in cells.
     pub width: u16,
     /// The maximum width. If above the minimum, the column takes a share of the spare width.
-    pub most: u16,
+    pub max_width: u16,
     /// Whether the column is right-aligned.
-    pub right: bool,
+    pub right_aligned: bool,
     /// The drop order on a narrow terminal: the highest rank goes first, and 0 is never dropped.
-    pub rank: u8,
+    pub drop_rank: u8,
 }
 
-pub(crate) const fn text(name: &'static str, width: u16, rank: u8) -> Column {
-    Column { name, width, most: width, right: false, rank }
+pub(crate) const fn text(name: &'static str, width: u16, drop_rank: u8) -> Column {
+    Column { name, width, max_width: width, right_aligned: false, drop_rank }
 }
 
 /// Creates a text column that expands into spare width.
-pub(crate) const fn wide(name: &'static str, width: u16, rank: u8) -> Column {
-    Column { name, width, most: u16::MAX, right: false, rank }
+pub(crate) const fn wide(name: &'static str, width: u16, drop_rank: u8) -> Column {
+    Column { name, width, max_width: u16::MAX, right_aligned: false, drop_rank }
 }
 
-pub(crate) const fn number(name: &'static str, width: u16, rank: u8) -> Column {
-    Column { name, width, most: width, right: true, rank }
+pub(crate) const fn number(name: &'static str, width: u16, drop_rank: u8) -> Column {
+    Column { name, width, max_width: width, right_aligned: true, drop_rank }
 }
 
 impl Column {
     /// Caps the column's width, since wide gaps make rows hard to follow.
-    pub(crate) const fn up_to(self, most: u16) -> Self {
-        Self { most, ..self }
+    pub(crate) const fn with_max_width(self, max_width: u16) -> Self {
+        Self { max_width, ..self }
     }
 }
 
@@ -69,11 +69,11 @@ pub(crate) struct Listing<'a> {
     /// Builds the cells of the row at an index into `ids`.
     pub row: Box<dyn Fn(usize) -> Vec<Cell<'a>> + 'a>,
     /// The text shown for an empty list.
-    pub nothing: &'static str,
+    pub empty_text: &'static str,
     /// The sort column, and whether the order is descending.
     pub order: (usize, bool),
     /// The sortable columns.
-    pub orders: &'static [usize],
+    pub sortable_columns: &'static [usize],
 }
 
 impl Listing<'_> {
@@ -83,23 +83,23 @@ impl Listing<'_> {
     }
 
     /// Creates a placeholder for a list that is still loading.
-    pub(crate) fn empty(place: &Place) -> Self {
+    pub(crate) fn empty(place: &ListState) -> Self {
         Self {
             columns: &[],
             ids: Vec::new(),
             skipped: place.at,
             total: 0,
             row: Box::new(|_| Vec::new()),
-            nothing: "loading …",
+            empty_text: "loading …",
             order: (0, false),
-            orders: &[],
+            sortable_columns: &[],
         }
     }
 }
 
 /// The cursor, marks, filter and sort order of a list, kept per view.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct ListState {
     /// The id of the selected row. The selection follows its object; if that disappears, keys act
     /// on nothing until the cursor moves.
     pub selected: Option<String>,
@@ -112,13 +112,13 @@ pub(crate) struct Place {
     /// The most recently marked row, where a range starts.
     pub last_marked: Option<String>,
     /// Whether to mark all rows once they have loaded.
-    pub marks_all: bool,
+    pub mark_all_pending: bool,
     /// Whether the command for the marked rows has completed.
     pub is_done: bool,
     /// Text that rows must contain.
     pub filter: String,
     /// The sort column, or 0 for the default order.
-    pub order: usize,
+    pub sort_column: usize,
     /// Whether the order is reversed.
     pub descending: bool,
     /// Whether the view has just been opened. If the selected row is gone, the cursor then selects
@@ -129,9 +129,9 @@ pub(crate) struct Place {
 /// The maximum number of marked rows, which all go into one command.
 pub(crate) const MARKED_MAX: usize = 200;
 
-impl Place {
+impl ListState {
     /// Tracks the selected row to its new position. Initially selects the first row.
-    pub(crate) fn follow(&mut self, listing: &Listing<'_>, height: usize) {
+    pub(crate) fn track_selection(&mut self, listing: &Listing<'_>, height: usize) {
         let found =
             self.selected.as_ref().and_then(|id| listing.ids.iter().position(|other| other == id));
         match found {
@@ -174,7 +174,7 @@ impl Place {
 const LEFT_MARGIN: u16 = 2;
 
 /// Returns the number of columns that fit in `width`.
-pub(crate) fn columns_in(width: u16, columns: &'static [Column]) -> usize {
+pub(crate) fn fitting_columns(width: u16, columns: &'static [Column]) -> usize {
     layout(columns, width.saturating_sub(LEFT_MARGIN), 0).len()
 }
 
@@ -199,17 +199,18 @@ fn layout(columns: &'static [Column], width: u16, sorted: usize) -> Vec<(usize, 
     };
     let is_sorted = |at: usize| at == sorted && sorted > 0;
     while needed(&kept) > width {
-        let goes = kept.iter().copied().filter(|at| columns[*at].rank > 0 && !is_sorted(*at));
-        let Some(goes) = goes.max_by_key(|at| columns[*at].rank) else { break };
+        let goes = kept.iter().copied().filter(|at| columns[*at].drop_rank > 0 && !is_sorted(*at));
+        let Some(goes) = goes.max_by_key(|at| columns[*at].drop_rank) else { break };
         kept.retain(|at| *at != goes);
     }
-    let growing = kept.iter().filter(|at| columns[**at].most > columns[**at].width).count() as u16;
+    let growing =
+        kept.iter().filter(|at| columns[**at].max_width > columns[**at].width).count() as u16;
     let spare = width.saturating_sub(needed(&kept));
     let more = spare.checked_div(growing).unwrap_or(0);
     let mut x = 0;
     let mut placed = Vec::new();
     for at in kept {
-        let wide = columns[at].width.saturating_add(more).min(columns[at].most);
+        let wide = columns[at].width.saturating_add(more).min(columns[at].max_width);
         placed.push((at, x, wide));
         x += wide + GAP;
     }
@@ -217,25 +218,31 @@ fn layout(columns: &'static [Column], width: u16, sorted: usize) -> Vec<(usize, 
 }
 
 /// Draws the headings and the visible rows.
-pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &Place) {
-    let symbols = canvas.look.symbols();
+pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &ListState) {
+    let symbols = canvas.appearance.symbols();
     let width = canvas.area.width.saturating_sub(LEFT_MARGIN);
     let columns = layout(listing.columns, width, listing.order.0);
     for (at, x, width) in &columns {
         let column = &listing.columns[*at];
         let (order, descending) = listing.order;
-        let sorted = if descending { symbols.falls } else { symbols.rises };
+        let sorted = if descending { symbols.falling } else { symbols.rising };
         let sorted = if order == *at && order > 0 { sorted } else { "" };
         let name = format!("{}{sorted}", language::fixed(column.name));
         // The sort indicator may extend into the gap between columns.
         let sign = u16::from(!sorted.is_empty());
-        match column.right {
+        match column.right_aligned {
             true => canvas.text_right(LEFT_MARGIN + x - sign, 0, width + sign, &name, Tone::Title),
             false => _ = canvas.text(LEFT_MARGIN + x, 0, width + sign, &name, Tone::Title),
         }
     }
     if listing.total == 0 {
-        canvas.text(LEFT_MARGIN, 1, canvas.area.width, language::fixed(listing.nothing), Tone::Dim);
+        canvas.text(
+            LEFT_MARGIN,
+            1,
+            canvas.area.width,
+            language::fixed(listing.empty_text),
+            Tone::Dim,
+        );
     }
     let height = usize::from(canvas.area.height.saturating_sub(1));
     for line in 0..height {
@@ -245,13 +252,13 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &Place
             break;
         }
         let Some(id) = at.checked_sub(listing.skipped).and_then(|at| listing.ids.get(at)) else {
-            canvas.text(LEFT_MARGIN, y, 1, symbols.cut, Tone::Dim);
+            canvas.text(LEFT_MARGIN, y, 1, symbols.ellipsis, Tone::Dim);
             continue;
         };
         let cells = (listing.row)(at - listing.skipped);
         for (column, x, width) in &columns {
             let Some(cell) = cells.get(*column) else { continue };
-            match listing.columns[*column].right {
+            match listing.columns[*column].right_aligned {
                 true => canvas.text_right(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
                 false => _ = canvas.text(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
             }
@@ -278,21 +285,21 @@ mod tests {
             skipped,
             total,
             row: Box::new(|_| Vec::new()),
-            nothing: "nothing",
+            empty_text: "nothing",
             order: (0, false),
-            orders: &[],
+            sortable_columns: &[],
         }
     }
 
     #[test]
     fn narrow_list_drops_columns_by_rank() {
-        const LESS_TELLING_FIRST: &[Column] = &[text("ID", 4, 1), wide("NAME", 6, 0)];
+        const DROPPABLE_FIRST: &[Column] = &[text("ID", 4, 1), wide("NAME", 6, 0)];
         assert_eq!(layout(COLUMNS, 20, 0), [(0, 0, 4), (1, 6, 9), (2, 17, 3)]);
         assert_eq!(layout(COLUMNS, 12, 0), [(0, 0, 4), (2, 6, 3)]);
         assert_eq!(layout(COLUMNS, 12, 1), [(0, 0, 4), (1, 6, 6)], "the list is sorted by name");
         assert_eq!(layout(COLUMNS, 5, 0), [(0, 0, 4)]);
         assert_eq!(layout(COLUMNS, 0, 0), [(0, 0, 4)]);
-        assert_eq!(layout(LESS_TELLING_FIRST, 8, 0), [(1, 0, 8)], "the list is not sorted by ID");
+        assert_eq!(layout(DROPPABLE_FIRST, 8, 0), [(1, 0, 8)], "the list is not sorted by ID");
     }
 
     #[test]
@@ -305,28 +312,28 @@ mod tests {
 
     #[test]
     fn column_grows_up_to_its_maximum() {
-        const LIMITED: &[Column] = &[wide("NAME", 6, 0).up_to(9), number("N", 3, 0)];
+        const LIMITED: &[Column] = &[wide("NAME", 6, 0).with_max_width(9), number("N", 3, 0)];
         assert_eq!(layout(LIMITED, 13, 0), [(0, 0, 8), (1, 10, 3)]);
         assert_eq!(layout(LIMITED, 200, 0), [(0, 0, 9), (1, 11, 3)]);
     }
 
     #[test]
     fn cursor_follows_its_object() {
-        let mut place = Place::default();
-        place.follow(&listing(&["a", "b", "c"], 0, 3), 2);
+        let mut place = ListState::default();
+        place.track_selection(&listing(&["a", "b", "c"], 0, 3), 2);
         assert_eq!(place.selected.as_deref(), Some("a"));
         place.move_by(1, &listing(&["a", "b", "c"], 0, 3), 2);
         // After sorting, b is last.
-        place.follow(&listing(&["c", "a", "b"], 0, 3), 2);
+        place.track_selection(&listing(&["c", "a", "b"], 0, 3), 2);
         assert_eq!((place.selected.as_deref(), place.at, place.top), (Some("b"), 2, 1));
     }
 
     #[test]
     fn keys_act_on_nothing_after_object_disappears() {
-        let mut place = Place::default();
-        place.follow(&listing(&["a", "b", "c"], 0, 3), 2);
+        let mut place = ListState::default();
+        place.track_selection(&listing(&["a", "b", "c"], 0, 3), 2);
         let without = listing(&["b", "c"], 0, 2);
-        place.follow(&without, 2);
+        place.track_selection(&without, 2);
         assert!(!place.is_selection_loaded(&without), "{place:?}");
         place.move_by(1, &without, 2);
         assert_eq!(place.selected.as_deref(), Some("c"));
@@ -334,11 +341,11 @@ mod tests {
 
     #[test]
     fn unloaded_row_is_selected_once_loaded() {
-        let mut place = Place::default();
-        place.follow(&listing(&["a", "b"], 0, 9), 2);
+        let mut place = ListState::default();
+        place.track_selection(&listing(&["a", "b"], 0, 9), 2);
         place.move_by(5, &listing(&["a", "b"], 0, 9), 2);
         assert_eq!((place.selected.as_deref(), place.at), (None, 5));
-        place.follow(&listing(&["e", "f", "g"], 4, 9), 2);
+        place.track_selection(&listing(&["e", "f", "g"], 4, 9), 2);
         assert_eq!(place.selected.as_deref(), Some("f"));
         place.move_by(isize::MAX, &listing(&["e", "f", "g"], 4, 9), 2);
         assert_eq!(place.at, 8);

@@ -6,10 +6,10 @@
 
 use language::tr;
 
-use super::actions::Step;
-use super::list::{MARKED_MAX, Place};
+use super::actions::CursorMove;
+use super::list::{ListState, MARKED_MAX};
 use super::model::Model;
-use super::navigation::{reject_without_row, walk};
+use super::navigation::{move_cursor, reject_without_row};
 use super::view;
 
 /// Toggles the mark on the selected row and moves to the next row.
@@ -20,7 +20,7 @@ pub(super) fn mark(model: &mut Model) {
         return;
     }
     model.set_list_state(place);
-    walk(model, Step::Rows(1));
+    move_cursor(model, CursorMove::Rows(1));
 }
 
 /// Marks the range from the most recently marked row to the selected row.
@@ -47,16 +47,16 @@ pub(super) fn mark_range(model: &mut Model) {
 /// Marks all rows that match the filter, requesting those that are not loaded yet.
 pub(super) fn mark_all(model: &mut Model) {
     if model.frozen {
-        model.freeze();
+        model.toggle_freeze();
     }
-    let place = Place { marks_all: true, ..model.place() };
+    let place = ListState { mark_all_pending: true, ..model.list_state() };
     model.set_list_state(place);
 }
 
 /// Completes a pending "mark all" once the rows have loaded.
-pub(super) fn catch_up(model: &mut Model) {
-    let mut place = model.place();
-    if !place.marks_all {
+pub(super) fn finish_mark_all(model: &mut Model) {
+    let mut place = model.list_state();
+    if !place.mark_all_pending {
         return;
     }
     let Some((ids, total)) = loaded_row_ids(model, &place) else { return };
@@ -69,32 +69,32 @@ pub(super) fn catch_up(model: &mut Model) {
         place = begin_marking(model);
         _ = add_marks(model, &mut place, ids);
     }
-    place.marks_all = false;
+    place.mark_all_pending = false;
     model.set_list_state(place);
 }
 
 /// Clears all marks.
 pub(super) fn clear(model: &mut Model) {
-    let mut place = model.place();
+    let mut place = model.list_state();
     place.marked.clear();
     model.set_list_state(place);
-    release(model);
+    unfreeze(model);
 }
 
 /// Unfreezes the screen if it was frozen for marking.
-pub(super) fn release(model: &mut Model) {
-    if model.marks {
-        model.freeze();
+pub(super) fn unfreeze(model: &mut Model) {
+    if model.frozen_for_marking {
+        model.toggle_freeze();
     }
 }
 
 /// Freezes the screen and returns the list state, without the marks of a completed command.
-fn begin_marking(model: &mut Model) -> Place {
+fn begin_marking(model: &mut Model) -> ListState {
     if !model.frozen {
-        model.freeze();
-        model.marks = true;
+        model.toggle_freeze();
+        model.frozen_for_marking = true;
     }
-    let mut place = model.place();
+    let mut place = model.list_state();
     if std::mem::take(&mut place.is_done) {
         place.marked.clear();
     }
@@ -102,7 +102,7 @@ fn begin_marking(model: &mut Model) -> Place {
 }
 
 /// Adds marks. Returns `false` if that would exceed the limit.
-fn add_marks(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
+fn add_marks(model: &mut Model, place: &mut ListState, ids: Vec<String>) -> bool {
     let new = ids.iter().filter(|id| !place.marked.contains(*id)).count();
     if place.marked.len() + new > MARKED_MAX {
         model.refuse(tr!("console-mark-limit", count = MARKED_MAX));
@@ -114,7 +114,7 @@ fn add_marks(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
 }
 
 /// Returns the loaded row ids and the total number of rows, or `None` while loading.
-fn loaded_row_ids(model: &Model, place: &Place) -> Option<(Vec<String>, usize)> {
+fn loaded_row_ids(model: &Model, place: &ListState) -> Option<(Vec<String>, usize)> {
     let listing = view::listing(model, model.view(), place).filter(|list| list.is_loaded())?;
     Some((listing.ids, listing.total))
 }
@@ -123,7 +123,7 @@ impl Model {
     /// Returns the marked rows, or else the selected row. Marks of a completed command apply only
     /// while the cursor is on one of them.
     pub(crate) fn marked(&self) -> Vec<String> {
-        let (place, selected) = (self.place(), self.selected());
+        let (place, selected) = (self.list_state(), self.selected());
         let is_elsewhere = selected.as_ref().is_some_and(|id| !place.marked.contains(id));
         match place.marked.is_empty() || place.is_done && is_elsewhere {
             true => selected.into_iter().collect(),
@@ -132,7 +132,7 @@ impl Model {
     }
 }
 
-impl Place {
+impl ListState {
     /// Keeps the marks of a completed command and moves the cursor to one of them, so that the next
     /// command applies to the same rows.
     pub(super) fn keep_marks(&mut self, line: &[String]) {

@@ -26,51 +26,51 @@
 //! drawn less often, to avoid saturating slow links.
 
 mod actions;
+mod backlog;
 mod bindings;
-mod board;
 mod canvas;
-mod changes;
 mod completion;
+mod dashboard;
 mod demonstration;
 mod digits;
+mod drill_observations;
 mod explanation;
 mod failover;
 mod feed;
-mod figures;
-mod finding;
 mod first_step;
+mod frame_diff;
 mod frames;
 mod graph;
-mod hours;
 mod islands;
 mod key;
-mod keys;
+mod key_handling;
+mod kpi;
 mod list;
-mod long;
 mod marks;
 mod model;
+mod mouse;
 mod navigation;
 mod nodes;
 mod operations;
+mod overlong;
+mod partial_command;
 mod past_event;
-mod pointer;
 mod prompt;
+mod queue_problems;
 mod raw_terminal;
-mod reasons;
 mod recent_events;
 mod screen;
+mod search;
+mod service_levels;
 mod session;
 mod subscription;
 mod text_input;
 mod theme;
 mod timeline;
-mod troubles;
-mod typed;
 mod update;
 mod view;
 mod views;
-mod waits;
-mod watching;
+mod wait_reasons;
 mod worker;
 
 use std::borrow::Cow;
@@ -81,15 +81,15 @@ use clap::Args;
 use language::{Language, tr};
 use tokio::sync::mpsc;
 
-pub use demonstration::{DemoFault, Demonstration, Story};
+pub use demonstration::{DemoChannels, DemoFault, Narration};
 pub use explanation::register_explainer;
-pub use prompt::PROGRAMS;
+pub use prompt::SHELL_COMMANDS;
 pub use theme::Theme;
 
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::terminal::is_dumb;
-use theme::Look;
+use theme::Appearance;
 
 /// Arguments of `quorumcall console`.
 #[derive(Clone, Debug, Default, Args)]
@@ -108,19 +108,19 @@ pub struct ConsoleArgs {
     pub welcome: Vec<String>,
     /// Set by the demo.
     #[arg(skip)]
-    pub demonstration: Option<Demonstration>,
+    pub demonstration: Option<DemoChannels>,
 }
 
 impl ConsoleArgs {
     /// Returns the session's look, from the arguments or else the environment.
-    fn look(&self) -> Look {
+    fn appearance(&self) -> Appearance {
         let is_set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
         let by_environment = if is_set("NO_COLOR") { Theme::Mono } else { Theme::Default };
         // The first variable that is set wins, as in the C library.
         let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find(|name| is_set(name));
         let locale = locale.and_then(std::env::var_os);
         let unicode = !self.ascii && is_utf8(locale.as_deref().map(OsStr::to_string_lossy));
-        Look { theme: self.theme.unwrap_or(by_environment), unicode }
+        Appearance { theme: self.theme.unwrap_or(by_environment), unicode }
     }
 }
 
@@ -143,12 +143,12 @@ pub fn run(
     } else if is_dumb() {
         (tr!("console-dumb-terminal-cause"), tr!("console-dumb-terminal-remedy"))
     } else {
-        let look = args.look();
-        if !look.unicode {
+        let appearance = args.appearance();
+        if !appearance.unicode {
             // The other languages need non-ASCII letters.
             Language::English.choose();
         }
-        return session::run(options, look, args.clone(), notes);
+        return session::run(options, appearance, args.clone(), notes);
     };
     Err(Failure::new(ErrorCode::NoTerminal, tr!("console-open-failed"), why, remedy))
 }

@@ -7,38 +7,38 @@ use std::time::Duration;
 use acd::text::Label;
 use proto::api::v1 as api;
 
-use super::board::Board;
+use super::backlog::BacklogTracker;
 use super::completion::Completion;
+use super::dashboard::Dashboard;
 use super::demonstration::DemoState;
-use super::failover::{Course, Loss};
-use super::figures::{KPI_COUNT, figures};
-use super::finding::Finding;
-use super::hours::Hours;
+use super::drill_observations::DrillObservations;
+use super::failover::{FailoverProgress, Loss};
 use super::islands::KnownIslands;
 use super::key::KeyPress;
-use super::list::Place;
+use super::kpi::{KPI_COUNT, kpis};
+use super::list::ListState;
 use super::operations::{Operation, operations};
-use super::reasons::WaitReasons;
+use super::queue_problems::QueueProblems;
 use super::recent_events::RecentEvents;
+use super::search::SearchResults;
+use super::service_levels::ServiceLevelHistory;
 use super::text_input::TextInput;
-use super::theme::Look;
+use super::theme::Appearance;
 use super::timeline::Timeline;
-use super::troubles::QueueProblems;
 use super::views::{BY_STATE, View, WallboardRow};
-use super::waits::Waits;
-use super::watching::DrillObservations;
-use crate::cli::{Act, Islands};
+use super::wait_reasons::WaitReasons;
+use crate::cli::{AuditRow, Islands};
 
 mod tasks;
 
-pub(crate) use tasks::{Answer, Notice, Outcome, Question, Task, Weight};
+pub(crate) use tasks::{CommandPrompt, Notice, Outcome, PromptAnswer, Severity, Task};
 
 /// The size of the command history.
-const LINES_MAX: usize = 100;
+const HISTORY_MAX: usize = 100;
 /// The maximum number of audit entries shown.
 pub(crate) const AUDIT_ENTRIES_MAX: usize = 500;
 /// The refresh interval of an open page or the audit log.
-const READ_AGAIN: Duration = Duration::from_secs(2);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
 /// A page's refresh interval is at least this multiple of its last response time, up to
 /// `REFRESH_INTERVAL_MAX`, so that expensive reports do not keep nodes busy.
 const REFRESH_FACTOR: u32 = 10;
@@ -56,11 +56,11 @@ const TREND_PERCENT_MIN: u64 = 5;
 
 /// A line that the operator is typing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Entry {
+pub(crate) enum InputLine {
     /// A row filter.
     Filter(TextInput),
     /// A command line, and the history position if an earlier command was recalled.
-    Line(TextInput, Option<RecalledCommand>),
+    Command(TextInput, Option<RecalledCommand>),
 }
 
 /// A command recalled from the history.
@@ -78,22 +78,22 @@ pub(crate) struct Page {
     /// The text, or an error message.
     pub lines: Vec<String>,
     /// The open drill or failover.
-    pub course: Option<Course>,
+    pub failover: Option<FailoverProgress>,
     /// When the last request was sent, if any.
-    pub asked_at: Option<Duration>,
+    pub requested_at: Option<Duration>,
     /// The id of the request in flight, if any.
-    pub awaited: Option<u64>,
+    pub in_flight: Option<u64>,
     /// When the last response arrived, if any.
-    pub read_at: Option<Duration>,
+    pub received_at: Option<Duration>,
     /// The response time of the last request.
-    pub took: Duration,
-    pub scrolled: usize,
+    pub latency: Duration,
+    pub scroll: usize,
 }
 
 impl Page {
     /// Returns whether `number` is the request in flight and, if so, marks it as complete.
-    pub(crate) fn takes(&mut self, number: u64) -> bool {
-        self.awaited.take_if(|awaited| *awaited == number).is_some()
+    pub(crate) fn complete_request(&mut self, number: u64) -> bool {
+        self.in_flight.take_if(|awaited| *awaited == number).is_some()
     }
 }
 
@@ -101,54 +101,54 @@ impl Page {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct FeedOutage {
     pub since: Duration,
-    pub why: String,
+    pub reason: String,
     /// Whether the nodes respond but deny access.
-    pub bars: bool,
+    pub access_denied: bool,
 }
 
 /// A temporary grant of write access.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Elevated {
+pub(crate) struct ElevationGrant {
     pub number: u64,
     pub until_ms: u64,
 }
 
 pub(crate) struct Model {
-    pub look: Look,
+    pub appearance: Appearance,
     /// The width and height, in cells.
     pub size: (u16, u16),
     /// The time since the session began.
     pub now: Duration,
     /// When the last input arrived.
-    pub touched: Duration,
+    pub last_input_at: Duration,
     /// When the current view was opened.
-    pub arrived: Duration,
-    board: Option<Board>,
+    pub view_opened_at: Duration,
+    dashboard: Option<Dashboard>,
     /// The latest snapshot, held back while the screen is frozen.
-    held: Option<Board>,
+    held_dashboard: Option<Dashboard>,
     pub frozen: bool,
     /// Whether the screen is frozen for marking rows.
-    pub marks: bool,
+    pub frozen_for_marking: bool,
     /// The current outage. `None` while snapshots arrive.
-    pub silence: Option<FeedOutage>,
+    pub outage: Option<FeedOutage>,
     /// The navigation stack, with the open view last. Never empty.
     views: Vec<View>,
-    places: BTreeMap<View, Place>,
+    list_states: BTreeMap<View, ListState>,
     /// The wallboard row that the operator moved to, if any.
-    pub spot: Option<WallboardRow>,
+    pub wallboard_cursor: Option<WallboardRow>,
     /// The row and field index of the last copy.
     pub copied: Option<(WallboardRow, usize)>,
     /// Lines shown above the wallboard's hints.
     pub welcome: Vec<String>,
-    pub entry: Option<Entry>,
-    pub questions: VecDeque<Question>,
+    pub input: Option<InputLine>,
+    pub prompts: VecDeque<CommandPrompt>,
     /// The most recently answered command, while it may prompt again. Other commands' prompts wait
     /// for it.
-    pub answered: Option<u64>,
+    pub last_answered: Option<u64>,
     /// Since when a prompt for a reason or note has been expected, if one is.
-    pub agreed_at: Option<Duration>,
+    pub reason_expected_at: Option<Duration>,
     /// Keys typed ahead for that prompt.
-    pub ahead: Vec<KeyPress>,
+    pub type_ahead: Vec<KeyPress>,
     tasks: Vec<Task>,
     last_task: u64,
     pub outcomes: VecDeque<Outcome>,
@@ -156,129 +156,129 @@ pub(crate) struct Model {
     pub page: Page,
     last_read: u64,
     /// The audit log, newest first. `None` until it has been read.
-    pub trail: Option<Vec<Act>>,
+    pub audit_log: Option<Vec<AuditRow>>,
     pub operations: Vec<Operation>,
     pub islands: KnownIslands,
-    pub hours: Hours,
+    pub service_levels: ServiceLevelHistory,
     pub recent_events: RecentEvents,
-    pub reasons: WaitReasons,
-    pub troubles: QueueProblems,
+    pub wait_reasons: WaitReasons,
+    pub queue_problems: QueueProblems,
     /// The most recent search, if any.
-    pub finding: Option<Finding>,
+    pub search: Option<SearchResults>,
     pub timeline: Timeline,
-    pub waits: Waits,
-    pub watching: DrillObservations,
+    pub backlog: BacklogTracker,
+    pub drill_observations: DrillObservations,
     /// Recent drills, oldest first.
     drills: Vec<api::DrillReport>,
-    pub elevated: Option<Elevated>,
+    pub elevation: Option<ElevationGrant>,
     /// The reason given for the elevation, which commands use by default.
-    pub reason: Option<Label>,
+    pub elevation_reason: Option<Label>,
     /// The command history, oldest first.
-    pub lines: Vec<String>,
+    pub history: Vec<String>,
     /// Agent suggestions for the word being typed.
     pub completion: Completion,
     samples: VecDeque<(Duration, [Option<u64>; KPI_COUNT])>,
     /// The last request for rows.
-    pub looked_at: api::FollowRequest,
+    pub last_subscription: api::FollowRequest,
     /// Whether the operator tried to quit while commands were running.
-    pub leaving: bool,
+    pub quit_requested: bool,
     /// Whether the console captures the mouse.
-    pub points: bool,
+    pub captures_mouse: bool,
     /// The demo state. `None` for a real cluster.
-    pub demonstration: Option<DemoState>,
+    pub demo: Option<DemoState>,
 }
 
 impl Model {
-    pub(crate) fn new(look: Look, size: (u16, u16), view: View) -> Self {
+    pub(crate) fn new(appearance: Appearance, size: (u16, u16), view: View) -> Self {
         Self {
-            look,
+            appearance,
             size,
             now: Duration::ZERO,
-            touched: Duration::ZERO,
-            arrived: Duration::ZERO,
-            board: None,
-            held: None,
+            last_input_at: Duration::ZERO,
+            view_opened_at: Duration::ZERO,
+            dashboard: None,
+            held_dashboard: None,
             frozen: false,
-            marks: false,
-            silence: None,
+            frozen_for_marking: false,
+            outage: None,
             views: vec![view],
-            places: BTreeMap::new(),
-            spot: None,
+            list_states: BTreeMap::new(),
+            wallboard_cursor: None,
             copied: None,
             welcome: Vec::new(),
-            entry: None,
-            questions: VecDeque::new(),
-            answered: None,
-            agreed_at: None,
-            ahead: Vec::new(),
+            input: None,
+            prompts: VecDeque::new(),
+            last_answered: None,
+            reason_expected_at: None,
+            type_ahead: Vec::new(),
             tasks: Vec::new(),
             last_task: 0,
             outcomes: VecDeque::new(),
             notice: None,
             page: Page::default(),
             last_read: 0,
-            trail: None,
+            audit_log: None,
             operations: Vec::new(),
             islands: KnownIslands::default(),
-            hours: Hours::default(),
+            service_levels: ServiceLevelHistory::default(),
             recent_events: RecentEvents::default(),
-            reasons: WaitReasons::default(),
-            troubles: QueueProblems::default(),
-            finding: None,
+            wait_reasons: WaitReasons::default(),
+            queue_problems: QueueProblems::default(),
+            search: None,
             timeline: Timeline::default(),
-            waits: Waits::default(),
-            watching: DrillObservations::default(),
+            backlog: BacklogTracker::default(),
+            drill_observations: DrillObservations::default(),
             drills: Vec::new(),
-            elevated: None,
-            reason: None,
-            lines: Vec::new(),
+            elevation: None,
+            elevation_reason: None,
+            history: Vec::new(),
             completion: Completion::default(),
             samples: VecDeque::new(),
-            looked_at: api::FollowRequest::default(),
-            leaving: false,
-            points: true,
-            demonstration: None,
+            last_subscription: api::FollowRequest::default(),
+            quit_requested: false,
+            captures_mouse: true,
+            demo: None,
         }
     }
 
     // -- Dashboard snapshots. ---------------------------------------------------------------------
 
     /// Returns the snapshot on screen, if one has arrived.
-    pub(crate) fn board(&self) -> Option<&Board> {
-        self.board.as_ref()
+    pub(crate) fn dashboard(&self) -> Option<&Dashboard> {
+        self.dashboard.as_ref()
     }
 
     /// Stores a new snapshot. A frozen screen holds it back, unless the screen still lacks the
     /// requested rows.
-    pub(crate) fn store_snapshot(&mut self, board: Board) {
-        self.silence = None;
-        if self.latest().is_some_and(|before| before.epoch != board.epoch) {
+    pub(crate) fn store_snapshot(&mut self, dashboard: Dashboard) {
+        self.outage = None;
+        if self.latest().is_some_and(|before| before.epoch != dashboard.epoch) {
             // In a new epoch the log may be shorter, so new entries can reuse the positions of lost
             // ones. The elevation belongs to the old epoch too.
-            (self.trail, self.recent_events) = (None, RecentEvents::default());
-            self.elevated = None;
+            (self.audit_log, self.recent_events) = (None, RecentEvents::default());
+            self.elevation = None;
         }
-        self.waits.note(&board);
-        self.watching.note(&board);
-        let has_its_rows = |shown: &Board| {
-            let is_of_them = (shown.tag, shown.skipped) == (board.tag, board.skipped);
-            self.looked_at.rows.is_none() || is_of_them
+        self.backlog.sample(&dashboard);
+        self.drill_observations.record(&dashboard);
+        let has_its_rows = |shown: &Dashboard| {
+            let is_of_them = (shown.tag, shown.skipped) == (dashboard.tag, dashboard.skipped);
+            self.last_subscription.rows.is_none() || is_of_them
         };
-        if self.frozen && self.board.as_ref().is_some_and(has_its_rows) {
-            self.held = Some(board);
+        if self.frozen && self.dashboard.as_ref().is_some_and(has_its_rows) {
+            self.held_dashboard = Some(dashboard);
             return;
         }
-        self.held = None;
+        self.held_dashboard = None;
         let sampled = self.samples.back().map(|(at, _)| *at);
         if sampled.is_none_or(|at| self.now.saturating_sub(at) >= SAMPLE_INTERVAL) {
-            let figures = figures(&board).map(|figure| figure.value);
+            let figures = kpis(&dashboard).map(|figure| figure.value);
             self.samples.push_back((self.now, figures));
             if self.samples.len() > SAMPLES_MAX {
                 self.samples.pop_front();
             }
         }
-        self.troubles.take(&board, self.now);
-        self.board = Some(board);
+        self.queue_problems.update(&dashboard, self.now);
+        self.dashboard = Some(dashboard);
         self.rebuild_operations();
     }
 
@@ -290,56 +290,56 @@ impl Model {
 
     /// Stores the island status.
     pub(crate) fn store_islands(&mut self, islands: Islands) {
-        self.islands.take(islands);
+        self.islands.store(islands);
         self.rebuild_operations();
     }
 
     /// Rebuilds the operations list: running operations, then past drills and islands.
     fn rebuild_operations(&mut self) {
-        let Some(board) = &self.board else { return };
-        let now_ms = board.now_ms(self.now);
-        let here = |task: &Task| Operation::for_command(task.number, task.words());
-        let trail = self.trail.as_deref().unwrap_or_default();
-        let mut all = operations(board, now_ms, trail, self.islands.now());
-        all.extend(self.tasks.iter().map(here));
+        let Some(dashboard) = &self.dashboard else { return };
+        let now_ms = dashboard.now_ms(self.now);
+        let to_operation = |task: &Task| Operation::for_command(task.number, task.status_text());
+        let audit_log = self.audit_log.as_deref().unwrap_or_default();
+        let mut all = operations(dashboard, now_ms, audit_log, self.islands.active());
+        all.extend(self.tasks.iter().map(to_operation));
         let drills = self.drills.iter().rev();
         all.extend(drills.filter_map(|report| Operation::for_past_drill(report, now_ms)));
-        let islands = self.islands.past().iter();
+        let islands = self.islands.past_merges().iter();
         all.extend(islands.filter_map(|island| Operation::for_past_island(island, now_ms)));
         self.operations = all;
     }
 
     /// Records that snapshots have stopped arriving.
-    pub(crate) fn on_feed_lost(&mut self, why: String, bars: bool) {
-        let since = self.silence.as_ref().map_or(self.now, |silence| silence.since);
-        self.silence = Some(FeedOutage { since, why, bars });
+    pub(crate) fn on_feed_lost(&mut self, reason: String, access_denied: bool) {
+        let since = self.outage.as_ref().map_or(self.now, |silence| silence.since);
+        self.outage = Some(FeedOutage { since, reason, access_denied });
     }
 
     /// Returns the latest snapshot, even while the screen is frozen.
-    pub(crate) fn latest(&self) -> Option<&Board> {
-        self.held.as_ref().or(self.board.as_ref())
+    pub(crate) fn latest(&self) -> Option<&Dashboard> {
+        self.held_dashboard.as_ref().or(self.dashboard.as_ref())
     }
 
     /// Returns whether the current state is unknown: no node responds, or `board` is stale.
-    pub(crate) fn is_state_unknown(&self, board: &Board) -> bool {
-        !board.is_past && (self.silence.is_some() || board.is_old(self.now))
+    pub(crate) fn is_state_unknown(&self, dashboard: &Dashboard) -> bool {
+        !dashboard.is_historical && (self.outage.is_some() || dashboard.is_stale(self.now))
     }
 
     /// Returns the estimated current log time, or 0 before the first snapshot.
     pub(crate) fn now_ms(&self) -> u64 {
-        self.latest().map_or(0, |board| board.now_ms(self.now))
+        self.latest().map_or(0, |dashboard| dashboard.now_ms(self.now))
     }
 
     /// Returns whether `board` has the rows of the open list rather than a previous one.
-    pub(crate) fn has_rows(&self, board: &Board) -> bool {
-        board.tag == self.looked_at.tag
+    pub(crate) fn has_rows(&self, dashboard: &Dashboard) -> bool {
+        dashboard.tag == self.last_subscription.tag
     }
 
     /// Toggles the freeze. Unfreezing shows the latest snapshot.
-    pub(crate) fn freeze(&mut self) {
-        (self.frozen, self.marks) = (!self.frozen, false);
-        if let Some(board) = self.held.take() {
-            self.store_snapshot(board);
+    pub(crate) fn toggle_freeze(&mut self) {
+        (self.frozen, self.frozen_for_marking) = (!self.frozen, false);
+        if let Some(dashboard) = self.held_dashboard.take() {
+            self.store_snapshot(dashboard);
         }
     }
 
@@ -392,7 +392,7 @@ impl Model {
     }
 
     /// Returns to the previous view, if there is one.
-    pub(crate) fn back(&mut self) {
+    pub(crate) fn pop_view(&mut self) {
         if self.views.len() > 1 {
             self.views.pop();
             self.on_view_opened();
@@ -401,61 +401,62 @@ impl Model {
 
     fn on_view_opened(&mut self) {
         self.page = Page::default();
-        self.arrived = self.now;
-        if let Some(place) = self.places.get_mut(self.views.last().unwrap_or(&View::Wallboard)) {
-            (place.is_new, place.marks_all) = (true, false);
+        self.view_opened_at = self.now;
+        if let Some(place) = self.list_states.get_mut(self.views.last().unwrap_or(&View::Wallboard))
+        {
+            (place.is_new, place.mark_all_pending) = (true, false);
         }
     }
 
     /// Records a request for the view's content and returns its id.
     pub(crate) fn request_page(&mut self) -> u64 {
         self.last_read += 1;
-        (self.page.asked_at, self.page.awaited) = (Some(self.now), Some(self.last_read));
+        (self.page.requested_at, self.page.in_flight) = (Some(self.now), Some(self.last_read));
         self.last_read
     }
 
     /// Returns the view that Esc leads to, or `None` at the top-level wallboard.
-    pub(crate) fn behind(&self) -> Option<&View> {
+    pub(crate) fn previous_view(&self) -> Option<&View> {
         let first = || (*self.view() != View::Wallboard).then_some(&View::Wallboard);
         self.views.iter().rev().nth(1).or_else(first)
     }
 
     /// Returns the state of the open list.
-    pub(crate) fn place(&self) -> Place {
+    pub(crate) fn list_state(&self) -> ListState {
         self.list_state_for(self.view())
     }
 
     /// Returns the state of a view's list.
-    pub(crate) fn list_state_for(&self, view: &View) -> Place {
-        self.places.get(view).cloned().unwrap_or_else(|| match view {
-            View::Agents => Place { order: BY_STATE, ..Place::default() },
-            _ => Place::default(),
+    pub(crate) fn list_state_for(&self, view: &View) -> ListState {
+        self.list_states.get(view).cloned().unwrap_or_else(|| match view {
+            View::Agents => ListState { sort_column: BY_STATE, ..ListState::default() },
+            _ => ListState::default(),
         })
     }
 
-    pub(crate) fn set_list_state(&mut self, place: Place) {
-        self.places.insert(self.view().clone(), place);
+    pub(crate) fn set_list_state(&mut self, place: ListState) {
+        self.list_states.insert(self.view().clone(), place);
     }
 
     /// Merges new audit entries (newest first), skipping known ones. The commands of one action
     /// become one row.
-    pub(crate) fn merge_audit_entries(&mut self, mut acts: Vec<Act>) {
-        let known = self.trail.take().unwrap_or_default();
-        let place = |act: &Act| (act.index, act.ordinal);
-        let last = known.first().map(place);
-        acts.retain(|act| Some(place(act)) > last);
-        acts.extend(known);
-        let mut acts = Act::joined(acts);
-        acts.truncate(AUDIT_ENTRIES_MAX);
-        self.trail = Some(acts);
+    pub(crate) fn merge_audit_entries(&mut self, mut entries: Vec<AuditRow>) {
+        let existing = self.audit_log.take().unwrap_or_default();
+        let place = |entry: &AuditRow| (entry.index, entry.ordinal);
+        let last = existing.first().map(place);
+        entries.retain(|entry| Some(place(entry)) > last);
+        entries.extend(existing);
+        let mut entries = AuditRow::group_by_action(entries);
+        entries.truncate(AUDIT_ENTRIES_MAX);
+        self.audit_log = Some(entries);
         self.rebuild_operations();
     }
 
-    pub(crate) fn remember(&mut self, line: &str) {
-        self.lines.retain(|other| other != line);
-        self.lines.push(line.to_owned());
-        if self.lines.len() > LINES_MAX {
-            self.lines.remove(0);
+    pub(crate) fn push_history(&mut self, line: &str) {
+        self.history.retain(|other| other != line);
+        self.history.push(line.to_owned());
+        if self.history.len() > HISTORY_MAX {
+            self.history.remove(0);
         }
     }
 
@@ -467,25 +468,25 @@ impl Model {
             }
             // A preview makes the node copy its state.
             view if view.plan().is_some() => EVENTS_REFRESH_INTERVAL,
-            _ => READ_AGAIN,
+            _ => REFRESH_INTERVAL,
         };
-        least.max((REFRESH_FACTOR * self.page.took).min(REFRESH_INTERVAL_MAX))
+        least.max((REFRESH_FACTOR * self.page.latency).min(REFRESH_INTERVAL_MAX))
     }
 
     /// Returns the age of the open view's content if its refresh is overdue.
     pub(crate) fn overdue_age(&self) -> Option<Duration> {
-        let (read_at, lasts) = match self.view() {
-            View::Page(_) | View::Audit => (self.page.read_at, 2 * self.refresh_interval()),
-            View::Found(_) => (self.finding.as_ref().map(|finding| finding.at), SEARCH_RESULTS_TTL),
+        let (read_at, interval) = match self.view() {
+            View::Page(_) | View::Audit => (self.page.received_at, 2 * self.refresh_interval()),
+            View::Found(_) => (self.search.as_ref().map(|finding| finding.at), SEARCH_RESULTS_TTL),
             _ => return None,
         };
         let age = self.now.saturating_sub(read_at?);
-        Some(age).filter(|age| *age >= lasts)
+        Some(age).filter(|age| *age >= interval)
     }
 
     /// Returns the remaining write access in milliseconds, or `None` if the session is read-only.
     pub(crate) fn elevation_left_ms(&self) -> Option<u64> {
         let now_ms = self.latest()?.now_ms(self.now);
-        self.elevated?.until_ms.checked_sub(now_ms).filter(|left| *left > 0)
+        self.elevation?.until_ms.checked_sub(now_ms).filter(|left| *left > 0)
     }
 }

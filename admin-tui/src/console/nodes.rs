@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use tonic::transport::Channel;
 
 use crate::access::addresses;
-use crate::cli::ANSWER_WITHIN;
+use crate::cli::QUERY_TIMEOUT;
 use crate::options::{IslandConnection, Options};
 
 /// The timeout of a small read from an island.
@@ -27,9 +27,9 @@ pub(super) struct Nodes {
     island: watch::Sender<Option<IslandConnection>>,
     identity: Identity,
     /// Whether the operator logged in over SSH.
-    pub(super) is_by_ssh: bool,
+    pub(super) via_ssh: bool,
     /// Whether to discover nodes from snapshots. Otherwise only the operator's endpoints are used.
-    learns: bool,
+    discovers: bool,
 }
 
 impl Nodes {
@@ -40,8 +40,8 @@ impl Nodes {
             shown: watch::Sender::new(client),
             island: watch::Sender::new(None),
             identity,
-            is_by_ssh: options.visit.is_some(),
-            learns: options.endpoints.is_empty() || options.visit.is_some(),
+            via_ssh: options.visit.is_some(),
+            discovers: options.endpoints.is_empty() || options.visit.is_some(),
         }
     }
 
@@ -69,9 +69,9 @@ impl Nodes {
 
     /// Updates the nodes from a snapshot and returns whether they changed. An island's snapshots
     /// are ignored, since they list only the island.
-    pub(super) fn learn(&self, board: &api::FollowResponse) -> bool {
-        let cluster = board.cluster.as_ref().filter(|_| is_current(board));
-        let Some(cluster) = cluster.filter(|_| self.learns && self.island.borrow().is_none())
+    pub(super) fn discover(&self, snapshot: &api::FollowResponse) -> bool {
+        let cluster = snapshot.cluster.as_ref().filter(|_| is_current(snapshot));
+        let Some(cluster) = cluster.filter(|_| self.discovers && self.island.borrow().is_none())
         else {
             return false;
         };
@@ -90,7 +90,7 @@ impl Nodes {
     /// Switches to an island if one is serving, and returns its node.
     pub(super) async fn find_island(&self) -> Option<(String, Channel)> {
         let members = self.members.borrow().clone();
-        let answers = members.islands(ANSWER_WITHIN).await;
+        let answers = members.islands(QUERY_TIMEOUT).await;
         let island = answers.into_iter().find_map(|(endpoint, told)| {
             let status = told.island.filter(|status| status.state() == State::Serves)?;
             Some(IslandConnection { endpoint, epoch: status.island?.epoch })

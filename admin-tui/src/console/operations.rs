@@ -6,9 +6,9 @@ use language::{fixed, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use super::board::Board;
+use super::dashboard::Dashboard;
 use super::theme::Tone;
-use crate::cli::{Act, AgentRow, IslandRow, MergeRow};
+use crate::cli::{AgentRow, AuditRow, IslandRow, MergeRow};
 use crate::output::duration;
 
 /// How long an island stays listed after its merge.
@@ -20,21 +20,21 @@ const SPARE_LAG_MAX: u64 = 100;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Operation {
     pub kind: &'static str,
-    pub what: String,
+    pub description: String,
     pub progress: String,
-    pub ends: String,
+    pub end_text: String,
     /// The time that `ends` describes, if known.
     pub ends_ms: Option<u64>,
     pub tone: Tone,
     /// The command that undoes the operation.
     pub undo: Option<Vec<String>>,
     /// The command that shows details, if there are any.
-    pub shown_by: Option<Vec<String>>,
+    pub details_command: Option<Vec<String>>,
 }
 
 impl Operation {
     pub(crate) fn id(&self) -> String {
-        format!("{}:{}", self.kind, self.what)
+        format!("{}:{}", self.kind, self.description)
     }
 
     /// Returns the localised kind.
@@ -48,7 +48,7 @@ impl Operation {
 
     /// Returns the drill's id, or `None` for other operations.
     pub(crate) fn drill(&self) -> Option<u64> {
-        self.what.parse().ok().filter(|_| self.kind == "drill")
+        self.description.parse().ok().filter(|_| self.kind == "drill")
     }
 
     /// Builds the row of a finished drill. Returns `None` if it is still running.
@@ -58,18 +58,18 @@ impl Operation {
         let (site, number) = (drilled_site(drill), drill.id.to_string());
         Some(Self {
             kind: "drill",
-            what: number.clone(),
+            description: number.clone(),
             progress: match report.deviations.len() {
                 0 => tr!("console-drill-passed", site),
                 count => {
                     tr!("console-drill-deviations", count, site)
                 }
             },
-            ends: tr!("time-ago", duration = duration(now_ms.saturating_sub(ended_ms))),
+            end_text: tr!("time-ago", duration = duration(now_ms.saturating_sub(ended_ms))),
             ends_ms: Some(ended_ms),
             tone: Tone::Dim,
             undo: None,
-            shown_by: Some(command_words(&["drill", "show", &number])),
+            details_command: Some(command_words(&["drill", "show", &number])),
         })
     }
 
@@ -79,13 +79,13 @@ impl Operation {
         let ago_ms = now_ms.saturating_sub(*at_ms);
         (ago_ms < ISLAND_LISTED_MS).then(|| Self {
             kind: "island",
-            what: site.clone(),
+            description: site.clone(),
             progress: tr!("console-island-merged", calls = closed + live),
-            ends: tr!("time-ago", duration = duration(ago_ms)),
+            end_text: tr!("time-ago", duration = duration(ago_ms)),
             ends_ms: Some(*at_ms),
             tone: Tone::Dim,
             undo: None,
-            shown_by: None,
+            details_command: None,
         })
     }
 
@@ -93,13 +93,13 @@ impl Operation {
     pub(crate) fn for_command(number: u64, progress: String) -> Self {
         Self {
             kind: "here",
-            what: tr!("console-operation-command", number),
+            description: tr!("console-operation-command", number),
             progress,
-            ends: String::new(),
+            end_text: String::new(),
             ends_ms: None,
             tone: Tone::Dim,
             undo: None,
-            shown_by: None,
+            details_command: None,
         }
     }
 }
@@ -111,42 +111,42 @@ fn command_words(words: &[&str]) -> Vec<String> {
 /// Returns the cluster's operations, most important first. `trail` holds recent audit entries,
 /// newest first.
 pub(crate) fn operations(
-    board: &Board,
+    dashboard: &Dashboard,
     now_ms: u64,
-    trail: &[Act],
+    audit_log: &[AuditRow],
     islands: &[IslandRow],
 ) -> Vec<Operation> {
     let left = |at: u64| duration(at.saturating_sub(now_ms));
     let mut all = Vec::new();
-    if let Some(drill) = &board.drill {
+    if let Some(drill) = &dashboard.drill {
         all.push(drill_operation(drill, now_ms));
     }
     all.extend(islands.iter().map(|island| {
         let node = island.node.to_string();
         Operation {
             kind: "island",
-            what: island.site.clone(),
+            description: island.site.clone(),
             progress: island.progress(),
-            ends: tr!("console-ends-on-recovery").into(),
+            end_text: tr!("console-ends-on-recovery").into(),
             ends_ms: None,
             tone: Tone::Warning,
             undo: (island.state == "serves")
                 .then(|| command_words(&["node", "island", "end", &node])),
-            shown_by: Some(command_words(&["site", "show", &island.site])),
+            details_command: Some(command_words(&["site", "show", &island.site])),
         }
     }));
-    for site in &board.sites {
+    for site in &dashboard.sites {
         let Some(drain) = &site.drain else { continue };
         let (engaged, waiting) = (site.engaged, site.waiting);
         let is_drained = site.state == "drained";
         all.push(Operation {
             kind: "drain",
-            what: site.id.clone(),
+            description: site.id.clone(),
             progress: match is_drained {
                 true => tr!("state-drained").into(),
                 false => tr!("console-drain-progress", waiting, engaged),
             },
-            ends: match drain.deadline_passed || is_drained {
+            end_text: match drain.deadline_passed || is_drained {
                 // The site was unhealthy at expiry, so an operator must lift the cordon.
                 _ if drain.expired => tr!("console-drain-expired").into(),
                 false => tr!("console-drain-deadline", time = left(drain.deadline_ms)),
@@ -159,26 +159,26 @@ pub(crate) fn operations(
             }),
             tone: if drain.expired { Tone::Critical } else { Tone::Warning },
             undo: Some(command_words(&["site", "cancel-drain", &site.id])),
-            shown_by: Some(command_words(&["site", "show", &site.id])),
+            details_command: Some(command_words(&["site", "show", &site.id])),
         });
     }
     for (queue, until) in
-        board.queues.iter().filter_map(|queue| Some((queue, queue.manually_closed_until()?)))
+        dashboard.queues.iter().filter_map(|queue| Some((queue, queue.manually_closed_until()?)))
     {
         all.push(Operation {
             kind: "closed",
-            what: queue.id.clone(),
+            description: queue.id.clone(),
             progress: tr!("console-queue-closed-progress").into(),
-            ends: tr!("console-ends-in", time = left(until)),
+            end_text: tr!("console-ends-in", time = left(until)),
             ends_ms: Some(until),
             tone: Tone::Warning,
             undo: Some(command_words(&["queue", "reopen", &queue.id])),
-            shown_by: Some(command_words(&["queue", "show", &queue.id])),
+            details_command: Some(command_words(&["queue", "show", &queue.id])),
         });
     }
-    for node in &board.nodes {
-        let is_there = node.is_spare && node.lag.is_some_and(|lag| lag < SPARE_LAG_MAX);
-        let is_as_meant = node.role == node.wished || node.wished == "unknown" || is_there;
+    for node in &dashboard.nodes {
+        let has_joined = node.is_spare && node.lag.is_some_and(|lag| lag < SPARE_LAG_MAX);
+        let is_as_meant = node.role == node.wished || node.wished == "unknown" || has_joined;
         let joins = node.state == "joining" || !is_as_meant;
         if joins || node.leaving {
             let lag = match node.lag {
@@ -188,44 +188,51 @@ pub(crate) fn operations(
             let number = node.id.to_string();
             all.push(Operation {
                 kind: if node.leaving { "retire" } else { "join" },
-                what: tr!("node-numbered", node = number),
+                description: tr!("node-numbered", node = number),
                 // Put the role last, since a standard terminal truncates the end.
                 progress: format!("{}, {lag}: {}", node.site, node.role_text()),
-                ends: String::new(),
+                end_text: String::new(),
                 ends_ms: None,
                 tone: Tone::Plain,
                 undo: node.leaving.then(|| command_words(&["node", "keep", &number])),
-                shown_by: Some(command_words(&["node", "show", &number])),
+                details_command: Some(command_words(&["node", "show", &number])),
             });
         }
     }
-    let open = board.tokens.iter().filter(|token| token.end.is_none() && token.expires_ms > now_ms);
+    let open =
+        dashboard.tokens.iter().filter(|token| token.end.is_none() && token.expires_ms > now_ms);
     for token in open {
         all.push(Operation {
             kind: "token",
-            what: token.id.to_string(),
+            description: token.id.to_string(),
             progress: tr!("console-token-progress", site = token.site),
-            ends: tr!("console-ends-in", time = left(token.expires_ms)),
+            end_text: tr!("console-ends-in", time = left(token.expires_ms)),
             ends_ms: Some(token.expires_ms),
             tone: Tone::Plain,
             undo: Some(command_words(&["cluster", "revoke-token", &token.id.to_string()])),
-            shown_by: Some(command_words(&["cluster", "tokens"])),
+            details_command: Some(command_words(&["cluster", "tokens"])),
         });
     }
-    all.extend(moves(board, trail).into_iter().filter_map(|(act, agents)| {
+    all.extend(temporary_moves(dashboard, audit_log).into_iter().filter_map(|(action, agents)| {
         let first = *agents.first()?;
         let ids: Vec<&str> = agents.iter().map(|agent| agent.id.as_str()).collect();
         let others = ids.len() - 1;
         Some(Operation {
             kind: "move",
-            what: if others > 0 { format!("{} +{others}", first.id) } else { first.id.clone() },
+            description: if others > 0 {
+                format!("{} +{others}", first.id)
+            } else {
+                first.id.clone()
+            },
             progress: tr!("agent-plan-serves", queues = first.queues_text()),
-            ends: tr!("console-move-ends", time = left(first.moved.as_ref()?.until_ms)),
+            end_text: tr!("console-move-ends", time = left(first.moved.as_ref()?.until_ms)),
             ends_ms: first.moved.as_ref().map(|moved| moved.until_ms),
             tone: Tone::Plain,
             undo: Some(command_words(&[&["agent", "end-move"][..], &ids[..]].concat())),
-            shown_by: Some(match act {
-                Some(act) if others > 0 => command_words(&["audit", "list", "--request", act]),
+            details_command: Some(match action {
+                Some(action) if others > 0 => {
+                    command_words(&["audit", "list", "--request", action])
+                }
                 _ => command_words(&["agent", "show", &first.id]),
             }),
         })
@@ -234,15 +241,23 @@ pub(crate) fn operations(
 }
 
 /// Returns the temporarily moved agents, grouped by the action that moved them.
-fn moves<'a>(board: &'a Board, trail: &'a [Act]) -> Vec<(Option<&'a str>, Vec<&'a AgentRow>)> {
+fn temporary_moves<'a>(
+    dashboard: &'a Dashboard,
+    audit_log: &'a [AuditRow],
+) -> Vec<(Option<&'a str>, Vec<&'a AgentRow>)> {
     let mut moves: Vec<(Option<&str>, Vec<&AgentRow>)> = Vec::new();
-    for agent in board.agents.iter().filter(|agent| agent.moved.is_some()) {
-        let is_it = |act: &&Act| act.command == "agent move" && act.about == agent.id;
-        let act = trail.iter().flat_map(Act::all).filter(|act| act.refused.is_none()).find(is_it);
-        let act = act.and_then(Act::act);
-        match moves.iter_mut().find(|(other, _)| act.is_some() && *other == act) {
+    for agent in dashboard.agents.iter().filter(|agent| agent.moved.is_some()) {
+        let is_this_move =
+            |action: &&AuditRow| action.command == "agent move" && action.about == agent.id;
+        let action = audit_log
+            .iter()
+            .flat_map(AuditRow::commands)
+            .filter(|action| action.refused.is_none())
+            .find(is_this_move);
+        let action = action.and_then(AuditRow::action_id);
+        match moves.iter_mut().find(|(other, _)| action.is_some() && *other == action) {
             Some((_, together)) => together.push(agent),
-            None => moves.push((act, vec![agent])),
+            None => moves.push((action, vec![agent])),
         }
     }
     moves
@@ -250,8 +265,8 @@ fn moves<'a>(board: &'a Board, trail: &'a [Act]) -> Vec<(Option<&'a str>, Vec<&'
 
 /// Formats a one-line banner for a running drill.
 pub(crate) fn drill_banner(drill: &stored::Drill, now_ms: u64) -> String {
-    let Operation { what, progress, ends, .. } = drill_operation(drill, now_ms);
-    tr!("console-drill-summary", what, progress, ends)
+    let Operation { description, progress, end_text, .. } = drill_operation(drill, now_ms);
+    tr!("console-drill-summary", what = description, progress, ends = end_text)
 }
 
 fn drill_operation(drill: &stored::Drill, now_ms: u64) -> Operation {
@@ -259,18 +274,18 @@ fn drill_operation(drill: &stored::Drill, now_ms: u64) -> Operation {
     let number = drill.id.to_string();
     Operation {
         kind: "drill",
-        what: number.clone(),
+        description: number.clone(),
         progress: match fails {
             true => tr!("console-drill-site-down", site),
             false => tr!("console-drill-site-recovering", site),
         },
-        ends: match fails {
+        end_text: match fails {
             true => tr!("console-ends-in", time = duration(drill.until_ms.saturating_sub(now_ms))),
             false => tr!("console-ends-on-recovery").into(),
         },
         ends_ms: fails.then_some(drill.until_ms),
         tone: Tone::Critical,
         undo: fails.then(|| command_words(&["drill", "abort", &number])),
-        shown_by: Some(command_words(&["drill", "show", &number])),
+        details_command: Some(command_words(&["drill", "show", &number])),
     }
 }

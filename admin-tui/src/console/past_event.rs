@@ -10,7 +10,7 @@ use proto::stored::v1::event::Event;
 
 use super::theme::Tone;
 use super::views::View;
-use crate::cli::Act;
+use crate::cli::AuditRow;
 use crate::labels;
 use crate::output::duration;
 
@@ -18,8 +18,8 @@ use crate::output::duration;
 pub(crate) struct PastEvent {
     pub id: String,
     pub at_ms: u64,
-    pub who: String,
-    pub what: String,
+    pub actor: String,
+    pub description: String,
     pub tone: Tone,
     /// The view of the object that the event concerns.
     pub object: Option<View>,
@@ -32,7 +32,7 @@ pub(crate) struct PastEvent {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EventCategory {
     /// A site changed to this state.
-    City(&'static str),
+    Site(&'static str),
     AlarmResolved,
     /// A sign-in, a sign-out or an audited read.
     SignIn,
@@ -44,7 +44,7 @@ impl EventCategory {
         use stored::any_command::Command::Duty;
         use stored::duty_command::Command::{Access, Read, SignIn, SignOut};
         match event {
-            Event::Site(changed) => Self::City(labels::site_state(changed.state.as_ref())),
+            Event::Site(changed) => Self::Site(labels::site_state(changed.state.as_ref())),
             Event::AlarmCleared(_) => Self::AlarmResolved,
             Event::Audit(stored::AuditRecord {
                 command:
@@ -64,8 +64,8 @@ impl EventCategory {
 
 /// An event's description, tone and related object.
 struct EventDescription {
-    who: String,
-    what: String,
+    actor: String,
+    description: String,
     tone: Tone,
     object: Option<View>,
     name: String,
@@ -73,7 +73,7 @@ struct EventDescription {
 
 impl PastEvent {
     /// Converts a node's events in order, dropping those of no interest to operators.
-    pub(crate) fn all(events: Vec<api::PastEvent>) -> Vec<Self> {
+    pub(crate) fn convert_all(events: Vec<api::PastEvent>) -> Vec<Self> {
         // Number the events within each log entry, so that row ids are stable.
         let (mut entry, mut ordinal) = (None, 0);
         let mut all = Vec::new();
@@ -90,9 +90,10 @@ impl PastEvent {
         let api::PastEvent { at_ms, index, event } = past;
         let event = event?.event?;
         let kind = EventCategory::of(&event);
-        let EventDescription { who, what, tone, object, name } = describe_event(index, event)?;
+        let EventDescription { actor, description, tone, object, name } =
+            describe_event(index, event)?;
         let id = format!("{index}.{ordinal}");
-        Some(Self { id, at_ms, who, what, tone, object, name, kind })
+        Some(Self { id, at_ms, actor, description, tone, object, name, kind })
     }
 
     /// Returns whether the wallboard omits the event. Sign-ins would crowd out everything else.
@@ -111,42 +112,42 @@ impl PastEvent {
     /// Node and connector alarms also clear when their whole site is lost. That is not a recovery,
     /// so those events are dropped.
     pub(crate) fn reword_alarms(events: &mut Vec<Self>) {
-        let mut cities: BTreeMap<String, &str> = BTreeMap::new();
-        let mut begun: BTreeMap<String, String> = BTreeMap::new();
+        let mut sites: BTreeMap<String, &str> = BTreeMap::new();
+        let mut started: BTreeMap<String, String> = BTreeMap::new();
         // Process in chronological order.
         events.reverse();
         events.retain_mut(|event| {
             if event.name.starts_with("site-lost:") {
                 return false;
             }
-            let silent = event.name.strip_prefix("site-silent:");
-            let state = silent.and_then(|city| cities.get(city).copied());
+            let unreachable_site = event.name.strip_prefix("site-silent:");
+            let state = unreachable_site.and_then(|site| sites.get(site).copied());
             let ends = match event.kind {
-                EventCategory::City(state) => {
-                    cities.insert(event.name.clone(), state);
+                EventCategory::Site(state) => {
+                    sites.insert(event.name.clone(), state);
                     return true;
                 }
                 EventCategory::AlarmResolved => true,
                 EventCategory::SignIn | EventCategory::Other => false,
             };
-            match (silent, state) {
+            match (unreachable_site, state) {
                 (Some(_), Some("suspect" | "lost" | "active")) => return false,
-                (Some(city), _) if ends => {
-                    event.what = tr!("event-site-reachable", site = city);
+                (Some(site), _) if ends => {
+                    event.description = tr!("event-site-reachable", site);
                     return true;
                 }
                 _ => {}
             }
             if !ends {
-                begun.insert(event.name.clone(), event.what.clone());
+                started.insert(event.name.clone(), event.description.clone());
                 return true;
             }
-            let Some(alarm) = begun.get(&event.name) else { return true };
-            event.what = tr!("event-alarm-cleared", alarm);
-            let mut out = cities.iter().filter(|(_, state)| matches!(**state, "suspect" | "lost"));
-            let is_of_city =
+            let Some(alarm) = started.get(&event.name) else { return true };
+            event.description = tr!("event-alarm-cleared", alarm);
+            let mut out = sites.iter().filter(|(_, state)| matches!(**state, "suspect" | "lost"));
+            let is_of_site =
                 ["node-silent:", "connector-gone:"].iter().any(|kind| event.name.starts_with(kind));
-            !(is_of_city && out.any(|(city, _)| contains_word(alarm, city)))
+            !(is_of_site && out.any(|(site, _)| contains_word(alarm, site)))
         });
         events.reverse();
     }
@@ -158,16 +159,22 @@ fn contains_word(text: &str, id: &str) -> bool {
 }
 
 fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
-    let say = |what: String, tone: Tone, object: Option<View>, name: &str| {
-        Some(EventDescription { who: String::new(), what, tone, object, name: name.to_owned() })
+    let describe = |description: String, tone: Tone, object: Option<View>, name: &str| {
+        Some(EventDescription {
+            actor: String::new(),
+            description,
+            tone,
+            object,
+            name: name.to_owned(),
+        })
     };
-    let of_node = |node: u64, what: String, tone| {
+    let of_node = |node: u64, description: String, tone| {
         let id = node.to_string();
-        say(what, tone, Some(View::for_object("node", &id)), &id)
+        describe(description, tone, Some(View::for_object("node", &id)), &id)
     };
-    let of_drill = |drill: u64, what: String| {
+    let of_drill = |drill: u64, description: String| {
         let id = drill.to_string();
-        say(what, Tone::Warning, Some(View::for_object("drill", &id)), &id)
+        describe(description, Tone::Warning, Some(View::for_object("drill", &id)), &id)
     };
     match event {
         Event::Contact(event) => describe_contact_event(event),
@@ -179,35 +186,35 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
                 _ => Tone::Warning,
             };
             let site = &changed.site;
-            let what = match state {
+            let description = match state {
                 "suspect" => tr!("event-site-suspect", site),
                 "returning" => tr!("event-site-returning", site),
                 "active" => tr!("event-site-in-service", site),
                 _ => tr!("site-is-in-state", site, state = fixed(state)),
             };
-            say(what, tone, Some(View::for_object("site", site)), site)
+            describe(description, tone, Some(View::for_object("site", site)), site)
         }
         Event::DrainDeadline(deadline) => {
             let site = &deadline.site;
             let live = deadline.live;
-            let what = tr!("event-drain-deadline", live, site);
-            say(what, Tone::Warning, Some(View::for_object("site", site)), site)
+            let description = tr!("event-drain-deadline", live, site);
+            describe(description, Tone::Warning, Some(View::for_object("site", site)), site)
         }
         Event::AlarmRaised(alarm) => {
             let tone = if alarm.critical { Tone::Critical } else { Tone::Warning };
-            let what = received(&alarm.text).into_owned();
-            say(what, tone, View::of_alarm(&alarm.alarm), &alarm.alarm)
+            let description = received(&alarm.text).into_owned();
+            describe(description, tone, View::of_alarm(&alarm.alarm), &alarm.alarm)
         }
         Event::AlarmCleared(id) => {
-            say(tr!("event-alarm-cleared", alarm = id), Tone::Good, View::of_alarm(&id), &id)
+            describe(tr!("event-alarm-cleared", alarm = id), Tone::Good, View::of_alarm(&id), &id)
         }
         Event::TermStarted(term) => {
             let (node, gap) = (term.leader, duration(term.gap_ms));
             match term.gap_ms {
                 0 => of_node(node, tr!("event-leader-elected", node), Tone::Plain),
                 _ => {
-                    let what = tr!("event-leader-elected-after-gap", node, gap);
-                    of_node(node, what, Tone::Warning)
+                    let description = tr!("event-leader-elected-after-gap", node, gap);
+                    of_node(node, description, Tone::Warning)
                 }
             }
         }
@@ -224,24 +231,26 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
         Event::DrillAborted(drill) => of_drill(drill, tr!("event-drill-aborted", drill)),
         Event::DrillEnded(drill) => of_drill(drill, tr!("event-drill-ended", drill)),
         Event::VersionRaised(version) => {
-            say(tr!("event-feature-level", version), Tone::Plain, None, "")
+            describe(tr!("event-feature-level", version), Tone::Plain, None, "")
         }
         Event::Audit(record) => {
             let entry = api::AuditEntry { index, record: Some(record), ..Default::default() };
-            let act = Act::of(entry).ok()?;
-            let what = format!("{} {}", act.command, act.subject);
+            let action = AuditRow::of(entry).ok()?;
+            let description = format!("{} {}", action.command, action.subject);
             // An acknowledgement's reason is the handover note.
-            let note = act.reason.filter(|_| act.command == "alarm acknowledge");
-            let what = match (act.refused, note) {
-                (Some(refused), _) => tr!("event-action-rejected", what, code = refused.code),
-                (None, Some(note)) => format!("{what}: {note}"),
-                (None, None) => what,
+            let note = action.reason.filter(|_| action.command == "alarm acknowledge");
+            let description = match (action.refused, note) {
+                (Some(refused), _) => {
+                    tr!("event-action-rejected", what = description, code = refused.code)
+                }
+                (None, Some(note)) => format!("{description}: {note}"),
+                (None, None) => description,
             };
-            let request = act.request.unwrap_or_default();
+            let request = action.request.unwrap_or_default();
             let line = ["audit", "list", "--request", &request].map(str::to_owned).to_vec();
             let object = (!request.is_empty()).then(|| View::Page(vec![line]));
-            let (who, name) = (act.principal, request);
-            Some(EventDescription { who, what, tone: Tone::Plain, object, name })
+            let (actor, name) = (action.principal, request);
+            Some(EventDescription { actor, description, tone: Tone::Plain, object, name })
         }
         // Configuration changes appear as audit entries; the remaining events are for integrations.
         _ => None,
@@ -250,22 +259,22 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
 
 fn describe_contact_event(event: stored::ContactEvent) -> Option<EventDescription> {
     let stored::ContactEvent { contact, event } = event;
-    let (who, what) = match event? {
+    let (actor, description) = match event? {
         OfContact::Enqueued(new) => {
             (String::new(), tr!("event-contact-queued", contact, queue = new.queue))
         }
         OfContact::Queued(queue) => (String::new(), tr!("event-contact-requeued", contact, queue)),
         OfContact::Offered(offer) => {
-            let what = tr!("event-contact-offered", contact, queue = offer.queue);
-            (offer.agent, what)
+            let description = tr!("event-contact-offered", contact, queue = offer.queue);
+            (offer.agent, description)
         }
         OfContact::OfferEnded(offer) => {
             let (_, how) = labels::offer_end(offer.end());
             (offer.agent, tr!("event-offer-ended", contact, how))
         }
-        OfContact::Connected(talk) => {
-            let wait = duration(talk.waited_ms);
-            (talk.agent, tr!("event-contact-answered", contact, wait))
+        OfContact::Connected(connected) => {
+            let wait = duration(connected.waited_ms);
+            (connected.agent, tr!("event-contact-answered", contact, wait))
         }
         OfContact::WrapUpStarted(agent) => (agent, tr!("event-conversation-ended", contact)),
         OfContact::Transferred(passed) => {
@@ -281,13 +290,13 @@ fn describe_contact_event(event: stored::ContactEvent) -> Option<EventDescriptio
         OfContact::OrphanedUntilMs(_) => (String::new(), tr!("event-contact-orphaned", contact)),
         OfContact::Closed(record) => {
             let (_, how) = labels::outcome(record.outcome());
-            let what = tr!("event-contact-closed", contact, how);
-            (record.agent.clone().unwrap_or_default(), what)
+            let description = tr!("event-contact-closed", contact, how);
+            (record.agent.clone().unwrap_or_default(), description)
         }
         _ => return None,
     };
     // Use `--` because a contact id can look like an option.
     let line = ["contact", "show", "--", &contact].map(str::to_owned).to_vec();
     let object = Some(View::Page(vec![line]));
-    Some(EventDescription { who, what, tone: Tone::Plain, object, name: contact })
+    Some(EventDescription { actor, description, tone: Tone::Plain, object, name: contact })
 }

@@ -6,8 +6,8 @@ use clap::{CommandFactory, Parser, ValueEnum};
 use language::{rejection, tr};
 
 use super::explanation::EXPLAIN;
+use super::partial_command::{LOCAL_COMMANDS, THEME, has_plan, strip_binary_name};
 use super::theme::Theme;
-use super::typed::{LOCAL_COMMANDS, THEME, has_plan, strip_binary_name};
 use super::views::View;
 use crate::cli::{Cli, Command, NodeVerb, SnapshotVerb};
 use crate::options::Options;
@@ -23,7 +23,7 @@ pub(crate) enum PromptLine {
     /// Requests temporary write access.
     Elevate(Millis, Label),
     /// Drops write access.
-    StepDown,
+    DropElevation,
     Change(Vec<String>),
     /// A command that does not modify the cluster, and is run once rather than refreshed.
     Once(Vec<String>),
@@ -34,7 +34,7 @@ pub(crate) enum PromptLine {
 
 /// The shell-only commands defined in higher crates, sorted. A test in `quorumcall` compares them
 /// with its command line. The console handles `explain` itself.
-pub const PROGRAMS: [&str; 17] = [
+pub const SHELL_COMMANDS: [&str; 17] = [
     "bench",
     "completions",
     "console",
@@ -60,14 +60,14 @@ fn normalise_words(words: Vec<String>) -> Vec<String> {
     let mut tidy: Vec<String> = Vec::with_capacity(words.len());
     for word in words {
         let last = tidy.last().map_or("", String::as_str);
-        let (is_replaced, goes_on) = (
+        let (is_replaced, continues) = (
             ["--for", "--until"].contains(&last) && word.starts_with("--"),
             last.ends_with("tomorrow") && word.contains(':'),
         );
         if is_replaced {
             tidy.pop();
         }
-        match tidy.last_mut().filter(|_| goes_on) {
+        match tidy.last_mut().filter(|_| continues) {
             Some(last) => *last = format!("{last} {word}"),
             None => tidy.push(word),
         }
@@ -102,7 +102,7 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
     }
     match first.as_str() {
         "q" | "quit" | "exit" => return Ok(PromptLine::Quit),
-        "step-down" => return Ok(PromptLine::StepDown),
+        "step-down" => return Ok(PromptLine::DropElevation),
         EXPLAIN => {
             return match words.len() {
                 2 => Ok(PromptLine::Read(words)),
@@ -120,7 +120,7 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
     if let Some(other) = elsewhere(line()) {
         return Err(tr!("console-shell-only-command", command = other));
     }
-    let cli = Cli::try_parse_from(line()).map_err(|error| said(&error))?;
+    let cli = Cli::try_parse_from(line()).map_err(|error| condense_error(&error))?;
     let Options { identity, context, endpoints, watch, .. } = &cli.options;
     if identity.is_some() || context.is_some() || !endpoints.is_empty() {
         return Err(tr!("console-single-cluster").into());
@@ -136,29 +136,30 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
         Command::Snapshot(SnapshotVerb::Inspect(_))
         | Command::Diff(_)
         | Command::Node(NodeVerb::Wait(_)) => Ok(PromptLine::Once(words)),
-        command if command.changes() => Ok(PromptLine::Change(words)),
+        command if command.is_mutating() => Ok(PromptLine::Change(words)),
         // Pages are refreshed periodically, which would rewrite the file each time.
         command if command.touches_files() && !has_plan(&words) => Ok(PromptLine::Once(words)),
-        _ if cli.finds() => Ok(PromptLine::Find(words)),
+        _ if cli.is_search() => Ok(PromptLine::Find(words)),
         _ => Ok(PromptLine::Read(words)),
     }
 }
 
 /// Returns the command in `line` if it is shell-only. Leading options and parse errors are ignored.
 fn elsewhere<'a>(line: impl Iterator<Item = &'a str>) -> Option<&'static str> {
-    let all =
-        PROGRAMS.into_iter().fold(Cli::command(), |all, program| match program.split_once(' ') {
+    let all = SHELL_COMMANDS.into_iter().fold(Cli::command(), |all, program| {
+        match program.split_once(' ') {
             Some((noun, verb)) => {
                 all.mut_subcommand(noun, |noun| noun.subcommand(clap::Command::new(verb)))
             }
             None => all.subcommand(clap::Command::new(program)),
-        });
+        }
+    });
     let matches = all.ignore_errors(true).try_get_matches_from(line).ok()?;
     let (noun, rest) = matches.subcommand()?;
     let verb = rest.subcommand_name().map(|verb| format!("{noun} {verb}"));
     LOCAL_COMMANDS
         .into_iter()
-        .chain(PROGRAMS)
+        .chain(SHELL_COMMANDS)
         .find(|other| *other == noun || Some(*other) == verb.as_deref())
 }
 
@@ -167,7 +168,7 @@ fn view(name: &str) -> Option<View> {
     if name == "cities" {
         return Some(View::Sites);
     }
-    let views = View::MAIN.into_iter().chain([View::Wall, View::Timeline, View::Help]);
+    let views = View::MAIN.into_iter().chain([View::WallDisplay, View::Timeline, View::Help]);
     views.into_iter().find(|view| view.name() == name)
 }
 
@@ -181,11 +182,11 @@ fn parse_elevate(text: &str) -> Result<PromptLine, String> {
 }
 
 /// Condenses a parser error into a single line.
-fn said(error: &clap::Error) -> String {
-    let text = usage::said(error).unwrap_or_else(|| error.to_string());
+fn condense_error(error: &clap::Error) -> String {
+    let text = usage::localised_error(error).unwrap_or_else(|| error.to_string());
     let lines = text.lines().map(str::trim).take_while(|line| !line.starts_with("Usage"));
-    let said: Vec<_> = lines.filter(|line| !line.is_empty()).collect();
-    said.join(" ").trim_start_matches("error: ").to_owned()
+    let message_lines: Vec<_> = lines.filter(|line| !line.is_empty()).collect();
+    message_lines.join(" ").trim_start_matches("error: ").to_owned()
 }
 
 #[cfg(test)]
@@ -229,7 +230,7 @@ mod tests {
 
     #[test]
     fn invalid_lines_report_their_error() {
-        for (line, says) in [
+        for (line, expected) in [
             ("", "enter a command"),
             ("site drain 'lviv", "unclosed quote"),
             ("site drian lviv", "drain"),
@@ -253,7 +254,7 @@ mod tests {
             ("elevate soon because", "elevate 15m REASON"),
         ] {
             let error = parse(line).expect_err(line);
-            assert!(error.contains(says) && !error.contains('\n'), "{line}: {error}");
+            assert!(error.contains(expected) && !error.contains('\n'), "{line}: {error}");
         }
     }
 

@@ -18,7 +18,7 @@ pub(super) struct RawTerminal {
 }
 
 impl RawTerminal {
-    pub(super) fn take() -> io::Result<Self> {
+    pub(super) fn enter() -> io::Result<Self> {
         let screen = Screen::new(BufWriter::with_capacity(FRAME_BYTES, io::stdout()), size()?);
         enable_raw_mode()?;
         let mut terminal = Self { screen };
@@ -32,10 +32,10 @@ impl RawTerminal {
         disable_raw_mode()?;
         enable_raw_mode()?;
         self.screen.open()?;
-        self.screen.forget()
+        self.screen.invalidate()
     }
 
-    fn give_back(&mut self) -> io::Result<()> {
+    fn restore(&mut self) -> io::Result<()> {
         self.screen.close()?;
         disable_raw_mode()
     }
@@ -72,11 +72,11 @@ impl JobControl {
     }
 
     /// Restores the terminal and suspends this process. Returns when it is resumed.
-    pub(super) async fn stop(&mut self, terminal: &mut RawTerminal) -> io::Result<()> {
+    pub(super) async fn suspend(&mut self, terminal: &mut RawTerminal) -> io::Result<()> {
         if !has_job_control_shell() {
             return Ok(());
         }
-        terminal.give_back()?;
+        terminal.restore()?;
         kill_process(getpid(), Signal::STOP)?;
         // The signal may stop another thread first, so wait for `SIGCONT` rather than assume that
         // the stop has happened.

@@ -17,7 +17,7 @@ const LOOKBACK_MS: u64 = 24 * 3_600_000;
 /// The overlap between reads, since the previous node may have been lagging.
 const OVERLAP_MS: u64 = 60_000;
 /// Events per page.
-const PAGE: u32 = 1_000;
+const PAGE_SIZE: u32 = 1_000;
 /// The maximum number of pages read per query.
 const PAGES_MAX: usize = 10;
 
@@ -28,7 +28,7 @@ pub(crate) struct RecentEvents {
     /// The log time up to which events have been read, if any have.
     read_ms: Option<u64>,
     /// Whether the last read failed.
-    pub is_missed: bool,
+    pub last_read_failed: bool,
 }
 
 impl RecentEvents {
@@ -40,19 +40,19 @@ impl RecentEvents {
         }
     }
 
-    pub(crate) fn is_read(&self) -> bool {
+    pub(crate) fn is_loaded(&self) -> bool {
         self.read_ms.is_some()
     }
 
     /// Merges the events up to `to_ms` (newest first), or records a failed read if `events` is
     /// `None`.
-    pub(crate) fn take(&mut self, to_ms: u64, events: Option<Vec<api::PastEvent>>) {
-        self.is_missed = events.is_none();
+    pub(crate) fn merge(&mut self, to_ms: u64, events: Option<Vec<api::PastEvent>>) {
+        self.last_read_failed = events.is_none();
         let Some(events) = events else { return };
         self.read_ms = Some(to_ms);
-        let known: BTreeSet<_> = self.events.iter().map(|event| event.id.clone()).collect();
-        let mut all = PastEvent::all(events);
-        all.retain(|event| !known.contains(&event.id) && !event.is_minor());
+        let known_ids: BTreeSet<_> = self.events.iter().map(|event| event.id.clone()).collect();
+        let mut all = PastEvent::convert_all(events);
+        all.retain(|event| !known_ids.contains(&event.id) && !event.is_minor());
         all.append(&mut self.events);
         all.sort_by_key(|event| Reverse(event.at_ms));
         PastEvent::reword_alarms(&mut all);
@@ -68,7 +68,8 @@ pub(super) async fn read(
     to_ms: u64,
 ) -> Result<Vec<api::PastEvent>, ClientError> {
     let kinds = [Kind::Cluster, Kind::Alarm, Kind::Audit].map(Into::into).to_vec();
-    let mut request = api::ListEventsRequest { from_ms, to_ms, kinds, size: PAGE, before: None };
+    let mut request =
+        api::ListEventsRequest { from_ms, to_ms, kinds, size: PAGE_SIZE, before: None };
     // Skip checkpoints, of which there are thousands a day.
     let is_checkpoint = |past: &api::PastEvent| {
         let event = past.event.as_ref().and_then(|event| event.event.as_ref());
@@ -92,7 +93,7 @@ mod tests {
 
     use super::*;
 
-    fn leads(index: u64, at_ms: u64) -> api::PastEvent {
+    fn leader_elected(index: u64, at_ms: u64) -> api::PastEvent {
         let event = Event::TermStarted(stored::event::TermStarted { leader: 1, gap_ms: 300 });
         api::PastEvent { at_ms, index, event: Some(stored::Event { event: Some(event) }) }
     }
@@ -111,9 +112,9 @@ mod tests {
             event: Some(stored::Event { event: Some(event) }),
         };
         let mut recent = RecentEvents::default();
-        recent.take(60_000, Some(vec![past(50_000, Event::AlarmRaised(raised))]));
-        recent.take(180_000, Some(vec![past(170_000, Event::AlarmCleared(alarm()))]));
-        assert_eq!(recent.events[0].what, "cleared: node 4 at lviv is unreachable");
+        recent.merge(60_000, Some(vec![past(50_000, Event::AlarmRaised(raised))]));
+        recent.merge(180_000, Some(vec![past(170_000, Event::AlarmCleared(alarm()))]));
+        assert_eq!(recent.events[0].description, "cleared: node 4 at lviv is unreachable");
     }
 
     #[test]
@@ -128,9 +129,9 @@ mod tests {
             let (alarm, text) = (alarm.to_owned(), text.to_owned());
             Event::AlarmRaised(AlarmRaised { alarm, text, critical: false })
         };
-        let silent = "no node of lviv answers: its agents get no new offers";
-        let way = stored::duty_command::SignIn::default();
-        let command = Some(stored::duty_command::Command::SignIn(way));
+        let unreachable = "no node of lviv answers: its agents get no new offers";
+        let sign_in = stored::duty_command::SignIn::default();
+        let command = Some(stored::duty_command::Command::SignIn(sign_in));
         let command = stored::any_command::Command::Duty(stored::DutyCommand { command });
         let signs_in = Event::Audit(stored::AuditRecord {
             principal: "you".into(),
@@ -141,7 +142,7 @@ mod tests {
             raised("node-silent:3", "node 3 at lviv is unreachable"),
             raised("node-silent:1", "node 1 at kyiv is unreachable"),
             site(State::Suspect(Suspect {})),
-            raised("site-silent:lviv", silent),
+            raised("site-silent:lviv", unreachable),
             Event::AlarmCleared("node-silent:3".into()),
             site(State::Lost(Lost {})),
             raised("site-lost:lviv", "lviv is lost: no offers there, its agents are unreachable"),
@@ -156,11 +157,11 @@ mod tests {
         };
         let mut events: Vec<_> = (0..).zip(loss).map(past).collect();
         events.reverse();
-        let told = |recent: &RecentEvents| -> Vec<String> {
-            recent.events.iter().map(|event| event.what.clone()).collect()
+        let descriptions = |recent: &RecentEvents| -> Vec<String> {
+            recent.events.iter().map(|event| event.description.clone()).collect()
         };
         let mut recent = RecentEvents::default();
-        recent.take(70_000, Some(events));
+        recent.merge(70_000, Some(events));
         let mut expected = vec![
             "cleared: node 1 at kyiv is unreachable",
             "lviv is lost",
@@ -168,11 +169,11 @@ mod tests {
             "node 1 at kyiv is unreachable",
             "node 3 at lviv is unreachable",
         ];
-        assert_eq!(told(&recent), expected);
+        assert_eq!(descriptions(&recent), expected);
 
-        recent.take(80_000, Some(vec![past((20, site(State::Active(Active {}))))]));
+        recent.merge(80_000, Some(vec![past((20, site(State::Active(Active {}))))]));
         expected.insert(0, "lviv is in service");
-        assert_eq!(told(&recent), expected);
+        assert_eq!(descriptions(&recent), expected);
     }
 
     #[test]
@@ -180,11 +181,11 @@ mod tests {
         use stored::event::{AlarmRaised, SiteChanged};
         use stored::site_state::{Drained, State};
         let state = Some(stored::SiteState { state: Some(State::Drained(Drained {})) });
-        let silent = || "site-silent:lviv".to_owned();
+        let unreachable = || "site-silent:lviv".to_owned();
         let text = "no node of lviv answers: its agents get no new offers".to_owned();
         let events = [
-            Event::AlarmCleared(silent()),
-            Event::AlarmRaised(AlarmRaised { alarm: silent(), text, critical: false }),
+            Event::AlarmCleared(unreachable()),
+            Event::AlarmRaised(AlarmRaised { alarm: unreachable(), text, critical: false }),
             Event::Site(SiteChanged { site: "lviv".into(), state }),
         ];
         let past = |(index, event): (u64, Event)| api::PastEvent {
@@ -193,24 +194,31 @@ mod tests {
             event: Some(stored::Event { event: Some(event) }),
         };
         let mut recent = RecentEvents::default();
-        recent.take(70_000, Some((0..).zip(events).map(past).collect()));
-        let told: Vec<_> = recent.events.iter().map(|event| &*event.what).collect();
-        let silent = "all nodes at lviv are unreachable: its agents receive no new offers";
-        assert_eq!(told, ["lviv is reachable", silent, "lviv is drained"]);
+        recent.merge(70_000, Some((0..).zip(events).map(past).collect()));
+        let descriptions: Vec<_> = recent.events.iter().map(|event| &*event.description).collect();
+        let unreachable = "all nodes at lviv are unreachable: its agents receive no new offers";
+        assert_eq!(descriptions, ["lviv is reachable", unreachable, "lviv is drained"]);
     }
 
     #[test]
     fn event_read_twice_is_listed_once() {
         let mut recent = RecentEvents::default();
         assert_eq!(recent.next_start_ms(100_000_000), 100_000_000 - LOOKBACK_MS);
-        recent.take(70_000, Some(vec![leads(9, 60_000), leads(7, 50_000)]));
+        recent.merge(70_000, Some(vec![leader_elected(9, 60_000), leader_elected(7, 50_000)]));
         assert_eq!(recent.next_start_ms(100_000_000), 10_000);
         // The previous node did not have the second event yet.
-        recent.take(80_000, Some(vec![leads(9, 60_000), leads(8, 55_000), leads(7, 50_000)]));
+        recent.merge(
+            80_000,
+            Some(vec![
+                leader_elected(9, 60_000),
+                leader_elected(8, 55_000),
+                leader_elected(7, 50_000),
+            ]),
+        );
         let times: Vec<_> = recent.events.iter().map(|event| event.at_ms).collect();
         assert_eq!(times, [60_000, 55_000, 50_000]);
-        recent.take(90_000, None);
-        assert!(recent.is_missed && recent.events.len() == 3);
+        recent.merge(90_000, None);
+        assert!(recent.last_read_failed && recent.events.len() == 3);
     }
 
     #[test]
@@ -228,8 +236,8 @@ mod tests {
             event: Some(stored::Event { event: Some(event) }),
         };
         let mut recent = RecentEvents::default();
-        recent.take(70_000, Some((0..).zip(events).map(past).collect()));
-        let told: Vec<_> = recent.events.iter().map(|event| &*event.what).collect();
-        assert_eq!(told, ["lviv is lost"]);
+        recent.merge(70_000, Some((0..).zip(events).map(past).collect()));
+        let descriptions: Vec<_> = recent.events.iter().map(|event| &*event.description).collect();
+        assert_eq!(descriptions, ["lviv is lost"]);
     }
 }

@@ -14,7 +14,7 @@ use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
 
 use super::canvas::Canvas;
-use super::changes::changes;
+use super::frame_diff::diff_cells;
 use super::model::Model;
 use super::view;
 
@@ -29,7 +29,7 @@ pub(crate) struct Screen<W: Write> {
     /// A previous frame, reused as the buffer for the next.
     spare: Buffer,
     /// Whether mouse reporting is enabled.
-    points: bool,
+    captures_mouse: bool,
 }
 
 impl<W: Write> Screen<W> {
@@ -39,22 +39,22 @@ impl<W: Write> Screen<W> {
         crossterm::style::force_color_output(true);
         let shown = Buffer::empty(Rect::new(0, 0, width, height));
         let spare = Buffer::default();
-        Self { out: CrosstermBackend::new(out), shown, spare, points: true }
+        Self { out: CrosstermBackend::new(out), shown, spare, captures_mouse: true }
     }
 
     /// Enters the alternate screen and sets the terminal's modes.
     pub(crate) fn open(&mut self) -> io::Result<()> {
         self.out.queue(EnterAlternateScreen)?.queue(EnableBracketedPaste)?.queue(cursor::Hide)?;
-        self.point(self.points)
+        self.set_mouse_capture(self.captures_mouse)
     }
 
     /// Enables or disables mouse reporting.
     ///
     /// Only clicks and the wheel are requested. Crossterm's own command also reports every
     /// movement, which would burden slow links.
-    pub(crate) fn point(&mut self, takes: bool) -> io::Result<()> {
-        self.points = takes;
-        self.out.write_all(if takes { b"\x1b[?1000h\x1b[?1006h" } else { DISABLE_MOUSE })?;
+    pub(crate) fn set_mouse_capture(&mut self, enabled: bool) -> io::Result<()> {
+        self.captures_mouse = enabled;
+        self.out.write_all(if enabled { b"\x1b[?1000h\x1b[?1006h" } else { DISABLE_MOUSE })?;
         self.out.flush()
     }
 
@@ -73,7 +73,7 @@ impl<W: Write> Screen<W> {
     }
 
     /// Clears the terminal, so that the next frame is drawn in full.
-    pub(crate) fn forget(&mut self) -> io::Result<()> {
+    pub(crate) fn invalidate(&mut self) -> io::Result<()> {
         // Another process may have made the cursor visible.
         self.out.queue(Clear(ClearType::All))?.queue(cursor::Hide)?;
         self.shown.reset();
@@ -84,13 +84,13 @@ impl<W: Write> Screen<W> {
     pub(crate) fn draw(&mut self, model: &Model) -> io::Result<()> {
         let area = Rect::new(0, 0, model.size.0, model.size.1);
         if self.shown.area != area {
-            self.forget()?;
+            self.invalidate()?;
             self.shown = Buffer::empty(area);
         }
         let mut next = std::mem::take(&mut self.spare);
         next.resize(area);
         next.reset();
-        view::draw(&mut Canvas::new(&mut next, model.look), model);
+        view::draw(&mut Canvas::new(&mut next, model.appearance), model);
         self.send(&next)?;
         // Terminals differ in what remains of a wide character's second cell once it is
         // overwritten. Give that cell a unique value to force a redraw.
@@ -107,7 +107,7 @@ impl<W: Write> Screen<W> {
     }
 
     fn send(&mut self, next: &Buffer) -> io::Result<()> {
-        let changes = changes(&self.shown, next);
+        let changes = diff_cells(&self.shown, next);
         if changes.is_empty() {
             return Ok(());
         }

@@ -20,33 +20,33 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::ConsoleArgs;
+use super::backlog;
 use super::completion;
-use super::demonstration::{self, DemoFault, DemoState, Demonstration};
+use super::demonstration::{self, DemoChannels, DemoFault, DemoState};
 use super::failover;
 use super::feed;
-use super::finding;
 use super::frames::FrameScheduler;
-use super::hours;
-use super::key::Keyboard;
+use super::key::KeyDecoder;
 use super::model::{AUDIT_ENTRIES_MAX, Model};
+use super::mouse::MouseAction;
 use super::nodes::Nodes;
-use super::pointer::Pointed;
 use super::raw_terminal::{JobControl, RawTerminal};
-use super::reasons;
 use super::recent_events;
-use super::theme::Look;
+use super::search;
+use super::service_levels;
+use super::theme::Appearance;
 use super::timeline;
-use super::update::{Effect, Message, Trace};
+use super::update::{Effect, Message, RequestRecord};
 use super::views::View;
-use super::waits;
-use super::worker::{self, Nobody, Waiting};
+use super::wait_reasons;
+use super::worker::{self, NullTerminal, PendingPrompts};
 use crate::access::Access;
-use crate::cli::{Islands, last_drills, trail};
-use crate::conversation::ClusterConnection;
+use crate::cli::{Islands, last_drills, recent_entries};
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{IslandConnection, Options};
 use crate::output::plain;
-use crate::stop::Stop;
+use crate::stop::StopSignals;
 
 /// The tick interval.
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
@@ -59,12 +59,12 @@ const DROP_ELEVATION_TIMEOUT: Duration = Duration::from_secs(5);
 /// the SSH login ends.
 pub(super) fn run(
     options: &Options,
-    look: Look,
+    appearance: Appearance,
     args: ConsoleArgs,
     notes: mpsc::UnboundedReceiver<String>,
 ) -> Result<(), Failure> {
     // Do this before entering raw mode, so that errors appear on the normal screen.
-    let (identity, Access { identity: path, endpoints }) = options.who()?;
+    let (identity, Access { identity: path, endpoints }) = options.load_identity()?;
     // Pin the cluster and identity, even if the current context changes during the session.
     let options = &Options {
         identity: Some(path),
@@ -74,32 +74,35 @@ pub(super) fn run(
         knows_nodes: true,
         ..options.clone()
     };
-    let runtime =
-        Builder::new_multi_thread().worker_threads(1).enable_all().build().map_err(broken)?;
+    let runtime = Builder::new_multi_thread()
+        .worker_threads(1)
+        .enable_all()
+        .build()
+        .map_err(terminal_failure)?;
     let client = {
         let _inside = runtime.enter();
         Client::new(&identity, &endpoints, options.timeout)?
     };
     let nodes = Nodes::new(client, identity, options);
-    let mut terminal = RawTerminal::take().map_err(broken)?;
-    let first = if args.wall { View::Wall } else { View::Wallboard };
-    let mut model = Model::new(look, size().map_err(broken)?, first);
+    let mut terminal = RawTerminal::enter().map_err(terminal_failure)?;
+    let first = if args.wall { View::WallDisplay } else { View::Wallboard };
+    let mut model = Model::new(appearance, size().map_err(terminal_failure)?, first);
     model.welcome = args.welcome;
     if args.demonstration.is_some() {
-        model.demonstration = Some(DemoState::default());
+        model.demo = Some(DemoState::default());
         // Leave the mouse to the terminal, so that the demo's URLs can be clicked and copied.
-        model.points = false;
-        terminal.screen.point(false).map_err(broken)?;
+        model.captures_mouse = false;
+        terminal.screen.set_mouse_capture(false).map_err(terminal_failure)?;
     }
-    let (done, over, given_back) = runtime
+    let (done, over, drop_elevation) = runtime
         .block_on(async {
-            let stop = Stop::listen()?;
+            let stop = StopSignals::listen()?;
             // The connection broke, or the window was closed.
             let mut hung_up = signal(SignalKind::hangup())?;
             let mut quit = signal(SignalKind::quit())?;
             let ended = async {
                 tokio::select! {
-                    () = stop.asked() => {}
+                    () = stop.requested() => {}
                     _ = hung_up.recv() => {}
                     _ = quit.recv() => {}
                 }
@@ -118,19 +121,19 @@ pub(super) fn run(
                 .await,
             )
         })
-        .map_err(broken)?;
+        .map_err(terminal_failure)?;
     drop(terminal);
-    if let Some(given_back) = given_back {
+    if let Some(drop_elevation) = drop_elevation {
         // On failure, the elevation expires by itself.
-        _ = runtime.block_on(async { timeout(DROP_ELEVATION_TIMEOUT, given_back).await });
+        _ = runtime.block_on(async { timeout(DROP_ELEVATION_TIMEOUT, drop_elevation).await });
     }
     // Do not wait for pending reads.
     runtime.shutdown_background();
-    done.map_err(broken)?;
+    done.map_err(terminal_failure)?;
     over.map_or(Ok(()), |error| Err(error.into()))
 }
 
-fn broken(error: io::Error) -> Failure {
+fn terminal_failure(error: io::Error) -> Failure {
     Failure::new(
         ErrorCode::System,
         tr!("console-terminal-failed"),
@@ -148,33 +151,42 @@ async fn serve(
     terminal: (&mut RawTerminal, JobControl),
     ended: impl Future<Output = ()>,
     notes: mpsc::UnboundedReceiver<String>,
-    demonstration: Option<Demonstration>,
+    demonstration: Option<DemoChannels>,
 ) -> (io::Result<()>, Option<ClientError>, Option<JoinHandle<()>>) {
-    let begun = Instant::now();
-    let (told, mut messages) = mpsc::channel(MESSAGES_MAX);
-    model.looked_at = model.subscription();
-    let (look_at, wanted) = watch::channel(model.looked_at.clone());
+    let started = Instant::now();
+    let (sender, mut messages) = mpsc::channel(MESSAGES_MAX);
+    model.last_subscription = model.subscription();
+    let (subscription, wanted) = watch::channel(model.last_subscription.clone());
     let (client, members, island) = (nodes.client(), nodes.members(), nodes.island());
-    let mut following = tokio::spawn(feed::follow(nodes, begun, wanted, told.clone()));
-    let noted = forward_notes(notes, told.clone());
+    let mut following = tokio::spawn(feed::follow(nodes, started, wanted, sender.clone()));
+    let note_forwarder = forward_notes(notes, sender.clone());
     let mut over = None;
     let ended = async {
         tokio::select! {
             () = ended => {}
-            () = noted => {}
+            () = note_forwarder => {}
             error = wait_for_login_end(&mut following) => over = Some(error),
         }
     };
-    let lose = demonstration.map(|Demonstration { lose, story }| {
+    let faults = demonstration.map(|DemoChannels { faults, narration }| {
         // The task ends with the session or the demo.
-        tokio::spawn(demonstration::follow(story, told.clone()));
-        lose
+        tokio::spawn(demonstration::forward_narration(narration, sender.clone()));
+        faults
     });
-    let (options, waiting) = (options.clone(), Waiting::default());
-    let hands = EffectExecutor { options, client, members, island, told, waiting, look_at, lose };
-    let done = run_event_loop(&hands, &mut messages, &mut model, terminal, begun, ended).await;
+    let (options, pending_prompts) = (options.clone(), PendingPrompts::default());
+    let executor = EffectExecutor {
+        options,
+        client,
+        members,
+        island,
+        sender,
+        pending_prompts,
+        subscription,
+        faults,
+    };
+    let done = run_event_loop(&executor, &mut messages, &mut model, terminal, started, ended).await;
     following.abort();
-    (done, over, hands.leave(&model))
+    (done, over, executor.on_exit(&model))
 }
 
 /// Completes when the login has ended and no node will respond again.
@@ -187,56 +199,56 @@ async fn wait_for_login_end(following: &mut JoinHandle<Option<ClientError>>) -> 
 }
 
 /// Forwards the caller's notes to the session until their sender is dropped.
-async fn forward_notes(mut notes: mpsc::UnboundedReceiver<String>, told: mpsc::Sender<Message>) {
+async fn forward_notes(mut notes: mpsc::UnboundedReceiver<String>, sender: mpsc::Sender<Message>) {
     while let Some(text) = notes.recv().await {
         // This fails only once the session has ended.
-        _ = told.send(Message::Noted(text)).await;
+        _ = sender.send(Message::Notice(text)).await;
     }
 }
 
 /// Handles input and responses and draws frames, until the operator quits or the terminal is gone.
 async fn run_event_loop(
-    hands: &EffectExecutor,
+    executor: &EffectExecutor,
     messages: &mut mpsc::Receiver<Message>,
     model: &mut Model,
     (terminal, mut job): (&mut RawTerminal, JobControl),
-    begun: Instant,
+    started: Instant,
     ended: impl Future<Output = ()>,
 ) -> io::Result<()> {
     // Never polled after completion, because the session then exits.
     let mut ended = pin!(ended);
-    let (mut keys, mut keyboard) = (EventStream::new(), Keyboard::default());
-    let (mut frames, mut tick) = (FrameScheduler::default(), begun);
+    let (mut keys, mut keyboard) = (EventStream::new(), KeyDecoder::default());
+    let (mut frames, mut tick) = (FrameScheduler::default(), started);
     // A second key that arrived together with the previous one.
     let mut second = None;
     loop {
-        if frames.next_at(model.view()).is_some_and(|at| at <= begun.elapsed()) {
+        if frames.next_at(model.view()).is_some_and(|at| at <= started.elapsed()) {
             terminal.screen.draw(model)?;
-            frames.drawn(begun.elapsed());
+            frames.record_draw(started.elapsed());
         }
-        let next_frame = frames.next_at(model.view()).map_or(tick, |at| begun + at);
+        let next_frame = frames.next_at(model.view()).map_or(tick, |at| started + at);
         let message = tokio::select! {
             biased;
             Some(key) = ready(second.take()) => Message::Key(key),
             event = keys.next() => match event {
                 None => return Ok(()),
                 Some(event) => match event? {
-                    Event::Key(key) => match keyboard.pressed(&key) {
+                    Event::Key(key) => match keyboard.decode(&key) {
                         Some((key, next)) => {
                             second = next;
                             Message::Key(key)
                         }
                         None => continue,
                     },
-                    Event::Mouse(event) => match Pointed::of(&event) {
-                        Some(pointed) => Message::Pointed(pointed),
+                    Event::Mouse(event) => match MouseAction::of(&event) {
+                        Some(pointed) => Message::Mouse(pointed),
                         None => continue,
                     },
                     Event::Paste(text) => Message::Pasted(text),
                     Event::Resize(width, height) => {
                         // Resizing may have discarded screen content, even if the final size is
                         // unchanged.
-                        terminal.screen.forget()?;
+                        terminal.screen.invalidate()?;
                         Message::Resized(width, height)
                     }
                     _ => continue,
@@ -246,10 +258,10 @@ async fn run_event_loop(
                 Some(message) => message,
                 None => return Ok(()),
             },
-            () = &mut ended => Message::Leave,
+            () = &mut ended => Message::Shutdown,
             stops = job.changed() => {
                 match stops {
-                    true => job.stop(terminal).await?,
+                    true => job.suspend(terminal).await?,
                     // The console was stopped without a chance to restore the terminal.
                     false => terminal.reenter_raw_mode()?,
                 }
@@ -270,18 +282,18 @@ async fn run_event_loop(
                 }
             }
         };
-        let mut effects = VecDeque::from(frames.update(model, begun.elapsed(), message));
+        let mut effects = VecDeque::from(frames.update(model, started.elapsed(), message));
         while let Some(effect) = effects.pop_front() {
             match effect {
                 Effect::Quit => return Ok(()),
-                Effect::Redraw => terminal.screen.forget()?,
+                Effect::Redraw => terminal.screen.invalidate()?,
                 Effect::Copy(text) => terminal.screen.copy(&text)?,
-                Effect::Point(takes) => terminal.screen.point(takes)?,
-                Effect::Stop => {
-                    job.stop(terminal).await?;
-                    effects.extend(frames.update(model, begun.elapsed(), resize_message()?));
+                Effect::CaptureMouse(enabled) => terminal.screen.set_mouse_capture(enabled)?,
+                Effect::Suspend => {
+                    job.suspend(terminal).await?;
+                    effects.extend(frames.update(model, started.elapsed(), resize_message()?));
                 }
-                effect => hands.carry_out(effect),
+                effect => executor.execute(effect),
             }
         }
     }
@@ -301,111 +313,128 @@ struct EffectExecutor {
     members: watch::Receiver<Client>,
     /// The island on screen, or `None` for the cluster.
     island: watch::Receiver<Option<IslandConnection>>,
-    told: mpsc::Sender<Message>,
-    waiting: Waiting,
-    look_at: watch::Sender<api::FollowRequest>,
+    sender: mpsc::Sender<Message>,
+    pending_prompts: PendingPrompts,
+    subscription: watch::Sender<api::FollowRequest>,
     /// Injects faults, in the demo only.
-    lose: Option<mpsc::UnboundedSender<DemoFault>>,
+    faults: Option<mpsc::UnboundedSender<DemoFault>>,
 }
 
 impl EffectExecutor {
-    fn carry_out(&self, effect: Effect) {
+    fn execute(&self, effect: Effect) {
         match effect {
             // This fails only once the session is ending.
-            Effect::Subscribe(rows) => _ = self.look_at.send(rows),
+            Effect::Subscribe(rows) => _ = self.subscription.send(rows),
             Effect::Run { task, line, elevation, reason } => {
-                let (options, told, waiting) = (self.options(), &self.told, &self.waiting);
-                worker::begin(&options, elevation, task, line, reason, told, waiting);
+                let (options, sender, waiting) =
+                    (self.options(), &self.sender, &self.pending_prompts);
+                worker::spawn_command(&options, elevation, task, line, reason, sender, waiting);
             }
-            Effect::Answer { task, text } => self.waiting.answer(task, text),
-            Effect::Read { number, lines, watched } => self.ask(move |options| {
-                let options = &Options { watched, ..options.clone() };
-                let texts = lines.iter().map(|line| {
-                    let (text, failure) = worker::carry_out(options, Some(0), line, &mut Nobody);
-                    let failure = failure.map(|failure| failure.to_string()).unwrap_or_default();
-                    text + &failure
-                });
-                Some(Message::Read { number, text: texts.collect::<Vec<_>>().join("\n") })
+            Effect::Answer { task, text } => self.pending_prompts.answer(task, text),
+            Effect::ReadPage { number, lines, observations } => {
+                self.spawn_request(move |options| {
+                    let options = &Options { watched: observations, ..options.clone() };
+                    let texts = lines.iter().map(|line| {
+                        let (text, failure) =
+                            worker::run_line(options, Some(0), line, &mut NullTerminal);
+                        let failure =
+                            failure.map(|failure| failure.to_string()).unwrap_or_default();
+                        text + &failure
+                    });
+                    Some(Message::PageText { number, text: texts.collect::<Vec<_>>().join("\n") })
+                })
+            }
+            Effect::Find { number, line } => self.spawn_request(move |options| {
+                Some(Message::Found { number, found: search::read(options, &line) })
             }),
-            Effect::Find { number, line } => self.ask(move |options| {
-                Some(Message::Found { number, found: finding::read(options, &line) })
-            }),
-            Effect::ReadFailoverTimeline { number, loss, now_ms } => self.ask(move |options| {
-                let course = ClusterConnection::open(options)
-                    .and_then(|conversation| failover::read(&conversation, &loss, now_ms));
-                Some(Message::Course { number, course: course.map(Box::new) })
-            }),
-            Effect::ReadDrills(number) => self.ask(move |options| {
+            Effect::ReadFailoverTimeline { number, loss, now_ms } => {
+                self.spawn_request(move |options| {
+                    let progress = ClusterConnection::open(options)
+                        .and_then(|conversation| failover::read(&conversation, &loss, now_ms));
+                    Some(Message::Failover { number, progress: progress.map(Box::new) })
+                })
+            }
+            Effect::ReadDrills(number) => self.spawn_request(move |options| {
                 let drills = ClusterConnection::open(options)
                     .and_then(|conversation| last_drills(&conversation));
                 Some(Message::Drills { number, drills })
             }),
             Effect::ReadIslands => {
-                let (client, told) = (self.members.borrow().clone(), self.told.clone());
+                let (client, sender) = (self.members.borrow().clone(), self.sender.clone());
                 tokio::spawn(async move {
                     // This fails only once the console has closed.
-                    _ = told.send(Message::Islands(Islands::read(&client).await)).await;
+                    _ = sender.send(Message::Islands(Islands::read(&client).await)).await;
                 });
             }
-            Effect::ReadAuditLog { number, from_ms } => self.ask(move |options| {
-                let acts = ClusterConnection::open(options)
-                    .and_then(|conversation| trail(&conversation, from_ms, AUDIT_ENTRIES_MAX));
-                Some(Message::Trail { number, acts })
+            Effect::ReadAuditLog { number, from_ms } => self.spawn_request(move |options| {
+                let entries = ClusterConnection::open(options).and_then(|conversation| {
+                    recent_entries(&conversation, from_ms, AUDIT_ENTRIES_MAX)
+                });
+                Some(Message::AuditLog { number, entries })
             }),
             Effect::ReadEventRange { number, from_ms, to_ms } => {
-                self.read(move |client| async move {
+                self.spawn_read(move |client| async move {
                     let events = recent_events::read(&client, from_ms, to_ms).await;
-                    Message::Happened { number, to_ms, events }
+                    Message::Events { number, to_ms, events }
                 })
             }
-            Effect::ReadServiceLevels { from_ms, to_ms } => self.ask(move |options| {
+            Effect::ReadServiceLevels { from_ms, to_ms } => self.spawn_request(move |options| {
                 let rows = ClusterConnection::open(options)
-                    .and_then(|conversation| hours::read(&conversation, from_ms, to_ms));
+                    .and_then(|conversation| service_levels::read(&conversation, from_ms, to_ms));
                 Some(Message::Hours { to_ms, rows: rows.ok() })
             }),
-            Effect::ReadAgents(text) => self.read(move |client| async move {
-                Message::Agents(completion::read(&client, &text).await.unwrap_or_default())
+            Effect::ReadAgents(text) => self.spawn_read(move |client| async move {
+                Message::Agents(completion::read_agents(&client, &text).await.unwrap_or_default())
             }),
-            Effect::ReadWaitReason(queue) => self.read(move |client| async move {
-                Message::Reason(reasons::read(&client, &queue).await.unwrap_or_default())
+            Effect::ReadWaitReason(queue) => self.spawn_read(move |client| async move {
+                Message::WaitReason(wait_reasons::read(&client, &queue).await.unwrap_or_default())
             }),
-            Effect::ReadHistory { number, window, before } => self.ask(move |options| {
+            Effect::ReadHistory { number, window, before } => self.spawn_request(move |options| {
                 let past = ClusterConnection::open(options)
                     .and_then(|conversation| timeline::read(&conversation, window, before));
-                Some(Message::Past { number, past: past.map(Box::new) })
+                Some(Message::History { number, history: past.map(Box::new) })
             }),
-            Effect::ReadBacklogCleared { moment_ms, until_ms } => self.ask(move |options| {
-                let served = ClusterConnection::open(options)
-                    .and_then(|conversation| waits::read(&conversation, moment_ms, until_ms));
-                Some(Message::Served { moment_ms, served_ms: served.unwrap_or_default() })
-            }),
-            Effect::LookUp { task, request } => self.ask(move |options| {
-                let known = ClusterConnection::open(options).and_then(|conversation| {
+            Effect::ReadBacklogCleared { moment_ms, until_ms } => {
+                self.spawn_request(move |options| {
+                    let served = ClusterConnection::open(options)
+                        .and_then(|conversation| backlog::read(&conversation, moment_ms, until_ms));
+                    Some(Message::BacklogCleared {
+                        moment_ms,
+                        cleared_ms: served.unwrap_or_default(),
+                    })
+                })
+            }
+            Effect::LookUp { task, request } => self.spawn_request(move |options| {
+                let record = ClusterConnection::open(options).and_then(|conversation| {
                     let id = request.0.to_be_bytes().to_vec();
-                    conversation.ask(|client| async move { client.outcome_of(id.into()).await })
+                    conversation.request(|client| async move { client.outcome_of(id.into()).await })
                 });
-                let trace = match known {
-                    Ok(Some(Ok(_))) => Trace::Done,
+                let trace = match record {
+                    Ok(Some(Ok(_))) => RequestRecord::Applied,
                     Ok(Some(Err(error))) => {
-                        Trace::Refused(plain(&received(&error.to_string())).into_owned())
+                        RequestRecord::Rejected(plain(&received(&error.to_string())).into_owned())
                     }
-                    Ok(None) => Trace::None,
-                    Err(_) => Trace::Unheard,
+                    Ok(None) => RequestRecord::None,
+                    Err(_) => RequestRecord::Unavailable,
                 };
-                Some(Message::LookupResult { task, trace })
+                Some(Message::LookupResult { task, record: trace })
             }),
-            Effect::Elevate(duration, reason) => self.ask(move |options| {
+            Effect::Elevate(duration, reason) => self.spawn_request(move |options| {
                 let elevated = ClusterConnection::open(options).and_then(|conversation| {
-                    conversation.ask(|client| async move {
+                    conversation.request(|client| async move {
                         client.elevate(duration, reason.as_str()).await
                     })
                 });
                 Some(Message::Elevated(elevated))
             }),
-            Effect::StepDown(number) => drop(self.step_down(number)),
+            Effect::DropElevation(number) => drop(self.drop_elevation(number)),
             // This fails only once the demo has ended.
-            Effect::Lose(mishap) => _ = self.lose.as_ref().map(|lose| lose.send(mishap)),
-            Effect::Quit | Effect::Redraw | Effect::Stop | Effect::Copy(_) | Effect::Point(_) => {}
+            Effect::InjectFault(mishap) => _ = self.faults.as_ref().map(|lose| lose.send(mishap)),
+            Effect::Quit
+            | Effect::Redraw
+            | Effect::Suspend
+            | Effect::Copy(_)
+            | Effect::CaptureMouse(_) => {}
         }
     }
 
@@ -414,42 +443,42 @@ impl EffectExecutor {
         Options { island: self.island.borrow().clone(), ..self.options.clone() }
     }
 
-    fn step_down(&self, number: u64) -> JoinHandle<()> {
+    fn drop_elevation(&self, number: u64) -> JoinHandle<()> {
         let options = self.options();
         tokio::task::spawn_blocking(move || {
             // On failure, the elevation expires by itself.
             _ = ClusterConnection::open(&options).and_then(|conversation| {
-                conversation.ask(|client| async move { client.step_down(number).await })
+                conversation.request(|client| async move { client.drop_elevation(number).await })
             });
         })
     }
 
     /// Starts dropping the elevation, however the session ended.
-    fn leave(&self, model: &Model) -> Option<JoinHandle<()>> {
-        self.waiting.leave();
-        model.elevated.map(|elevated| self.step_down(elevated.number))
+    fn on_exit(&self, model: &Model) -> Option<JoinHandle<()>> {
+        self.pending_prompts.abandon_all();
+        model.elevation.map(|elevated| self.drop_elevation(elevated.number))
     }
 
     /// Runs a small read over the feed's connections. The wallboard reads every few seconds, and
     /// new connections would cost more than the responses.
-    fn read<F>(&self, read: impl FnOnce(Client) -> F)
+    fn spawn_read<F>(&self, read: impl FnOnce(Client) -> F)
     where
         F: Future<Output = Message> + Send + 'static,
     {
-        let (message, told) = (read(self.client.borrow().clone()), self.told.clone());
+        let (message, sender) = (read(self.client.borrow().clone()), self.sender.clone());
         tokio::spawn(async move {
             // This fails only once the console has closed.
-            _ = told.send(message.await).await;
+            _ = sender.send(message.await).await;
         });
     }
 
     /// Runs a request on a blocking thread.
-    fn ask(&self, ask: impl FnOnce(&Options) -> Option<Message> + Send + 'static) {
-        let (options, told) = (self.options(), self.told.clone());
+    fn spawn_request(&self, request: impl FnOnce(&Options) -> Option<Message> + Send + 'static) {
+        let (options, sender) = (self.options(), self.sender.clone());
         tokio::task::spawn_blocking(move || {
-            if let Some(message) = ask(&options) {
+            if let Some(message) = request(&options) {
                 // This fails only once the console has closed.
-                _ = told.blocking_send(message);
+                _ = sender.blocking_send(message);
             }
         });
     }

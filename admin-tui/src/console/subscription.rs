@@ -1,6 +1,6 @@
 //! The rows that the console requests from the node.
 
-use acd::board::Doing;
+use acd::board::AgentActivity;
 use acd::ids::{QueueId, SiteId};
 use acd::limits::LABEL_BYTES_MAX;
 use language::{SearchTerm, fixed, tr};
@@ -8,7 +8,7 @@ use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows, Word};
 use proto::stored::v1::Channel;
 
-use super::list::{MARKED_MAX, Place};
+use super::list::{ListState, MARKED_MAX};
 use super::model::Model;
 use super::view;
 use super::views::{BY_STATE, View};
@@ -19,14 +19,15 @@ impl Model {
     /// Returns the request for the open view. It covers more rows than fit on screen, so that
     /// scrolling is immediate.
     pub(crate) fn subscription(&self) -> api::FollowRequest {
-        let place = self.place();
+        let place = self.list_state();
         let height = usize::from(view::body_height(self.size)).max(1);
         // Align to whole screens, so that the request does not change on every step.
         let skip = ((place.top / height).saturating_sub(1) * height) as u64;
         let size = (height * 4).min(1_000) as u32;
-        let (skip, size) = if place.marks_all { (0, MARKED_MAX as u32) } else { (skip, size) };
+        let (skip, size) =
+            if place.mark_all_pending { (0, MARKED_MAX as u32) } else { (skip, size) };
         let rows = match self.view() {
-            View::Agents => Some(Rows::Agents(agents(&place, skip, size))),
+            View::Agents => Some(Rows::Agents(agent_window(&place, skip, size))),
             View::Wallboard if view::has_agents(self.size) => Some(Rows::Agents(AgentWindow {
                 order: api::AgentOrder::Presence.into(),
                 size: height.min(1_000) as u32,
@@ -37,34 +38,36 @@ impl Model {
                 Some(Rows::Agents(moved))
             }
             View::Contacts(queue) => {
-                let sites = self.board().map_or(&[][..], |board| &board.sites);
+                let sites = self.dashboard().map_or(&[][..], |dashboard| &dashboard.sites);
                 Some(Rows::Contacts(contact_window(queue, &place, sites, skip, size)))
             }
             // Keep the rows of the list behind a text view, so that keys work as soon as it is
             // closed.
-            text if text.is_text() => self.looked_at.rows.clone(),
+            text if text.is_text() => self.last_subscription.rows.clone(),
             _ => None,
         };
         // These views are drawn at most once a second, and urgent changes still arrive immediately.
-        let patient = matches!(self.view(), View::Wallboard | View::Wall);
-        let mut wanted = api::FollowRequest { rows, tag: self.looked_at.tag, patient };
+        let patient = matches!(self.view(), View::Wallboard | View::WallDisplay);
+        let mut wanted = api::FollowRequest { rows, tag: self.last_subscription.tag, patient };
         // Until new rows arrive, the console may show other rows of the same list, but not rows of
         // a different list.
-        if list_of(&wanted) != list_of(&self.looked_at) {
+        if list_of(&wanted) != list_of(&self.last_subscription) {
             wanted.tag += 1;
         } else if self.frozen && self.fills_screen(&place, height) {
             // Keep the request unchanged, since a new window would be sorted afresh.
-            return self.looked_at.clone();
+            return self.last_subscription.clone();
         }
         wanted
     }
 
     /// Returns whether all agents in the viewport are loaded.
-    fn fills_screen(&self, place: &Place, height: usize) -> bool {
-        let Some(board) = self.board().filter(|board| self.has_rows(board)) else { return false };
-        let needed = place.top..(place.top + height).min(board.total);
-        let here = board.skipped..board.skipped + board.agents.len();
-        *self.view() == View::Agents && here.start <= needed.start && needed.end <= here.end
+    fn fills_screen(&self, place: &ListState, height: usize) -> bool {
+        let Some(dashboard) = self.dashboard().filter(|dashboard| self.has_rows(dashboard)) else {
+            return false;
+        };
+        let needed = place.top..(place.top + height).min(dashboard.total);
+        let loaded = dashboard.skipped..dashboard.skipped + dashboard.agents.len();
+        *self.view() == View::Agents && loaded.start <= needed.start && needed.end <= loaded.end
     }
 }
 
@@ -114,16 +117,19 @@ const WORDS_MAX: usize = 32;
 
 /// Builds a filter word, together with the states or kinds in `called` whose localised names match
 /// it.
-fn word<'a>(text: &str, called: impl IntoIterator<Item = (&'a str, String)>) -> Word {
+fn filter_word<'a>(text: &str, called: impl IntoIterator<Item = (&'a str, String)>) -> Word {
     let sought = SearchTerm::new(text);
-    let meant = called.into_iter().filter(|(_, name)| sought.is_in(&language::fold(name)));
-    Word { text: truncate_search(text), means: meant.map(|(state, _)| state.to_owned()).collect() }
+    let matching = called.into_iter().filter(|(_, name)| sought.is_in(&language::fold(name)));
+    Word {
+        text: truncate_search(text),
+        means: matching.map(|(state, _)| state.to_owned()).collect(),
+    }
 }
 
 /// Builds the agent request for a filter such as `anna site:lviv queue:billing is:ready`.
-fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
+fn agent_window(place: &ListState, skip: u64, size: u32) -> AgentWindow {
     const NOT_READY: &str = "not-ready";
-    let order = order_of(place.order, AGENT_COLUMNS, &AGENT_ORDERS).unwrap_or_default();
+    let order = order_of(place.sort_column, AGENT_COLUMNS, &AGENT_ORDERS).unwrap_or_default();
     let is_of_old = order <= api::AgentOrder::Contacts;
     let older_order = if is_of_old { order } else { api::AgentOrder::Presence };
     let mut window = AgentWindow {
@@ -154,7 +160,9 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
             Some(("queue", queue)) if QueueId::new(queue).is_ok() => {
                 window.queue = Some(queue.into());
             }
-            Some(("is", word)) if Doing::ALL.iter().any(|doing| doing.word() == word) => {
+            Some(("is", word))
+                if AgentActivity::ALL.iter().any(|activity| activity.word() == word) =>
+            {
                 window.doing = Some(word.into());
                 // Nodes of earlier releases support only this field, and count busy agents as
                 // ready.
@@ -167,7 +175,7 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
         let states = states.iter().filter(|(state, _)| *state != NOT_READY).cloned();
         states.chain([("long", tr!("console-filter-long").to_owned())])
     };
-    window.words = text.iter().take(WORDS_MAX).map(|text| word(text, called())).collect();
+    window.words = text.iter().take(WORDS_MAX).map(|text| filter_word(text, called())).collect();
     window.text = truncate_search(&text.join(" "));
     window
 }
@@ -175,12 +183,12 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
 /// Builds the request for the contacts waiting in a queue.
 fn contact_window(
     queue: &str,
-    place: &Place,
+    place: &ListState,
     sites: &[SiteRow],
     skip: u64,
     size: u32,
 ) -> ContactWindow {
-    let order = order_of(place.order, CONTACT_COLUMNS, &CONTACT_ORDERS).unwrap_or_default();
+    let order = order_of(place.sort_column, CONTACT_COLUMNS, &CONTACT_ORDERS).unwrap_or_default();
     let kinds = || {
         let all = client::labels::all::<Channel>().map(labels::channel);
         all.map(|kind| (kind, fixed(kind).to_owned())).chain(view::reasons(sites))
@@ -191,7 +199,7 @@ fn contact_window(
         text: truncate_search(&place.filter),
         skip,
         size,
-        words: words.map(|text| word(text, kinds())).collect(),
+        words: words.map(|text| filter_word(text, kinds())).collect(),
         order: order.into(),
         descending: place.descending,
     }

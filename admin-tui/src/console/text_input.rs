@@ -34,21 +34,21 @@ impl TextInput {
     }
 
     /// Returns by how many bytes the text exceeds the limit for a name or reason.
-    pub(crate) fn surplus(&self) -> usize {
+    pub(crate) fn excess_bytes(&self) -> usize {
         self.text.trim().len().saturating_sub(LABEL_BYTES_MAX)
     }
 
     /// Returns the text before the cursor.
-    pub(crate) fn before(&self) -> &str {
+    pub(crate) fn before_cursor(&self) -> &str {
         &self.text[..self.cursor]
     }
 
     /// Handles a key. Returns `false` if it is not an editing key.
-    pub(crate) fn press(&mut self, key: KeyPress) -> bool {
+    pub(crate) fn on_key(&mut self, key: KeyPress) -> bool {
         match key {
             KeyPress::Char(c) => self.insert(c),
             KeyPress::Backspace | KeyPress::Ctrl('h') => {
-                let Some(last) = self.before().chars().next_back() else { return true };
+                let Some(last) = self.before_cursor().chars().next_back() else { return true };
                 self.cursor -= last.len_utf8();
                 self.text.remove(self.cursor);
             }
@@ -58,7 +58,7 @@ impl TextInput {
                 }
             }
             KeyPress::Left => {
-                self.cursor -= self.before().chars().next_back().map_or(0, char::len_utf8);
+                self.cursor -= self.before_cursor().chars().next_back().map_or(0, char::len_utf8);
             }
             KeyPress::Right => {
                 let next = self.text[self.cursor..].chars().next();
@@ -71,7 +71,7 @@ impl TextInput {
                 self.cursor = 0;
             }
             KeyPress::Ctrl('w') => {
-                let word = self.before().trim_end().rfind(' ').map_or(0, |space| space + 1);
+                let word = self.before_cursor().trim_end().rfind(' ').map_or(0, |space| space + 1);
                 self.text.drain(word..self.cursor);
                 self.cursor = word;
             }
@@ -102,7 +102,7 @@ mod tests {
     fn typed(text: &str, keys: &[KeyPress]) -> (String, usize) {
         let mut line = TextInput::new(text);
         for key in keys {
-            assert!(line.press(*key), "{key:?}");
+            assert!(line.on_key(*key), "{key:?}");
         }
         (line.text, line.cursor)
     }

@@ -92,13 +92,13 @@ pub(crate) struct Symbols {
     pub warning: &'static str,
     pub critical: &'static str,
     pub unknown: &'static str,
-    pub rises: &'static str,
-    pub falls: &'static str,
-    pub stays: &'static str,
+    pub rising: &'static str,
+    pub falling: &'static str,
+    pub steady: &'static str,
     pub marked: &'static str,
-    pub crumb: &'static str,
-    pub line: &'static str,
-    pub cut: &'static str,
+    pub breadcrumb: &'static str,
+    pub rule: &'static str,
+    pub ellipsis: &'static str,
 }
 
 const UNICODE: Symbols = Symbols {
@@ -106,13 +106,13 @@ const UNICODE: Symbols = Symbols {
     warning: "▲",
     critical: "✖",
     unknown: "○",
-    rises: "↑",
-    falls: "↓",
-    stays: "→",
+    rising: "↑",
+    falling: "↓",
+    steady: "→",
     marked: "◆",
-    crumb: "›",
-    line: "─",
-    cut: "…",
+    breadcrumb: "›",
+    rule: "─",
+    ellipsis: "…",
 };
 
 const ASCII: Symbols = Symbols {
@@ -120,23 +120,23 @@ const ASCII: Symbols = Symbols {
     warning: "!",
     critical: "X",
     unknown: "?",
-    rises: "^",
-    falls: "v",
-    stays: "=",
+    rising: "^",
+    falling: "v",
+    steady: "=",
     marked: "*",
-    crumb: ">",
-    line: "-",
-    cut: "~",
+    breadcrumb: ">",
+    rule: "-",
+    ellipsis: "~",
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Look {
+pub(crate) struct Appearance {
     pub theme: Theme,
     /// Whether the terminal supports Unicode.
     pub unicode: bool,
 }
 
-impl Look {
+impl Appearance {
     pub(crate) fn symbols(self) -> &'static Symbols {
         if self.unicode { &UNICODE } else { &ASCII }
     }

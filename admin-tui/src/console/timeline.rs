@@ -1,6 +1,6 @@
 //! State of the timeline view: the selected moment and the history fetched for it.
 //!
-//! Historical state is a [`Board`], like live state, so the same code renders both. At most one
+//! Historical state is a [`Dashboard`], like live state, so the same code renders both. At most one
 //! request is in flight. If the operator moves meanwhile, the next request is for the latest
 //! selected moment.
 
@@ -11,10 +11,10 @@ use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::api::v1::watch_request::Kind;
 
-use super::board::Board;
-use super::hours::Hours;
+use super::dashboard::Dashboard;
 use super::past_event::PastEvent;
-use crate::conversation::ClusterConnection;
+use super::service_levels::ServiceLevelHistory;
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 
 const MINUTE_MS: u64 = 60_000;
@@ -62,7 +62,7 @@ impl Window {
 
 /// The history fetched for a window.
 #[derive(Debug)]
-pub(crate) struct Past {
+pub(crate) struct WindowHistory {
     pub screen: Option<api::Screen>,
     pub points: Vec<Point>,
     pub events: Vec<api::PastEvent>,
@@ -72,7 +72,7 @@ pub(crate) struct Past {
 
 /// A request: its number, its window and, if only older events are needed, the log index to read
 /// before.
-pub(crate) type Asked = (u64, Window, Option<u64>);
+pub(crate) type HistoryRequest = (u64, Window, Option<u64>);
 
 /// The operator's position in the timeline, and the data loaded for it.
 #[derive(Default)]
@@ -81,20 +81,20 @@ pub(crate) struct Timeline {
     window: Option<Window>,
     span: usize,
     /// The in-flight request.
-    asked: Option<Asked>,
-    last_asked: u64,
+    in_flight: Option<HistoryRequest>,
+    last_request: u64,
     /// The window that the loaded data belongs to. `None` before the first response.
-    told: Option<Window>,
-    try_at: Duration,
+    loaded_window: Option<Window>,
+    retry_at: Duration,
     /// When to retry fetching a dashboard snapshot that no node had.
-    again_at: Duration,
+    snapshot_retry_at: Duration,
     /// The dashboard snapshot for the selected moment. `None` if no node retained one.
-    pub board: Option<Board>,
+    pub dashboard: Option<Dashboard>,
     /// Queue service levels leading up to the selected moment.
-    pub hours: Hours,
+    pub service_levels: ServiceLevelHistory,
     pub points: Vec<Point>,
     /// Events, newest first.
-    pub happened: Vec<PastEvent>,
+    pub events: Vec<PastEvent>,
     /// Log index before which to fetch older events. `None` if no more are needed.
     next: Option<u64>,
     /// Number of event pages fetched so far.
@@ -112,14 +112,14 @@ impl Timeline {
         let window = Window { at_ms: now_ms, from_ms, to_ms: now_ms, cells, contacts };
         *self = Self {
             window: Some(window),
-            last_asked: self.last_asked,
+            last_request: self.last_request,
             span: self.span,
             ..Self::default()
         };
     }
 
     /// Sets the chart width.
-    pub(crate) fn fit(&mut self, cells: u32) {
+    pub(crate) fn set_width(&mut self, cells: u32) {
         if let Some(window) = &mut self.window {
             window.cells = cells;
         }
@@ -131,12 +131,12 @@ impl Timeline {
     }
 
     /// Returns whether the loaded data belongs to the selected window.
-    pub(crate) fn is_told(&self) -> bool {
-        self.window.is_some() && self.told == self.window
+    pub(crate) fn is_loaded(&self) -> bool {
+        self.window.is_some() && self.loaded_window == self.window
     }
 
     /// Returns whether event paging has finished.
-    pub(crate) fn is_whole(&self) -> bool {
+    pub(crate) fn is_complete(&self) -> bool {
         self.next.is_none()
     }
 
@@ -184,12 +184,12 @@ impl Timeline {
     }
 
     /// Starts and returns the next request, if one is due.
-    pub(crate) fn ask(&mut self, now: Duration) -> Option<Asked> {
-        let window = self.window.filter(|_| self.asked.is_none() && now >= self.try_at)?;
-        let before = match self.is_told() {
+    pub(crate) fn request_if_due(&mut self, now: Duration) -> Option<HistoryRequest> {
+        let window = self.window.filter(|_| self.in_flight.is_none() && now >= self.retry_at)?;
+        let before = match self.is_loaded() {
             // A node with the snapshot may have been busy or unreachable.
-            true if self.next.is_none() && self.board.is_none() => {
-                if now < self.again_at {
+            true if self.next.is_none() && self.dashboard.is_none() => {
+                if now < self.snapshot_retry_at {
                     return None;
                 }
                 None
@@ -197,40 +197,47 @@ impl Timeline {
             true => Some(self.next?),
             false => None,
         };
-        self.last_asked += 1;
-        self.asked = Some((self.last_asked, window, before));
-        self.asked
+        self.last_request += 1;
+        self.in_flight = Some((self.last_request, window, before));
+        self.in_flight
     }
 
     /// Applies a response, ignoring stale ones.
-    pub(crate) fn take(&mut self, number: u64, past: Result<Box<Past>, Failure>, now: Duration) {
-        let Some((_, window, before)) = self.asked.take_if(|(asked, ..)| *asked == number) else {
+    pub(crate) fn on_response(
+        &mut self,
+        number: u64,
+        past: Result<Box<WindowHistory>, Failure>,
+        now: Duration,
+    ) {
+        let Some((_, window, before)) =
+            self.in_flight.take_if(|(requested, ..)| *requested == number)
+        else {
             return;
         };
         match past {
             Ok(past) => {
-                let Past { screen, points, events, next } = *past;
+                let WindowHistory { screen, points, events, next } = *past;
                 self.failure = None;
                 if before.is_none() {
-                    self.told = Some(window);
-                    self.board = screen.and_then(|screen| Board::historical(screen, now).ok());
+                    self.loaded_window = Some(window);
+                    self.dashboard =
+                        screen.and_then(|screen| Dashboard::historical(screen, now).ok());
                     self.points = points;
-                    self.happened.clear();
+                    self.events.clear();
                     self.pages = 0;
                 }
-                self.happened.extend(PastEvent::all(events));
-                PastEvent::reword_alarms(&mut self.happened);
+                self.events.extend(PastEvent::convert_all(events));
+                PastEvent::reword_alarms(&mut self.events);
                 self.pages += 1;
-                let has_enough =
-                    self.happened.len() >= LISTED_EVENTS_MAX || self.pages >= PAGES_MAX;
+                let has_enough = self.events.len() >= LISTED_EVENTS_MAX || self.pages >= PAGES_MAX;
                 self.next = next.filter(|_| !has_enough);
-                if self.next.is_none() && self.board.is_none() {
-                    self.again_at = now + RETRY_DELAY;
+                if self.next.is_none() && self.dashboard.is_none() {
+                    self.snapshot_retry_at = now + RETRY_DELAY;
                 }
             }
             Err(failure) => {
                 self.failure = Some(failure.why);
-                self.try_at = now + RETRY_DELAY;
+                self.retry_at = now + RETRY_DELAY;
             }
         }
     }
@@ -241,7 +248,7 @@ pub(super) fn read(
     conversation: &ClusterConnection,
     window: Window,
     before: Option<u64>,
-) -> Result<Past, Failure> {
+) -> Result<WindowHistory, Failure> {
     let Window { at_ms, from_ms, to_ms, cells, contacts } = window;
     // Include all events in the selected cell, even those slightly after the moment.
     let until_ms = at_ms.saturating_add(window.step());
@@ -257,13 +264,13 @@ pub(super) fn read(
         before,
     };
     let curve = api::GetCurveRequest { from_ms, to_ms: to_ms + 1, points: cells };
-    conversation.ask(|client| async move {
+    conversation.request(|client| async move {
         let (screen, points) = match before {
             None => (client.screen(at_ms).await?, client.curve(curve).await?),
             Some(_) => (None, Vec::new()),
         };
         let api::ListEventsResponse { events, next, .. } = client.events(&request).await?;
-        Ok::<_, ClientError>(Past { screen, points, events, next })
+        Ok::<_, ClientError>(WindowHistory { screen, points, events, next })
     })
 }
 
@@ -279,8 +286,8 @@ mod tests {
         timeline
     }
 
-    fn nothing(next: Option<u64>) -> Result<Box<Past>, Failure> {
-        Ok(Box::new(Past { screen: None, points: Vec::new(), events: Vec::new(), next }))
+    fn nothing(next: Option<u64>) -> Result<Box<WindowHistory>, Failure> {
+        Ok(Box::new(WindowHistory { screen: None, points: Vec::new(), events: Vec::new(), next }))
     }
 
     #[test]
@@ -309,19 +316,19 @@ mod tests {
     fn latest_moment_is_requested_after_pending_response() {
         let mut timeline = opened();
         let at = Duration::from_secs(1);
-        let (first, ..) = timeline.ask(at).expect("a question");
+        let (first, ..) = timeline.request_if_due(at).expect("a question");
         timeline.step(-1, NOW);
         timeline.step(-1, NOW);
-        assert_eq!(timeline.ask(at), None, "a request is already in flight");
-        timeline.take(first, nothing(None), at);
-        assert!(!timeline.is_told());
-        let (second, window, _) = timeline.ask(at).expect("a question");
+        assert_eq!(timeline.request_if_due(at), None, "a request is already in flight");
+        timeline.on_response(first, nothing(None), at);
+        assert!(!timeline.is_loaded());
+        let (second, window, _) = timeline.request_if_due(at).expect("a question");
         assert_eq!(Some(&window), timeline.window());
-        timeline.take(first, nothing(None), at);
-        assert!(!timeline.is_told(), "the response belongs to the previous request");
-        timeline.take(second, nothing(None), at);
-        assert!(timeline.is_told() && timeline.ask(at).is_none());
-        let again = timeline.ask(at + RETRY_DELAY);
+        timeline.on_response(first, nothing(None), at);
+        assert!(!timeline.is_loaded(), "the response belongs to the previous request");
+        timeline.on_response(second, nothing(None), at);
+        assert!(timeline.is_loaded() && timeline.request_if_due(at).is_none());
+        let again = timeline.request_if_due(at + RETRY_DELAY);
         assert!(again.is_some(), "a node may have the dashboard snapshot by then");
     }
 
@@ -329,14 +336,14 @@ mod tests {
     fn older_events_are_paged_until_list_is_full() {
         let mut timeline = opened();
         let at = Duration::from_secs(1);
-        let (first, _, before) = timeline.ask(at).expect("a question");
+        let (first, _, before) = timeline.request_if_due(at).expect("a question");
         assert_eq!(before, None);
         // A thousand checkpoints, which are not listed.
-        timeline.take(first, nothing(Some(7_000)), at);
-        assert!(timeline.is_told() && !timeline.is_whole());
-        let (second, _, before) = timeline.ask(at).expect("a question");
+        timeline.on_response(first, nothing(Some(7_000)), at);
+        assert!(timeline.is_loaded() && !timeline.is_complete());
+        let (second, _, before) = timeline.request_if_due(at).expect("a question");
         assert_eq!(before, Some(7_000));
-        timeline.take(second, nothing(None), at);
-        assert!(timeline.is_whole() && timeline.ask(at).is_none());
+        timeline.on_response(second, nothing(None), at);
+        assert!(timeline.is_complete() && timeline.request_if_due(at).is_none());
     }
 }

@@ -14,23 +14,23 @@ use language::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use super::board::Board;
 use super::completion;
-use super::demonstration::{self, DemoFault, Story};
-use super::failover::{Course, Loss};
-use super::finding::Finding;
+use super::dashboard::Dashboard;
+use super::demonstration::{self, DemoFault, Narration};
+use super::failover::{FailoverProgress, Loss};
 use super::islands;
 use super::key::KeyPress;
-use super::keys::{catch_up, execute_plan, paste, press};
-use super::list::Place;
+use super::key_handling::{execute_plan, on_key, on_paste, replay_type_ahead};
+use super::list::ListState;
 use super::marks;
-use super::model::{Elevated, Model, Notice, Question};
-use super::pointer::{Pointed, point};
-use super::reasons::Reason;
-use super::timeline::{Past, Window};
+use super::model::{CommandPrompt, ElevationGrant, Model, Notice};
+use super::mouse::{MouseAction, on_mouse};
+use super::search::SearchResults;
+use super::timeline::{Window, WindowHistory};
 use super::view;
 use super::views::View;
-use crate::cli::{Act, Found, Islands, Watched, typed};
+use super::wait_reasons::WaitReason;
+use crate::cli::{AuditRow, DrillObservation, FindOutput, Islands, shell_join};
 use crate::failure::Failure;
 
 /// Idle time after which the session drops write access.
@@ -46,50 +46,50 @@ const REQUEST_EXPIRY: Duration = Duration::from_millis(REQUEST_WINDOW.0);
 pub(crate) enum Message {
     Key(KeyPress),
     /// A mouse action.
-    Pointed(Pointed),
+    Mouse(MouseAction),
     Pasted(String),
     /// The terminal's new width and height.
     Resized(u16, u16),
     /// A periodic timer tick.
     Tick,
     /// A dashboard snapshot from a node.
-    Told {
-        answer: Box<api::FollowResponse>,
+    Snapshot {
+        response: Box<api::FollowResponse>,
         /// Arrival time. Processing may have been delayed by a stalled terminal.
         at: Duration,
     },
     /// No node is sending snapshots. `bars` is set if nodes are reachable but deny this user
     /// access.
-    Silent {
-        why: String,
-        bars: bool,
+    FeedDown {
+        reason: String,
+        access_denied: bool,
     },
     /// A prompt from a running command.
-    Asked(Question),
+    Prompt(CommandPrompt),
     /// A progress message from a running command.
-    Said {
+    TaskProgress {
         task: u64,
-        words: String,
+        text: String,
     },
-    Ended {
+    TaskFinished {
         task: u64,
         text: String,
         failure: Option<Failure>,
     },
     /// The text of a page, for request `number`.
-    Read {
+    PageText {
         number: u64,
         text: String,
     },
     /// Search results for request `number`. `None` if the command was not a search.
     Found {
         number: u64,
-        found: Result<Option<Box<Found>>, Failure>,
+        found: Result<Option<Box<FindOutput>>, Failure>,
     },
     /// The timeline of a drill or failover, for request `number`.
-    Course {
+    Failover {
         number: u64,
-        course: Result<Box<Course>, Failure>,
+        progress: Result<Box<FailoverProgress>, Failure>,
     },
     /// Recent drill reports, for request `number`.
     Drills {
@@ -99,12 +99,12 @@ pub(crate) enum Message {
     /// Island status reported by the nodes.
     Islands(Islands),
     /// New audit entries, newest first.
-    Trail {
+    AuditLog {
         number: u64,
-        acts: Result<Vec<Act>, Failure>,
+        entries: Result<Vec<AuditRow>, Failure>,
     },
     /// Events up to log time `to_ms`, newest first, for request `number`.
-    Happened {
+    Events {
         number: u64,
         to_ms: u64,
         events: Result<Vec<api::PastEvent>, ClientError>,
@@ -116,45 +116,45 @@ pub(crate) enum Message {
         rows: Option<Vec<api::ReportRow>>,
     },
     /// Why a queue's first contact is waiting. `None` if the queue is empty or the read failed.
-    Reason(Option<Reason>),
+    WaitReason(Option<WaitReason>),
     /// Completion candidates for an agent id.
     Agents(Vec<(String, String)>),
     /// Historical state for request `number`.
-    Past {
+    History {
         number: u64,
-        past: Result<Box<Past>, Failure>,
+        history: Result<Box<WindowHistory>, Failure>,
     },
-    /// When the backlog present at `moment_ms` was cleared. `served_ms` is `None` if no node knows.
-    Served {
+    /// When the backlog present at `moment_ms` was cleared. `cleared_ms` is `None` if no node knows.
+    BacklogCleared {
         moment_ms: u64,
-        served_ms: Option<u64>,
+        cleared_ms: Option<u64>,
     },
     /// The result of looking up a command with an unknown outcome.
     LookupResult {
         task: u64,
-        trace: Trace,
+        record: RequestRecord,
     },
     /// The response to a request for write access.
     Elevated(Result<stored::Elevation, Failure>),
     /// A notice from the code that opened the console.
-    Noted(String),
+    Notice(String),
     /// The demo's narration of a site loss.
-    Story(Story),
+    Narration(Narration),
     /// An external request to end the session.
-    Leave,
+    Shutdown,
 }
 
 /// The cluster's record of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Trace {
+pub(crate) enum RequestRecord {
     /// The request was applied.
-    Done,
+    Applied,
     /// The request was rejected for the given reason.
-    Refused(String),
+    Rejected(String),
     /// The request has not arrived yet.
     None,
     /// No node could be queried.
-    Unheard,
+    Unavailable,
 }
 
 /// A side effect for the session runtime to perform.
@@ -176,10 +176,10 @@ pub(crate) enum Effect {
         text: Option<String>,
     },
     /// Reads the text of a page. `watched` holds this console's observations of a drill.
-    Read {
+    ReadPage {
         number: u64,
         lines: Vec<Vec<String>>,
-        watched: Option<Watched>,
+        observations: Option<DrillObservation>,
     },
     /// Reads recent drill reports.
     ReadDrills(u64),
@@ -234,17 +234,17 @@ pub(crate) enum Effect {
         request: RequestId,
     },
     Elevate(Millis, Label),
-    StepDown(u64),
+    DropElevation(u64),
     /// Injects a site failure in the demo.
-    Lose(DemoFault),
+    InjectFault(DemoFault),
     /// Copies text to the terminal's clipboard.
     Copy(String),
     /// Enables or disables mouse capture.
-    Point(bool),
+    CaptureMouse(bool),
     /// Redraws the whole screen.
     Redraw,
     /// Suspends the process until the shell resumes it.
-    Stop,
+    Suspend,
     Quit,
 }
 
@@ -255,47 +255,49 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
     let mut effects = Vec::new();
     match message {
         Message::Key(key) => {
-            model.touched = now;
-            press(model, key, &mut effects);
+            model.last_input_at = now;
+            on_key(model, key, &mut effects);
         }
-        Message::Pointed(pointed) => {
-            model.touched = now;
-            point(model, pointed, &mut effects);
+        Message::Mouse(pointed) => {
+            model.last_input_at = now;
+            on_mouse(model, pointed, &mut effects);
         }
         Message::Pasted(text) => {
-            model.touched = now;
-            paste(model, &text);
+            model.last_input_at = now;
+            on_paste(model, &text);
         }
         Message::Resized(width, height) => model.size = (width, height),
-        Message::Tick => tick(model, &mut effects),
-        Message::Told { answer, at } => match Board::of(*answer, at) {
-            Ok(board) => {
-                let before = model.latest().map(Board::states);
-                model.store_snapshot(board);
-                let is_news = before.is_some() && before != model.latest().map(Board::states);
+        Message::Tick => on_tick(model, &mut effects),
+        Message::Snapshot { response, at } => match Dashboard::of(*response, at) {
+            Ok(dashboard) => {
+                let before = model.latest().map(Dashboard::site_states);
+                model.store_snapshot(dashboard);
+                let is_news =
+                    before.is_some() && before != model.latest().map(Dashboard::site_states);
                 if is_news && *model.view() == View::Wallboard {
                     // Refresh the event list on the next tick.
-                    model.page.asked_at = None;
+                    model.page.requested_at = None;
                 }
             }
             Err(failure) => model.on_feed_lost(failure.why, false),
         },
-        Message::Silent { why, bars } => model.on_feed_lost(why, bars),
-        Message::Asked(question) if model.answered == Some(question.task) => {
-            model.questions.push_front(question);
+        Message::FeedDown { reason: why, access_denied } => model.on_feed_lost(why, access_denied),
+        Message::Prompt(prompt) if model.last_answered == Some(prompt.task) => {
+            model.prompts.push_front(prompt);
         }
-        Message::Asked(question) => model.questions.push_back(question),
-        Message::Said { task, words } => model.add_task_message(task, words),
-        Message::Ended { task, text, failure } => model.end(task, text, failure),
-        Message::Read { number, text } => {
-            if model.page.takes(number) {
+        Message::Prompt(prompt) => model.prompts.push_back(prompt),
+        Message::TaskProgress { task, text: words } => model.add_task_message(task, words),
+        Message::TaskFinished { task, text, failure } => model.finish_task(task, text, failure),
+        Message::PageText { number, text } => {
+            if model.page.complete_request(number) {
                 model.page.lines = text.lines().map(str::to_owned).collect();
-                let asked_at = model.page.asked_at.unwrap_or(now);
-                (model.page.read_at, model.page.took) = (Some(now), now.saturating_sub(asked_at));
+                let asked_at = model.page.requested_at.unwrap_or(now);
+                (model.page.received_at, model.page.latency) =
+                    (Some(now), now.saturating_sub(asked_at));
             }
         }
         Message::Found { number, found } => {
-            if model.page.takes(number)
+            if model.page.complete_request(number)
                 && let View::Found(line) = model.view().clone()
             {
                 let missing = found.as_ref().ok().and_then(|found| found.as_ref()?.warning.clone());
@@ -306,39 +308,40 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 if let Some(words) = why.or(missing) {
                     model.refuse(words.replace('\n', " "));
                 }
-                model.finding = Some(Finding { line, found: found.ok().flatten(), at: now });
+                model.search = Some(SearchResults { line, found: found.ok().flatten(), at: now });
             }
         }
-        Message::Course { number, course } => {
-            if model.page.takes(number) {
-                match course {
+        Message::Failover { number, progress } => {
+            if model.page.complete_request(number) {
+                match progress {
                     // The events do not yet include the loss being narrated.
-                    Ok(course) if demonstration::is_outdated(model, &course) => {}
-                    Err(_) if demonstration::told(model).is_some() => {}
-                    Ok(course) => {
+                    Ok(progress) if demonstration::is_outdated(model, &progress) => {}
+                    Err(_) if demonstration::current_narration(model).is_some() => {}
+                    Ok(progress) => {
                         // The request was for the latest drill, whose id is now known.
-                        if let Some(drill) = &course.drill {
+                        if let Some(drill) = &progress.drill {
                             model.replace_view(View::Failover(Loss::Drill(drill.id)));
                         }
-                        model.page.course = Some(*course);
+                        model.page.failover = Some(*progress);
                     }
                     Err(failure) => model.page.lines = vec![failure.why],
                 }
             }
         }
         Message::Drills { number, drills } => {
-            model.page.takes(number);
+            model.page.complete_request(number);
             if let Ok(drills) = drills {
                 model.store_drills(drills);
             }
         }
         Message::Islands(islands) => model.store_islands(islands),
-        Message::Trail { number, acts } => {
-            let is_awaited = model.page.takes(number);
-            match acts {
-                Ok(acts) => {
-                    model.merge_audit_entries(acts);
-                    model.page.read_at = if is_awaited { Some(now) } else { model.page.read_at };
+        Message::AuditLog { number, entries } => {
+            let is_awaited = model.page.complete_request(number);
+            match entries {
+                Ok(entries) => {
+                    model.merge_audit_entries(entries);
+                    model.page.received_at =
+                        if is_awaited { Some(now) } else { model.page.received_at };
                 }
                 // A command's notice takes precedence.
                 Err(failure)
@@ -349,43 +352,49 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 Err(_) => {}
             }
         }
-        Message::Happened { number, to_ms, events } => {
-            model.page.takes(number);
-            model.recent_events.take(to_ms, events.ok());
+        Message::Events { number, to_ms, events } => {
+            model.page.complete_request(number);
+            model.recent_events.merge(to_ms, events.ok());
         }
         Message::Hours { to_ms, rows } => {
-            let hours = if to_ms.is_some() { &mut model.timeline.hours } else { &mut model.hours };
+            let hours = if to_ms.is_some() {
+                &mut model.timeline.service_levels
+            } else {
+                &mut model.service_levels
+            };
             match rows {
                 // The operator may have selected another moment since.
-                Some(_) if to_ms.is_some_and(|to_ms| !hours.reaches(to_ms)) => {}
-                Some(rows) => hours.take(rows),
+                Some(_) if to_ms.is_some_and(|to_ms| !hours.covers(to_ms)) => {}
+                Some(rows) => hours.store(rows),
                 None => hours.schedule_retry(now),
             }
         }
-        Message::Reason(reason) => model.reasons.take(reason),
+        Message::WaitReason(reason) => model.wait_reasons.store(reason),
         Message::Agents(agents) => {
-            model.completion.take(agents);
+            model.completion.store(agents);
             // The input may have changed meanwhile.
-            completion::ask(model, &mut effects);
+            completion::request_agents(model, &mut effects);
         }
-        Message::Past { number, past } => {
-            model.timeline.take(number, past, now);
+        Message::History { number, history } => {
+            model.timeline.on_response(number, history, now);
             if *model.view() == View::Timeline {
                 // The list was replaced. If the selected row is gone, the cursor keeps its
                 // position.
-                model.set_list_state(Place { is_new: true, ..model.place() });
+                model.set_list_state(ListState { is_new: true, ..model.list_state() });
             }
             read_history(model, &mut effects);
             read_service_levels(model, &mut effects);
         }
-        Message::Served { moment_ms, served_ms } => model.waits.take(moment_ms, served_ms),
-        Message::LookupResult { task, trace } => on_lookup_result(model, task, trace),
+        Message::BacklogCleared { moment_ms, cleared_ms } => {
+            model.backlog.store(moment_ms, cleared_ms)
+        }
+        Message::LookupResult { task, record } => on_lookup_result(model, task, record),
         Message::Elevated(Ok(elevation)) => {
             let stored::Elevation { number, until_ms, .. } = elevation;
             // Running commands keep using the old elevation, which is left to expire.
-            let before = model.elevated.replace(Elevated { number, until_ms });
+            let before = model.elevation.replace(ElevationGrant { number, until_ms });
             if let Some(before) = before.filter(|_| model.tasks().is_empty()) {
-                effects.push(Effect::StepDown(before.number));
+                effects.push(Effect::DropElevation(before.number));
             }
             model.say(tr!("console-write-access-granted"));
             execute_plan(model, &mut effects);
@@ -393,29 +402,31 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Elevated(Err(failure)) => {
             model.refuse(format!("{}: {}", failure.what, failure.why));
         }
-        Message::Noted(text) => model.say(text),
-        Message::Story(story) => demonstration::take(model, story, &mut effects),
-        Message::Leave => effects.push(Effect::Quit),
+        Message::Notice(text) => model.say(text),
+        Message::Narration(narration) => {
+            demonstration::on_narration(model, narration, &mut effects)
+        }
+        Message::Shutdown => effects.push(Effect::Quit),
     }
     // Hold back a prompt while the operator is typing or answering another command's prompts, so
     // that keys meant for one cannot answer the other.
-    if let (Some(question), None) = (model.questions.front_mut(), &model.entry)
+    if let (Some(prompt), None) = (model.prompts.front_mut(), &model.input)
         && !view::is_too_small(model.size)
-        && model.answered.is_none_or(|task| task == question.task)
+        && model.last_answered.is_none_or(|task| task == prompt.task)
     {
-        question.since.get_or_insert(now);
+        prompt.shown_at.get_or_insert(now);
     }
-    catch_up(model, &mut effects);
+    replay_type_ahead(model, &mut effects);
     follow_drill(model);
-    let asked = model.looked_at.clone();
+    let requested = model.last_subscription.clone();
     // Update the subscription before moving the cursor, because the old list's rows do not belong
     // to the new one.
-    model.looked_at = model.subscription();
-    follow(model);
-    marks::catch_up(model);
-    model.looked_at = model.subscription();
-    if model.looked_at != asked {
-        effects.push(Effect::Subscribe(model.looked_at.clone()));
+    model.last_subscription = model.subscription();
+    track_selection(model);
+    marks::finish_mark_all(model);
+    model.last_subscription = model.subscription();
+    if model.last_subscription != requested {
+        effects.push(Effect::Subscribe(model.last_subscription.clone()));
     }
     effects
 }
@@ -427,52 +438,53 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
 fn follow_drill(model: &mut Model) {
     let drill = running_drill(model).cloned();
     if let Some(drill) = drill {
-        model.page.course = Some(Course::of_drill(drill, Vec::new()));
+        model.page.failover = Some(FailoverProgress::for_drill(drill, Vec::new()));
     }
     if let View::Failover(Loss::Drain(site)) = model.view()
-        && model.page.course.is_none()
+        && model.page.failover.is_none()
     {
-        let course = Course { site: site.clone(), ..Course::default() };
-        model.page.course = Some(course);
+        let progress = FailoverProgress { site: site.clone(), ..FailoverProgress::default() };
+        model.page.failover = Some(progress);
     }
 }
 
 /// Returns the displayed drill if it is still running.
 fn running_drill(model: &Model) -> Option<&stored::Drill> {
     let View::Failover(Loss::Drill(number)) = model.view() else { return None };
-    model.board()?.drill.as_ref().filter(|drill| drill.id == *number)
+    model.dashboard()?.drill.as_ref().filter(|drill| drill.id == *number)
 }
 
 /// Keeps the cursor on the selected object as rows move.
-fn follow(model: &mut Model) {
-    let mut place = model.place();
+fn track_selection(model: &mut Model) {
+    let mut place = model.list_state();
     let height = usize::from(view::list_area(model).height).saturating_sub(1);
     match view::listing(model, model.view(), &place) {
-        Some(listing) if listing.is_loaded() => place.follow(&listing, height),
+        Some(listing) if listing.is_loaded() => place.track_selection(&listing, height),
         _ => return,
     }
     model.set_list_state(place);
 }
 
-fn tick(model: &mut Model, effects: &mut Vec<Effect>) {
-    if let Some(elevated) = model.elevated {
+fn on_tick(model: &mut Model, effects: &mut Vec<Effect>) {
+    if let Some(elevated) = model.elevation {
         // Never interrupt a command that the operator confirmed.
-        let is_idle = model.now.saturating_sub(model.touched) >= IDLE_TIMEOUT && !model.works();
+        let is_idle =
+            model.now.saturating_sub(model.last_input_at) >= IDLE_TIMEOUT && !model.is_busy();
         if is_idle {
-            model.elevated = None;
-            effects.push(Effect::StepDown(elevated.number));
+            model.elevation = None;
+            effects.push(Effect::DropElevation(elevated.number));
             model.say(tr!("console-write-access-idle"));
-        } else if model.board().is_some() && model.elevation_left_ms().is_none() {
-            model.elevated = None;
+        } else if model.dashboard().is_some() && model.elevation_left_ms().is_none() {
+            model.elevation = None;
             model.say(tr!("console-write-access-expired"));
         }
     }
     let now = model.now;
     let is_outdated = |notice: &mut Notice| now.saturating_sub(notice.at) >= WALL_NOTICE_DURATION;
-    if *model.view() == View::Wall {
+    if *model.view() == View::WallDisplay {
         model.notice.take_if(is_outdated);
     }
-    demonstration::offer(model);
+    demonstration::suggest_fault(model);
     read_view(model, effects);
     look_up_outcomes(model, effects);
 }
@@ -484,30 +496,30 @@ pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
     read_history(model, effects);
     read_backlog_cleared(model, effects);
     if !model.frozen {
-        islands::ask(model, effects);
+        islands::poll_if_due(model, effects);
     }
     let again = model.refresh_interval();
-    let is_due = model.page.asked_at.is_none_or(|at| model.now.saturating_sub(at) >= again);
-    if !is_due || model.page.awaited.is_some() || model.frozen {
+    let is_due = model.page.requested_at.is_none_or(|at| model.now.saturating_sub(at) >= again);
+    if !is_due || model.page.in_flight.is_some() || model.frozen {
         return;
     }
     match model.view().clone() {
         View::Page(lines) => {
-            let (number, watched) = (model.request_page(), model.watching.seen());
-            effects.push(Effect::Read { number, lines, watched });
+            let (number, observations) = (model.request_page(), model.drill_observations.seen());
+            effects.push(Effect::ReadPage { number, lines, observations });
         }
-        View::Found(line) if model.finding.as_ref().is_none_or(|it| it.line != line) => {
+        View::Found(line) if model.search.as_ref().is_none_or(|it| it.line != line) => {
             let number = model.request_page();
             effects.push(Effect::Find { number, line });
         }
         View::Failover(loss) => {
-            let is_settled = model.page.course.as_ref().is_some_and(Course::is_settled);
+            let is_settled = model.page.failover.as_ref().is_some_and(FailoverProgress::is_settled);
             if !is_settled && running_drill(model).is_none() {
                 let (number, now_ms) = (model.request_page(), model.now_ms());
                 effects.push(Effect::ReadFailoverTimeline { number, loss, now_ms });
             }
         }
-        View::Wallboard if model.board().is_none() || !view::has_events(model.size) => {}
+        View::Wallboard if model.dashboard().is_none() || !view::has_events(model.size) => {}
         View::Wallboard => {
             // The range includes the current instant.
             let (number, to_ms) = (model.request_page(), model.now_ms() + 1);
@@ -527,8 +539,8 @@ pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
 /// Requests audit entries newer than those already loaded.
 fn read_audit_log(model: &mut Model, effects: &mut Vec<Effect>) {
     let number = model.request_page();
-    let last = model.trail.as_ref().and_then(|acts| acts.first());
-    effects.push(Effect::ReadAuditLog { number, from_ms: last.map(|act| act.at_ms) });
+    let last = model.audit_log.as_ref().and_then(|entries| entries.first());
+    effects.push(Effect::ReadAuditLog { number, from_ms: last.map(|entry| entry.at_ms) });
 }
 
 /// Requests the service levels leading up to the displayed snapshot, if the view shows them.
@@ -536,16 +548,19 @@ fn read_service_levels(model: &mut Model, effects: &mut Vec<Effect>) {
     if model.frozen {
         return;
     }
-    let (now, now_ms) = (model.now, model.board().map(|board| board.now_ms(model.now)));
+    let (now, now_ms) = (model.now, model.dashboard().map(|dashboard| dashboard.now_ms(model.now)));
     let (hours, until_ms, to_ms) = match model.view() {
-        View::Wallboard | View::Wall | View::Queues => (&mut model.hours, now_ms, None),
-        View::Timeline if model.timeline.is_told() => {
-            let past = model.timeline.board.as_ref().map(|board| board.freshness.now_ms);
-            (&mut model.timeline.hours, past, past)
+        View::Wallboard | View::WallDisplay | View::Queues => {
+            (&mut model.service_levels, now_ms, None)
+        }
+        View::Timeline if model.timeline.is_loaded() => {
+            let past =
+                model.timeline.dashboard.as_ref().map(|dashboard| dashboard.freshness.now_ms);
+            (&mut model.timeline.service_levels, past, past)
         }
         _ => return,
     };
-    let from_ms = until_ms.and_then(|until_ms| hours.ask(now, until_ms));
+    let from_ms = until_ms.and_then(|until_ms| hours.request_if_due(now, until_ms));
     effects.extend(from_ms.map(|from_ms| Effect::ReadServiceLevels { from_ms, to_ms }));
 }
 
@@ -554,9 +569,9 @@ fn read_wait_reason(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() != View::Wallboard || model.frozen || !view::has_lists(model) {
         return;
     }
-    let queue = model.board().and_then(|board| view::worst_queue(model, board));
+    let queue = model.dashboard().and_then(|dashboard| view::worst_queue(model, dashboard));
     if let Some(queue) = queue.filter(|queue| view::has_waiting(queue)).map(|row| row.id.clone())
-        && model.reasons.begin(model.now)
+        && model.wait_reasons.start_if_due(model.now)
     {
         effects.push(Effect::ReadWaitReason(queue));
     }
@@ -565,20 +580,20 @@ fn read_wait_reason(model: &mut Model, effects: &mut Vec<Effect>) {
 /// Requests when the backlog of the displayed site loss was cleared, if that preceded the first
 /// snapshot.
 fn read_backlog_cleared(model: &mut Model, effects: &mut Vec<Effect>) {
-    let View::Failover(Loss::Drill(_) | Loss::City(_)) = model.view() else { return };
-    let course = model.page.course.as_ref().filter(|course| course.lost_ms.is_some());
-    let Some(moment_ms) = course.map(|course| course.began_ms) else { return };
-    let until_ms = model.waits.ask(moment_ms, model.now);
+    let View::Failover(Loss::Drill(_) | Loss::Site(_)) = model.view() else { return };
+    let progress = model.page.failover.as_ref().filter(|progress| progress.lost_ms.is_some());
+    let Some(moment_ms) = progress.map(|progress| progress.began_ms) else { return };
+    let until_ms = model.backlog.query_if_due(moment_ms, model.now);
     effects.extend(until_ms.map(|until_ms| Effect::ReadBacklogCleared { moment_ms, until_ms }));
 }
 
 /// Requests the history for the selected moment, unless already loaded.
 pub(super) fn read_history(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() == View::Timeline {
-        model.timeline.fit(view::cells(model.size));
-        let asked = model.timeline.ask(model.now);
+        model.timeline.set_width(view::chart_width(model.size));
+        let requested = model.timeline.request_if_due(model.now);
         let read = |(number, window, before)| Effect::ReadHistory { number, window, before };
-        effects.extend(asked.map(read));
+        effects.extend(requested.map(read));
     }
 }
 
@@ -593,22 +608,22 @@ fn look_up_outcomes(model: &mut Model, effects: &mut Vec<Effect>) {
     effects.extend(due);
 }
 
-fn on_lookup_result(model: &mut Model, task: u64, trace: Trace) {
+fn on_lookup_result(model: &mut Model, task: u64, trace: RequestRecord) {
     let now = model.now;
     let Some(outcome) = model.outcomes.iter_mut().find(|outcome| outcome.number == task) else {
         return;
     };
     let is_too_late = now.saturating_sub(outcome.ended_at) >= REQUEST_EXPIRY;
     let became = match trace {
-        Trace::Done => tr!("console-trace-applied").to_owned(),
-        Trace::Refused(why) => tr!("console-trace-rejected", why),
-        Trace::None if is_too_late => tr!("console-trace-not-applied").to_owned(),
-        Trace::None | Trace::Unheard => return,
+        RequestRecord::Applied => tr!("console-trace-applied").to_owned(),
+        RequestRecord::Rejected(why) => tr!("console-trace-rejected", why),
+        RequestRecord::None if is_too_late => tr!("console-trace-not-applied").to_owned(),
+        RequestRecord::None | RequestRecord::Unavailable => return,
     };
     outcome.look_up_at = None;
-    if std::mem::take(&mut outcome.is_unclear) {
-        let words = format!("{}: {became}", typed(&outcome.line));
+    if std::mem::take(&mut outcome.is_unknown) {
+        let message = format!("{}: {became}", shell_join(&outcome.line));
         outcome.text += &format!("\n{}\n", tr!("console-trace-result", became));
-        model.say(words);
+        model.say(message);
     }
 }

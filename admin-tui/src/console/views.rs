@@ -3,7 +3,7 @@
 use language::{fixed, tr};
 
 use super::failover::{LAST_DRILL, Loss};
-use crate::cli::typed;
+use crate::cli::shell_join;
 
 /// A wallboard row: its view and its id there. An empty id stands for the overflow line.
 pub(crate) type WallboardRow = (View, String);
@@ -19,7 +19,7 @@ pub(super) const BY_STATE: usize = 3;
 pub(crate) enum View {
     Wallboard,
     /// The wallboard variant for a large, unattended screen.
-    Wall,
+    WallDisplay,
     Sites,
     Queues,
     /// A queue's waiting contacts, with the reasons they are waiting.
@@ -59,7 +59,7 @@ impl View {
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Wallboard => "wallboard",
-            Self::Wall => "wall",
+            Self::WallDisplay => "wall",
             Self::Sites => "sites",
             Self::Queues => "queues",
             Self::Contacts(_) => "contacts",
@@ -81,15 +81,15 @@ impl View {
     pub(crate) fn title(&self) -> String {
         match self {
             Self::Contacts(queue) => queue.clone(),
-            Self::Found(line) => typed(line),
+            Self::Found(line) => shell_join(line),
             Self::Page(lines) => {
                 let words = lines.first().into_iter().flatten().filter(|word| *word != "--");
-                typed(&words.cloned().collect::<Vec<_>>())
+                shell_join(&words.cloned().collect::<Vec<_>>())
             }
             Self::Outcome(number) => tr!("console-title-outcome", number),
             Self::Failover(Loss::Drill(LAST_DRILL)) => tr!("console-title-last-drill").to_owned(),
             Self::Failover(Loss::Drill(number)) => tr!("console-title-drill", drill = number),
-            Self::Failover(Loss::City(site)) => tr!("console-title-site-loss", site),
+            Self::Failover(Loss::Site(site)) => tr!("console-title-site-loss", site),
             Self::Failover(Loss::Drain(site)) => tr!("console-title-drain", site),
             other => fixed(other.name()).into(),
         }
@@ -145,6 +145,6 @@ impl View {
 
     /// Returns whether this is a list with a selectable row.
     pub(crate) fn is_list(&self) -> bool {
-        !matches!(self, Self::Wallboard | Self::Wall) && !self.is_text()
+        !matches!(self, Self::Wallboard | Self::WallDisplay) && !self.is_text()
     }
 }

@@ -13,8 +13,8 @@ use language::{Language, tr};
 use tokio::sync::mpsc;
 use tokio::task::unconstrained;
 
-use super::explanation::explained;
-use super::model::{Answer, Question};
+use super::explanation::explanation_for;
+use super::model::{CommandPrompt, PromptAnswer};
 use super::text_input::TextInput;
 use super::update::Message;
 use crate::cli::Cli;
@@ -28,9 +28,9 @@ type AnswerSender = answers::Sender<Option<String>>;
 
 /// The commands waiting for an answer from the operator.
 #[derive(Clone, Default)]
-pub(super) struct Waiting(Arc<Mutex<Vec<(u64, AnswerSender)>>>);
+pub(super) struct PendingPrompts(Arc<Mutex<Vec<(u64, AnswerSender)>>>);
 
-impl Waiting {
+impl PendingPrompts {
     /// Answers a command's prompt. `None` means no answer.
     pub(super) fn answer(&self, task: u64, text: Option<String>) {
         let mut waiting = self.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -41,11 +41,11 @@ impl Waiting {
     }
 
     /// Abandons all pending prompts.
-    pub(super) fn leave(&self) {
+    pub(super) fn abandon_all(&self) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }
 
-    fn wait(&self, task: u64) -> answers::Receiver<Option<String>> {
+    fn register(&self, task: u64) -> answers::Receiver<Option<String>> {
         let (sender, receiver) = answers::channel();
         self.0.lock().unwrap_or_else(PoisonError::into_inner).push((task, sender));
         receiver
@@ -57,8 +57,8 @@ struct DialogTerminal {
     task: u64,
     /// The reason the operator gave for write access.
     reason: Option<Label>,
-    told: mpsc::Sender<Message>,
-    waiting: Waiting,
+    sender: mpsc::Sender<Message>,
+    pending_prompts: PendingPrompts,
 }
 
 impl DialogTerminal {
@@ -66,28 +66,28 @@ impl DialogTerminal {
     ///
     /// Commands also call this from within their own runtimes, where tokio's blocking send would
     /// panic.
-    fn tell(&self, message: Message) -> io::Result<()> {
+    fn send(&self, message: Message) -> io::Result<()> {
         // Without `unconstrained`, a task that has exhausted its tokio budget would block forever.
-        block_on(unconstrained(self.told.send(message))).map_err(|_| console_closed_error())
+        block_on(unconstrained(self.sender.send(message))).map_err(|_| console_closed_error())
     }
 
     fn show_prompt(
         &self,
         text: &str,
         question: &str,
-        answer: Answer,
+        answer: PromptAnswer,
     ) -> io::Result<Option<String>> {
-        let receiver = self.waiting.wait(self.task);
-        let question = Question {
+        let receiver = self.pending_prompts.register(self.task);
+        let question = CommandPrompt {
             task: self.task,
             text: text.to_owned(),
             question: question.to_owned(),
             answer,
-            scrolled: 0,
-            since: None,
-            wants_latin: false,
+            scroll: 0,
+            shown_at: None,
+            non_latin_pressed: false,
         };
-        self.tell(Message::Asked(question))?;
+        self.send(Message::Prompt(question))?;
         receiver.recv().map_err(|_| console_closed_error())
     }
 }
@@ -105,29 +105,29 @@ impl Terminal for DialogTerminal {
         true
     }
 
-    fn usual_reason(&self) -> Option<Label> {
+    fn default_reason(&self) -> Option<Label> {
         self.reason.clone()
     }
 
-    fn ask(&mut self, text: &str, question: &str) -> io::Result<String> {
-        let answer = self.show_prompt(text, question, Answer::Text(TextInput::default()))?;
+    fn prompt(&mut self, text: &str, question: &str) -> io::Result<String> {
+        let answer = self.show_prompt(text, question, PromptAnswer::Text(TextInput::default()))?;
         // An empty answer is valid; no answer means the operator cancelled.
         let answer = answer.ok_or(io::ErrorKind::Interrupted)?;
         Ok(answer.trim().to_owned())
     }
 
-    fn ask_secret(&mut self, question: &str) -> io::Result<String> {
-        let answer = self.show_prompt("", question, Answer::Secret(TextInput::default()))?;
+    fn prompt_secret(&mut self, question: &str) -> io::Result<String> {
+        let answer = self.show_prompt("", question, PromptAnswer::Secret(TextInput::default()))?;
         Ok(answer.unwrap_or_default())
     }
 
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
-        Ok(self.show_prompt(text, question, Answer::YesOrNo)?.is_some())
+        Ok(self.show_prompt(text, question, PromptAnswer::YesOrNo)?.is_some())
     }
 
     fn say(&mut self, line: &str) {
         // Fails only if the console has closed.
-        _ = self.tell(Message::Said { task: self.task, words: line.to_owned() });
+        _ = self.send(Message::TaskProgress { task: self.task, text: line.to_owned() });
     }
 
     fn progress(&mut self, done: usize, all: usize) {
@@ -135,27 +135,28 @@ impl Terminal for DialogTerminal {
     }
 }
 
-pub(super) fn begin(
+pub(super) fn spawn_command(
     options: &Options,
     elevation: u64,
     task: u64,
     line: Vec<String>,
     reason: Option<Label>,
-    told: &mpsc::Sender<Message>,
-    waiting: &Waiting,
+    sender: &mpsc::Sender<Message>,
+    pending_prompts: &PendingPrompts,
 ) {
-    let (options, told, waiting) = (options.clone(), told.clone(), waiting.clone());
-    let (to_tell, to_wait) = (told.clone(), waiting.clone());
-    let begun = thread::Builder::new().name(format!("command-{task}")).spawn(move || {
-        let mut dialogs = DialogTerminal { task, reason, told, waiting };
+    let (options, sender, pending_prompts) =
+        (options.clone(), sender.clone(), pending_prompts.clone());
+    let (to_tell, to_wait) = (sender.clone(), pending_prompts.clone());
+    let spawned = thread::Builder::new().name(format!("command-{task}")).spawn(move || {
+        let mut dialogs = DialogTerminal { task, reason, sender, pending_prompts };
         let done = panic::catch_unwind(AssertUnwindSafe(|| {
-            carry_out(&options, Some(elevation), &line, &mut dialogs)
+            run_line(&options, Some(elevation), &line, &mut dialogs)
         }));
         let (text, failure) = done.unwrap_or_else(|_| (String::new(), Some(panic_failure())));
         // Fails only if the console has closed.
-        _ = dialogs.tell(Message::Ended { task, text, failure });
+        _ = dialogs.send(Message::TaskFinished { task, text, failure });
     });
-    if let Err(error) = begun {
+    if let Err(error) = spawned {
         to_wait.answer(task, None);
         let failure = Failure::new(
             ErrorCode::System,
@@ -163,7 +164,7 @@ pub(super) fn begin(
             tr!("thread-spawn-failed-cause", error),
             tr!("thread-spawn-failed-remedy"),
         );
-        let ended = Message::Ended { task, text: String::new(), failure: Some(failure) };
+        let ended = Message::TaskFinished { task, text: String::new(), failure: Some(failure) };
         // This runs on the session's own task, which must not block on its own channel.
         _ = to_tell.try_send(ended);
     }
@@ -182,13 +183,13 @@ fn panic_failure() -> Failure {
 
 /// Parses a command line. The session supplies the connection options; the line sets only the
 /// output format and timeout.
-pub(super) fn understood(
+pub(super) fn parse_line(
     options: &Options,
     elevation: Option<u64>,
     line: &[String],
 ) -> Result<Cli, Failure> {
-    let words = std::iter::once("quorumcall").chain(line.iter().map(String::as_str));
-    let mut cli = Cli::try_parse_from(words).map_err(|error| {
+    let args = std::iter::once("quorumcall").chain(line.iter().map(String::as_str));
+    let mut cli = Cli::try_parse_from(args).map_err(|error| {
         Failure::new(
             ErrorCode::Precondition,
             tr!("console-command-invalid"),
@@ -203,16 +204,16 @@ pub(super) fn understood(
 }
 
 /// Runs a command line, returning its output and failure, if any.
-pub(super) fn carry_out(
+pub(super) fn run_line(
     options: &Options,
     elevation: Option<u64>,
     line: &[String],
     terminal: &mut impl Terminal,
 ) -> (String, Option<Failure>) {
-    if let Some(text) = explained(line) {
+    if let Some(text) = explanation_for(line) {
         return (text, None);
     }
-    let cli = match understood(options, elevation, line) {
+    let cli = match parse_line(options, elevation, line) {
         Ok(cli) => cli,
         Err(failure) => return (String::new(), Some(failure)),
     };
@@ -234,20 +235,20 @@ pub(super) fn carry_out(
     };
     let text = String::from_utf8_lossy(&out).into_owned();
     match done {
-        Ok(failure::Answer { text: more, failure }) => (text + &more, failure),
+        Ok(failure::CommandOutput { text: more, failure }) => (text + &more, failure),
         Err(failure) => (text, Some(failure)),
     }
 }
 
 /// A non-interactive terminal for read-only commands.
-pub(super) struct Nobody;
+pub(super) struct NullTerminal;
 
-impl Terminal for Nobody {
+impl Terminal for NullTerminal {
     fn is_attended(&self) -> bool {
         false
     }
 
-    fn ask(&mut self, _text: &str, _question: &str) -> io::Result<String> {
+    fn prompt(&mut self, _text: &str, _question: &str) -> io::Result<String> {
         Err(io::Error::other(tr!("console-prompt-unavailable")))
     }
 

@@ -49,7 +49,7 @@ pub(super) struct Queue {
     /// The effective strategy. Asterisk uses the first if the setting is repeated.
     pub(super) strategy: Option<String>,
     /// The last strategy in the file, if it differs from the effective one.
-    pub(super) strategy_written: Option<String>,
+    pub(super) ignored_strategy: Option<String>,
     /// All settings except strategy and members.
     pub(super) settings: Settings,
     pub(super) members: Vec<Member>,
@@ -63,7 +63,7 @@ pub(super) struct Member {
     pub(super) penalty: u32,
     pub(super) name: Option<String>,
     /// The state interface, if it differs from `interface`.
-    pub(super) state_from: Option<String>,
+    pub(super) state_interface: Option<String>,
     /// Per-member settings that Quorumcall has only per queue, or not at all.
     pub(super) settings: Settings,
 }
@@ -90,21 +90,21 @@ pub(super) struct Phone {
 
 impl Asterisk {
     /// Reads a configuration directory. Returns `None` if it has no `queues.conf`.
-    pub(super) fn read(folder: &Path) -> Result<Option<Self>, ConfigError> {
+    pub(super) fn read(dir: &Path) -> Result<Option<Self>, ConfigError> {
         let mut asterisk = Self::default();
-        let Some(config) = Config::read(folder, "queues.conf")? else { return Ok(None) };
+        let Some(config) = Config::read(dir, "queues.conf")? else { return Ok(None) };
         asterisk.read_queues(config);
         for (file, kind, caller_id) in PHONE_FILES {
-            if let Some(config) = Config::read(folder, file)? {
+            if let Some(config) = Config::read(dir, file)? {
                 asterisk.read_phones(config, kind, caller_id);
             } else if file == "pjsip.conf" {
                 asterisk.notes.push(format!("{file} not found, so no phones were imported"));
             }
         }
-        if let Some(config) = Config::read(folder, "agents.conf")? {
+        if let Some(config) = Config::read(dir, "agents.conf")? {
             asterisk.read_agents(config);
         }
-        if let Some(config) = Config::read(folder, "extconfig.conf")? {
+        if let Some(config) = Config::read(dir, "extconfig.conf")? {
             let settings = config.sections().flat_map(Section::settings);
             let kept =
                 settings.filter(|setting| REALTIME_SOURCES.iter().any(|name| setting.is(name)));
@@ -131,17 +131,18 @@ impl Asterisk {
                 ));
             }
         }
-        self.notes.extend(config.passed_over);
+        self.notes.extend(config.ignored_lines);
     }
 
     fn read_phones(&mut self, config: Config, kind: &str, caller_id: &str) {
         for section in config.sections() {
-            if section.all("type").any(|word| word.eq_ignore_ascii_case(kind)) {
-                let phone = section.all(caller_id).next_back().map(Phone::of).unwrap_or_default();
+            if section.values("type").any(|word| word.eq_ignore_ascii_case(kind)) {
+                let phone =
+                    section.values(caller_id).next_back().map(Phone::of).unwrap_or_default();
                 self.phones.insert(section.name.clone(), phone);
             }
         }
-        self.notes.extend(config.passed_over);
+        self.notes.extend(config.ignored_lines);
     }
 
     /// Reads agents who can log in at any phone: one section each or, before Asterisk 12,
@@ -150,7 +151,7 @@ impl Asterisk {
         let given = |name: &String| !name.is_empty();
         for section in config.sections() {
             if section.name.eq_ignore_ascii_case("agents") {
-                for text in section.all("agent") {
+                for text in section.values("agent") {
                     let mut words = split_arguments(text).into_iter();
                     let (number, name) = (words.next().filter(given), words.nth(1).filter(given));
                     if let Some(number) = number {
@@ -167,7 +168,7 @@ impl Asterisk {
                     .extend(settings.iter().map(|(name, value)| format!("{name} = {value}")));
             }
         }
-        self.notes.extend(config.passed_over);
+        self.notes.extend(config.ignored_lines);
     }
 
     /// Derives agents from the queue members.
@@ -177,11 +178,11 @@ impl Asterisk {
                 let agent =
                     self.agents.entry(names::number(&member.interface).to_owned()).or_default();
                 if agent.phone.is_none() {
-                    let channels = [Some(&member.interface), member.state_from.as_ref()];
+                    let channels = [Some(&member.interface), member.state_interface.as_ref()];
                     agent.phone =
                         channels.into_iter().flatten().find_map(|channel| phone_of(channel));
                 }
-                agent.interfaces.insert(match &member.state_from {
+                agent.interfaces.insert(match &member.state_interface {
                     Some(state) => format!("{} (state from {state})", member.interface),
                     None => member.interface.clone(),
                 });
@@ -223,7 +224,7 @@ impl Queue {
     fn of(section: &Section) -> Self {
         let mut members: Vec<Member> = Vec::new();
         let mut places = HashMap::new();
-        for member in section.all("member").filter_map(Member::read) {
+        for member in section.values("member").filter_map(Member::parse) {
             match places.entry(member.interface.to_ascii_lowercase()) {
                 // The last definition of a repeated member wins.
                 Entry::Occupied(at) => members[*at.get()] = member,
@@ -233,14 +234,14 @@ impl Queue {
                 }
             }
         }
-        let strategy = section.all("strategy").next().map(str::to_ascii_lowercase);
-        let written = section.all("strategy").next_back().map(str::to_ascii_lowercase);
+        let strategy = section.values("strategy").next().map(str::to_ascii_lowercase);
+        let written = section.values("strategy").next_back().map(str::to_ascii_lowercase);
         let mut settings: Settings = last_values(section).collect();
         settings.remove("strategy");
         settings.remove("member");
         Self {
             name: section.name.clone(),
-            strategy_written: written.filter(|written| strategy.as_ref() != Some(written)),
+            ignored_strategy: written.filter(|written| strategy.as_ref() != Some(written)),
             strategy,
             settings,
             members,
@@ -255,18 +256,18 @@ impl Queue {
 
 impl Member {
     /// Parses `interface,penalty,name,state interface,ringinuse,wrapuptime,paused`.
-    fn read(text: &str) -> Option<Self> {
+    fn parse(text: &str) -> Option<Self> {
         let mut words = split_arguments(text).into_iter();
         let interface = words.next().filter(|word| !word.is_empty())?;
         let penalty = words.next().and_then(|word| whole(&word)).unwrap_or(0);
         let mut word = || words.next().filter(|word| !word.is_empty());
-        let (name, state_from) = (word(), word());
+        let (name, state_interface) = (word(), word());
         let others = ["ringinuse", "wrapuptime", "paused"].map(|name| (name.to_owned(), word()));
         let others = others.into_iter().filter_map(|(name, value)| Some((name, value?)));
         Some(Self {
             penalty: u32::try_from(penalty).unwrap_or(u32::MAX),
             name: name.filter(|name| *name != interface),
-            state_from,
+            state_interface,
             settings: others.filter(|(_, value)| !is_false(value)).collect(),
             interface,
         })
@@ -366,7 +367,7 @@ pub(super) fn is_false(value: &str) -> bool {
 }
 
 /// Returns whether a value is true.
-pub(super) fn is_yes(value: &str) -> bool {
+pub(super) fn is_true(value: &str) -> bool {
     const TRUE_VALUES: [&str; 6] = ["yes", "true", "y", "t", "1", "on"];
     TRUE_VALUES.iter().any(|word| word.eq_ignore_ascii_case(value))
 }

@@ -10,7 +10,7 @@ use acd::limits::{DURATION_MAX, LABEL_BYTES_MAX, QUEUE_LENGTH_MAX, QUEUES_PER_AG
 use acd::text::Label;
 use acd::time::Millis;
 
-use super::asterisk::{Agent, Asterisk, Queue, is_false, is_yes};
+use super::asterisk::{Agent, Asterisk, Queue, is_false, is_true};
 use crate::centre_file::{
     AgentEntry, CentreFile, CentreFileError, Duration, Named, Parsed, PhoneEntry, QueueEntry,
     SiteEntry, TargetEntry, Text,
@@ -34,9 +34,9 @@ struct UnmappedSettings {
     /// Setting names. A trailing `*` matches any suffix.
     settings: &'static [&'static str],
     /// Values that match Quorumcall's behaviour and need no comment.
-    as_here: &'static [&'static str],
+    equivalent_values: &'static [&'static str],
     /// Explains Quorumcall's behaviour or the missing feature.
-    why: &'static str,
+    explanation: &'static str,
 }
 
 const NO_AGENTS: &str =
@@ -55,68 +55,76 @@ const UNMAPPED_SETTINGS: [UnmappedSettings; 11] = [
             "relative-periodic-announce",
             "reportholdtime",
         ],
-        as_here: &["no"],
-        why: "in Quorumcall, the ingress plays music and announcements",
+        equivalent_values: &["no"],
+        explanation: "in Quorumcall, the ingress plays music and announcements",
     },
     UnmappedSettings {
         settings: &["weight"],
-        as_here: &["no"],
-        why: "in Quorumcall, agents first serve the queue in which they have the best grade",
+        equivalent_values: &["no"],
+        explanation: "in Quorumcall, agents first serve the queue in which they have the best grade",
     },
-    UnmappedSettings { settings: &["joinempty"], as_here: &["yes"], why: NO_AGENTS },
-    UnmappedSettings { settings: &["leavewhenempty"], as_here: &["no"], why: NO_AGENTS },
+    UnmappedSettings {
+        settings: &["joinempty"],
+        equivalent_values: &["yes"],
+        explanation: NO_AGENTS,
+    },
+    UnmappedSettings {
+        settings: &["leavewhenempty"],
+        equivalent_values: &["no"],
+        explanation: NO_AGENTS,
+    },
     UnmappedSettings {
         settings: &["autopause"],
-        as_here: &["yes", "all"],
-        why: "in Quorumcall, an agent who misses a call gets no more calls until ready again",
+        equivalent_values: &["yes", "all"],
+        explanation: "in Quorumcall, an agent who misses a call gets no more calls until ready again",
     },
     UnmappedSettings {
         settings: &["ringinuse"],
-        as_here: &["no"],
-        why: "in Quorumcall, an agent handles one call at a time",
+        equivalent_values: &["no"],
+        explanation: "in Quorumcall, an agent handles one call at a time",
     },
     UnmappedSettings {
         settings: &["autofill"],
-        as_here: &["yes"],
-        why: "Quorumcall offers waiting calls to all available agents in parallel",
+        equivalent_values: &["yes"],
+        explanation: "Quorumcall offers waiting calls to all available agents in parallel",
     },
     UnmappedSettings {
         settings: &["shared_lastcall"],
-        as_here: &["yes"],
-        why: "in Quorumcall, wrap-up applies across all of an agent's queues",
+        equivalent_values: &["yes"],
+        explanation: "in Quorumcall, wrap-up applies across all of an agent's queues",
     },
     UnmappedSettings {
         settings: &["context"],
-        as_here: &["no"],
-        why: "in Quorumcall, the ingress handles DTMF input",
+        equivalent_values: &["no"],
+        explanation: "in Quorumcall, the ingress handles DTMF input",
     },
     UnmappedSettings {
         settings: &["persistentmembers"],
-        as_here: &["no"],
-        why: "members added by the dial plan are stored in Asterisk's database, which was not read",
+        equivalent_values: &["no"],
+        explanation: "members added by the dial plan are stored in Asterisk's database, which was not read",
     },
     UnmappedSettings {
         settings: &["*"],
-        as_here: &["no", "app"],
-        why: "Quorumcall has no equivalent",
+        equivalent_values: &["no", "app"],
+        explanation: "Quorumcall has no equivalent",
     },
 ];
 
 /// Renders `centre.toml`, placing the Asterisk in `site`.
 pub(super) fn write(
     asterisk: &Asterisk,
-    folder: &Path,
+    dir: &Path,
     site: Option<&SiteId>,
 ) -> Result<String, CentreFileError> {
     let queue_ids = ids("queue", asterisk.queues.iter().map(|queue| &*queue.name));
     let agent_ids = ids("agent", asterisk.agents.keys().map(String::as_str));
     let home = site.map_or(DEFAULT_SITE, SiteId::as_str);
-    let mut page = Page::default();
+    let mut page = TomlWriter::default();
     page.comment(&format!(
         "Generated from the Asterisk configuration in {}. Comments note differences in behaviour \
          and settings that could not be imported. Compare this file with your cluster, then \
          apply it:",
-        folder.display()
+        dir.display()
     ));
     page.comment("");
     page.comment("    quorumcall diff -f centre.toml");
@@ -141,11 +149,11 @@ pub(super) fn write(
         island: None,
         numbers: None,
     };
-    let beside = match site {
+    let comments = match site {
         Some(_) => String::new(),
         None => "the site of this Asterisk; use --site to choose another id".into(),
     };
-    page.entry(CentreFile { sites: vec![entry], ..Default::default() }, &[("id", beside)])?;
+    page.entry(CentreFile { sites: vec![entry], ..Default::default() }, &[("id", comments)])?;
 
     let mut penalties: BTreeMap<&str, BTreeSet<u32>> = BTreeMap::new();
     for (queue, penalty) in asterisk.agents.values().flat_map(|agent| &agent.queues) {
@@ -197,11 +205,11 @@ pub(super) fn write(
 
 /// The output written so far.
 #[derive(Default)]
-struct Page {
+struct TomlWriter {
     text: String,
 }
 
-impl Page {
+impl TomlWriter {
     /// Writes a wrapped standalone comment.
     fn comment(&mut self, text: &str) {
         let mut line = String::from("#");
@@ -222,12 +230,12 @@ impl Page {
     fn entry(
         &mut self,
         file: CentreFile,
-        beside: &[(&str, String)],
+        comments: &[(&str, String)],
     ) -> Result<(), CentreFileError> {
         self.text.push('\n');
         for line in file.to_toml()?.lines() {
             let field = line.split(" = ").next();
-            let comment = beside.iter().find(|(name, _)| Some(*name) == field);
+            let comment = comments.iter().find(|(name, _)| Some(*name) == field);
             self.text.push_str(line);
             if let Some((_, comment)) = comment.filter(|(_, comment)| !comment.is_empty()) {
                 self.text.push_str("  # ");
@@ -267,7 +275,7 @@ impl Page {
                  `offer_timeout`",
             );
         }
-        if let Some(changed) = grades.changed() {
+        if let Some(changed) = grades.mapping_note() {
             self.comment(&changed);
         }
         if queue.members.is_empty() {
@@ -283,10 +291,10 @@ impl Page {
 
 /// Returns the closest strategy and a note on how it differs from Asterisk's.
 fn strategy(queue: &Queue) -> (Strategy, String) {
-    const ALL: &str = "ringall: Quorumcall rings one phone at a time, not all at once";
+    const RINGALL_NOTE: &str = "ringall: Quorumcall rings one phone at a time, not all at once";
     let written = queue.strategy.as_deref().unwrap_or("ringall");
     let (strategy, how) = match written {
-        "ringall" => (Strategy::LongestIdle, ALL.to_owned()),
+        "ringall" => (Strategy::LongestIdle, RINGALL_NOTE.to_owned()),
         "leastrecent" => (Strategy::LongestIdle, written.into()),
         "fewestcalls" => {
             let how = "fewestcalls: Quorumcall compares occupancy, not call counts";
@@ -302,10 +310,10 @@ fn strategy(queue: &Queue) -> (Strategy, String) {
         }
         unknown => (
             Strategy::LongestIdle,
-            format!("{} is unknown; falling back to {ALL}", truncate_value(unknown)),
+            format!("{} is unknown; falling back to {RINGALL_NOTE}", truncate_value(unknown)),
         ),
     };
-    let how = match &queue.strategy_written {
+    let how = match &queue.ignored_strategy {
         Some(last) => {
             format!("{how} ({} was ignored: Asterisk uses the first value)", truncate_value(last))
         }
@@ -324,13 +332,13 @@ fn describe_unmapped(settings: &BTreeMap<String, String>) -> Vec<String> {
         };
         let word: &str = match value {
             value if is_false(value) => "no",
-            value if is_yes(value) => "yes",
+            value if is_true(value) => "yes",
             value => value,
         };
         let unlike = UNMAPPED_SETTINGS.iter().find(|unlike| unlike.settings.iter().any(is_of));
-        if let Some(unlike) = unlike.filter(|unlike| !unlike.as_here.contains(&word)) {
+        if let Some(unlike) = unlike.filter(|unlike| !unlike.equivalent_values.contains(&word)) {
             let setting = format!("{} = {}", truncate_value(name), truncate_value(value));
-            found.entry(unlike.why).or_default().push(setting);
+            found.entry(unlike.explanation).or_default().push(setting);
         }
     }
     found.into_iter().map(|(why, all)| format!("{}: {why}", all.join(", "))).collect()
@@ -387,7 +395,7 @@ impl Grades {
     }
 
     /// Returns a comment describing the mapping if it is by rank.
-    fn changed(&self) -> Option<String> {
+    fn mapping_note(&self) -> Option<String> {
         let pair =
             |penalty: &u32| format!("{penalty} becomes {}", self.grade_for_penalty(*penalty));
         let pairs: Vec<_> = self.ranked.iter().take(2 * GRADE_MAX as usize).map(pair).collect();
@@ -413,7 +421,7 @@ fn label(name: &str, id: &str) -> Result<Text<Label>, CentreFileError> {
 
 /// Parses an id or name that is expected to be valid.
 fn text<T: Parsed>(text: &str) -> Result<Text<T>, CentreFileError> {
-    T::parse(text).map(Text).map_err(|why| CentreFileError::Refused { entry: text.into(), why })
+    T::parse(text).map(Text).map_err(|why| CentreFileError::Invalid { entry: text.into(), why })
 }
 
 fn seconds(seconds: u64) -> Duration {

@@ -27,22 +27,22 @@ use self::reader::Reader;
 
 /// A source location.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct SourceLocation {
     /// The file, relative to the configuration directory.
     file: Rc<str>,
     /// One-based line number.
     line: usize,
 }
 
-impl Place {
+impl SourceLocation {
     /// Formats the location in the user's language.
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         tr!("import-file-line", file = self.file, line = self.line)
     }
 }
 
 /// Formats in English, for comments in `centre.toml`.
-impl fmt::Display for Place {
+impl fmt::Display for SourceLocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} line {}", self.file, self.line)
     }
@@ -77,7 +77,7 @@ impl Section {
     }
 
     /// Returns all values of a setting, in order.
-    pub(super) fn all<'a>(&'a self, name: &'a str) -> impl DoubleEndedIterator<Item = &'a str> {
+    pub(super) fn values<'a>(&'a self, name: &'a str) -> impl DoubleEndedIterator<Item = &'a str> {
         self.settings().filter(move |setting| setting.is(name)).map(|setting| &*setting.value)
     }
 }
@@ -89,8 +89,8 @@ pub(super) enum ConfigError {
     #[error("{}: {error}", .path.display())]
     Unreadable { path: PathBuf, error: io::Error },
     /// Asterisk would reject the configuration, or it exceeds a size limit.
-    #[error("{}: {why}", .place.words())]
-    Refused { place: Place, why: String },
+    #[error("{}: {why}", .place.describe())]
+    Rejected { place: SourceLocation, why: String },
 }
 
 /// A configuration file with its includes resolved.
@@ -98,13 +98,13 @@ pub(super) enum ConfigError {
 pub(super) struct Config {
     sections: Vec<Section>,
     /// Ignored lines, with reasons.
-    pub(super) passed_over: Vec<String>,
+    pub(super) ignored_lines: Vec<String>,
 }
 
 impl Config {
     /// Reads file `name` in `folder`. Returns `None` if it does not exist.
-    pub(super) fn read(folder: &Path, name: &str) -> Result<Option<Self>, ConfigError> {
-        let path = folder.join(name);
+    pub(super) fn read(dir: &Path, name: &str) -> Result<Option<Self>, ConfigError> {
+        let path = dir.join(name);
         let found = fs::metadata(&path).and_then(|found| match found.is_file() {
             true => Ok(()),
             // Reading a pipe could block forever.
@@ -115,8 +115,8 @@ impl Config {
             Err(error) => return Err(ConfigError::Unreadable { path, error }),
             Ok(()) => {}
         }
-        let mut reader = Reader::new(folder);
-        reader.read(vec![path], &Place { file: name.into(), line: 1 })?;
+        let mut reader = Reader::new(dir);
+        reader.read(vec![path], &SourceLocation { file: name.into(), line: 1 })?;
         Ok(Some(reader.config))
     }
 
@@ -131,8 +131,8 @@ fn is_missing(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory)
 }
 
-fn refused<T>(place: &Place, why: impl Into<String>) -> Result<T, ConfigError> {
-    Err(ConfigError::Refused { place: place.clone(), why: why.into() })
+fn refused<T>(place: &SourceLocation, why: impl Into<String>) -> Result<T, ConfigError> {
+    Err(ConfigError::Rejected { place: place.clone(), why: why.into() })
 }
 
 /// Trims whitespace and control characters.

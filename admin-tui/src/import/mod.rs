@@ -72,9 +72,9 @@ impl Printable for ImportResult {
         let Self { file, queues, agents, phones, toml } = self;
         match file {
             Some(file) => {
-                let made = tr!("import-summary", file, queues, agents, phones);
+                let summary = tr!("import-summary", file, queues, agents, phones);
                 let comments = tr!("import-comments-hint");
-                format!("{made}\n{comments}\n")
+                format!("{summary}\n{comments}\n")
             }
             None => toml.clone(),
         }
@@ -88,16 +88,16 @@ impl ImportVerb {
     ///
     /// Fails if the configuration is missing or invalid, or the file cannot be written.
     pub fn run(&self, output: Output) -> Result<String, Failure> {
-        let Self::Asterisk(AsteriskArgs { folder, site, out, force }) = self;
-        let asterisk = Asterisk::read(folder).map_err(unread)?.ok_or_else(|| {
+        let Self::Asterisk(AsteriskArgs { folder: dir, site, out, force }) = self;
+        let asterisk = Asterisk::read(dir).map_err(read_failure)?.ok_or_else(|| {
             Failure::new(
                 ErrorCode::FileMissing,
-                tr!("import-not-asterisk", folder = folder.display()),
+                tr!("import-not-asterisk", folder = dir.display()),
                 tr!("import-not-asterisk-cause"),
                 tr!("import-not-asterisk-remedy"),
             )
         })?;
-        let toml = centre::write(&asterisk, folder, site.as_ref()).map_err(|error| {
+        let toml = centre::write(&asterisk, dir, site.as_ref()).map_err(|error| {
             Failure::new(
                 ErrorCode::Output,
                 tr!("import-render-failed"),
@@ -120,10 +120,10 @@ impl ImportVerb {
     }
 }
 
-fn unread(error: ConfigError) -> Failure {
+fn read_failure(error: ConfigError) -> Failure {
     let why = error.to_string();
     let (code, what, remedy) = match error {
-        ConfigError::Refused { .. } => (
+        ConfigError::Rejected { .. } => (
             ErrorCode::AsteriskConfig,
             tr!("import-parse-failed"),
             tr!("import-parse-failed-remedy"),

@@ -14,9 +14,9 @@ use tempfile::TempDir;
 
 use super::*;
 use crate::centre_file::{AgentEntry, CentreFile, Named, QueueEntry};
-use crate::testing::Node;
+use crate::testing::TestNode;
 
-const PAGE: &str = include_str!("../../../docs/asterisk-import.md");
+const MANUAL: &str = include_str!("../../../docs/asterisk-import.md");
 
 /// A configuration that exercises most features, modelled on the `README` of the sample
 /// directories.
@@ -45,7 +45,7 @@ timeout = 20
 member => pjsip/201,3
 "#;
 
-const MORE: &str =
+const INCLUDED: &str =
     "weight = 2\n[Північ]\nmember => PJSIP/201,1,Daryna M.\n[400]\nretry=1\nwrapuptime=7\n";
 
 const PHONES: &str = r#"
@@ -63,23 +63,23 @@ callerid = (0) 299
 "#;
 
 /// Creates a temporary directory with these files.
-pub(super) fn folder(files: &[(&str, &str)]) -> TempDir {
-    let folder = TempDir::new().expect("a folder");
+pub(super) fn dir(files: &[(&str, &str)]) -> TempDir {
+    let dir = TempDir::new().expect("a folder");
     for (name, text) in files {
-        let path = folder.path().join(name);
+        let path = dir.path().join(name);
         fs::create_dir_all(path.parent().expect("a folder")).expect("a folder");
         fs::write(path, text).expect("a file");
     }
-    folder
+    dir
 }
 
-fn understood(folder: &Path) -> Asterisk {
-    let read = Asterisk::read(folder).unwrap_or_else(|error| panic!("{error}"));
+fn read_asterisk(dir: &Path) -> Asterisk {
+    let read = Asterisk::read(dir).unwrap_or_else(|error| panic!("{error}"));
     read.expect("a queues.conf")
 }
 
 /// Generates `centre.toml` and parses it as `quorumcall apply` would.
-fn made(asterisk: &Asterisk) -> (String, CentreFile) {
+fn generate(asterisk: &Asterisk) -> (String, CentreFile) {
     let toml = centre::write(asterisk, Path::new("/etc/asterisk"), None).expect("writable");
     let file = CentreFile::parse(&toml).unwrap_or_else(|error| panic!("{error}\n{toml}"));
     (toml, file)
@@ -92,7 +92,7 @@ fn as_listed(asterisk: &Asterisk) -> Value {
             let mut shown = json!({
                 "interface": member.interface, "name": member.name, "penalty": member.penalty,
             });
-            if let Some(state) = &member.state_from {
+            if let Some(state) = &member.state_interface {
                 shown["state_from"] = json!(state);
             }
             shown
@@ -112,7 +112,7 @@ fn as_listed(asterisk: &Asterisk) -> Value {
                 shown[name] = json!(value);
             }
         }
-        if let Some(written) = &queue.strategy_written {
+        if let Some(written) = &queue.ignored_strategy {
             shown["strategy_written"] = json!(written);
         }
         (queue.name.clone(), shown)
@@ -142,7 +142,7 @@ fn in_order(mut listed: Value) -> Value {
 
 /// Asserts that `file` has the listed queues and agents, with the same agent precedence in each
 /// queue.
-fn is_as_listed(file: &CentreFile, listed: &Value) {
+fn assert_as_listed(file: &CentreFile, listed: &Value) {
     let queues = listed["queues"].as_object().expect("queues");
     assert_eq!(file.queues.len(), queues.len());
     for entry in &file.queues {
@@ -179,8 +179,8 @@ fn is_as_listed(file: &CentreFile, listed: &Value) {
 
 #[test]
 fn configuration_is_parsed_like_asterisk() {
-    let files = [("queues.conf", QUEUES), ("more/1.conf", MORE), ("pjsip.conf", PHONES)];
-    let asterisk = understood(folder(&files).path());
+    let files = [("queues.conf", QUEUES), ("more/1.conf", INCLUDED), ("pjsip.conf", PHONES)];
+    let asterisk = read_asterisk(dir(&files).path());
     let member = |interface: &str, penalty: u32, name: Option<&str>| json!({ "interface": interface, "penalty": penalty, "name": name });
     let mut lis = member("Local/301@from-queue/n", 0, Some("Lis, Jr."));
     lis["state_from"] = json!("hint:301@ext-local");
@@ -220,8 +220,8 @@ fn configuration_is_parsed_like_asterisk() {
         "phones_of_nobody": ["299"],
     }));
     assert_eq!(as_listed(&asterisk), expected);
-    let (toml, file) = made(&asterisk);
-    is_as_listed(&file, &expected);
+    let (toml, file) = generate(&asterisk);
+    assert_as_listed(&file, &expected);
     for comment in [
         "# - persistentmembers = yes: members added by the dial plan",
         "# ringall: Quorumcall rings one phone at a time, not all at once (rrmemory was ignored",
@@ -249,16 +249,16 @@ fn real_configurations_match_asterisk_listings() {
     };
     let mut tried = 0;
     for entry in fs::read_dir(&root).expect("a folder") {
-        let folder = entry.expect("an entry").path();
-        let name = folder.file_name().and_then(|name| name.to_str()).expect("a name");
+        let dir = entry.expect("an entry").path();
+        let name = dir.file_name().and_then(|name| name.to_str()).expect("a name");
         if !name.starts_with("conf-") {
             continue;
         }
         let truth = fs::read(root.join(format!("truth-{name}.json"))).expect("a truth");
         let truth = in_order(serde_json::from_slice(&truth).expect("JSON"));
-        let asterisk = understood(&folder);
+        let asterisk = read_asterisk(&dir);
         assert_eq!(as_listed(&asterisk), truth, "{name}");
-        is_as_listed(&made(&asterisk).1, &truth);
+        assert_as_listed(&generate(&asterisk).1, &truth);
         tried += 1;
     }
     assert!(tried > 0, "{} has no configurations", root.display());
@@ -267,12 +267,12 @@ fn real_configurations_match_asterisk_listings() {
 #[test]
 fn documented_example_is_accurate() {
     let block = |kind: &str| {
-        let start = PAGE.split(&format!("```{kind}\n")).nth(1).expect("a block");
+        let start = MANUAL.split(&format!("```{kind}\n")).nth(1).expect("a block");
         start.split("```").next().expect("the block is terminated")
     };
     let phones = "[201]\ntype=endpoint\ncallerid=Daryna Maz <201>\n[202]\ntype=endpoint\n";
-    let folder = folder(&[("queues.conf", block("ini")), ("pjsip.conf", phones)]);
-    let (toml, _) = made(&understood(folder.path()));
+    let folder = dir(&[("queues.conf", block("ini")), ("pjsip.conf", phones)]);
+    let (toml, _) = generate(&read_asterisk(folder.path()));
     assert_eq!(block("toml"), toml);
 }
 
@@ -284,7 +284,7 @@ fn agents_get_best_available_name() {
         "[t](!)\nackcall=yes\n[1](t)\nfullname=One\n[agents]\nagent => 6,1234,Six\nagent=>7\n";
     let phones = "[3]\ntype=wizard\nendpoint/callerid=Three <3>\n";
     let files = [("queues.conf", queues), ("agents.conf", agents), ("pjsip_wizard.conf", phones)];
-    let (toml, file) = made(&understood(folder(&files).path()));
+    let (toml, file) = generate(&read_asterisk(dir(&files).path()));
     let shown = |entry: &AgentEntry| format!("{} {}", entry.id.0, entry.name.0);
     let expected = [
         "1 One",
@@ -310,7 +310,7 @@ fn agents_are_assigned_their_phones() {
                   member=PJSIP/+380441234567@trunk\nmember=PJSIP/6@trunk\nmember=PJSIP/one two\n";
     let phones = "[1]\ntype=endpoint\n[3]\ntype=endpoint\n[desk-4]\ntype=endpoint\n";
     let files = [("queues.conf", queues), ("pjsip.conf", phones)];
-    let (toml, file) = made(&understood(folder(&files).path()));
+    let (toml, file) = generate(&read_asterisk(dir(&files).path()));
     let phone = |entry: &AgentEntry| {
         entry.phone.as_ref().map(|phone| (entry.id.0.to_string(), phone.name.0.to_string()))
     };
@@ -331,9 +331,9 @@ fn agents_are_assigned_their_phones() {
 
 #[test]
 fn generated_file_can_be_applied() {
-    let node = Node::start();
-    let files = [("queues.conf", QUEUES), ("more/1.conf", MORE), ("pjsip.conf", PHONES)];
-    let folder = folder(&files);
+    let node = TestNode::start();
+    let files = [("queues.conf", QUEUES), ("more/1.conf", INCLUDED), ("pjsip.conf", PHONES)];
+    let folder = dir(&files);
     let out = folder.path().join("centre.toml");
     let out = out.to_str().expect("UTF-8");
     run(folder.path(), &["--site", "kyiv", "--out", out], Output::Table).expect("written");
@@ -341,7 +341,7 @@ fn generated_file_can_be_applied() {
     let diff = node.run(&["diff", "-f", out, "--check"]).ok();
     assert!(!diff.out.contains("phone"), "{}", diff.out);
     let agent = AgentId::new("201").expect("a valid ID");
-    let inside = node.inside();
+    let inside = node.state();
     let phone = inside.centre.agent(&agent).expect("an agent").phone.as_deref().expect("a phone");
     assert_eq!((phone.name.as_str(), phone.site.as_str()), ("201", "kyiv"));
 }
@@ -360,7 +360,7 @@ fn each_strategy_maps_to_closest_equivalent() {
     ];
     for (written, expected) in strategies {
         let queues = format!("[a]\nstrategy={written}\n");
-        let (toml, file) = made(&understood(folder(&[("queues.conf", &queues)]).path()));
+        let (toml, file) = generate(&read_asterisk(dir(&[("queues.conf", &queues)]).path()));
         assert_eq!(file.queues[0].strategy, Some(Named(expected)), "{written}");
         let comment = format!("\"  # {}", written.to_ascii_lowercase());
         assert!(toml.contains(&comment), "{toml}");
@@ -371,7 +371,7 @@ fn each_strategy_maps_to_closest_equivalent() {
 fn out_of_range_numbers_are_clamped() {
     let queue = |settings: &str| -> (String, QueueEntry) {
         let queues = format!("[a]\n{settings}\n");
-        let (toml, mut file) = made(&understood(folder(&[("queues.conf", &queues)]).path()));
+        let (toml, mut file) = generate(&read_asterisk(dir(&[("queues.conf", &queues)]).path()));
         (toml, file.queues.remove(0))
     };
     let huge = "99999999999999999999999";
@@ -386,7 +386,7 @@ fn out_of_range_numbers_are_clamped() {
 #[test]
 fn untrusted_input_is_sanitised() {
     let queues = "[x\"\u{1b}[2J]\nstrategy=a\u{202e}b\nfoo=\u{7}\n[[[queue]]\nmember=PJSIP/\"]\n[я я]\n[ЯЯ]\n";
-    let (toml, file) = made(&understood(folder(&[("queues.conf", queues)]).path()));
+    let (toml, file) = generate(&read_asterisk(dir(&[("queues.conf", queues)]).path()));
     assert!(!toml.chars().any(|c| c == '\u{202e}' || (c.is_control() && c != '\n')), "{toml:?}");
     let ids: Vec<_> = file.queues.iter().map(|queue| queue.id.0.as_str()).collect();
     assert_eq!(ids, ["x---2j", "queue", "ia-ia", "iaia"]);
@@ -394,20 +394,20 @@ fn untrusted_input_is_sanitised() {
 
 /// The command, as people type it.
 #[derive(Parser)]
-struct Line {
+struct TestCli {
     #[command(subcommand)]
     verb: ImportVerb,
 }
 
-fn run(folder: &Path, more: &[&str], output: Output) -> Result<String, Failure> {
-    let folder = folder.to_str().expect("UTF-8");
-    let line = ["quorumcall", "asterisk", folder].into_iter().chain(more.iter().copied());
-    Line::try_parse_from(line).expect("a line").verb.run(output)
+fn run(dir: &Path, more: &[&str], output: Output) -> Result<String, Failure> {
+    let dir = dir.to_str().expect("UTF-8");
+    let line = ["quorumcall", "asterisk", dir].into_iter().chain(more.iter().copied());
+    TestCli::try_parse_from(line).expect("a line").verb.run(output)
 }
 
 #[test]
 fn output_is_printed_or_written_without_overwriting() {
-    let folder = folder(&[("queues.conf", "[sales]\nmember=PJSIP/1\n")]);
+    let folder = dir(&[("queues.conf", "[sales]\nmember=PJSIP/1\n")]);
     let printed = run(folder.path(), &["--site", "kyiv"], Output::Table).expect("a file");
     assert!(printed.contains("home_site = \"kyiv\""), "{printed}");
     let json = run(folder.path(), &["--site", "kyiv"], Output::Json).expect("an answer");
@@ -420,8 +420,8 @@ fn output_is_printed_or_written_without_overwriting() {
 
     let out = folder.path().join("centre.toml");
     let to = out.to_str().expect("UTF-8");
-    let said = run(folder.path(), &["--out", to], Output::Table).expect("written");
-    assert!(said.starts_with(&format!("{to}: imported queues: 1, agents: 1")), "{said}");
+    let output = run(folder.path(), &["--out", to], Output::Table).expect("written");
+    assert!(output.starts_with(&format!("{to}: imported queues: 1, agents: 1")), "{output}");
     let written = fs::read_to_string(&out).expect("a file");
     assert!(written.contains("home_site = \"main\""), "{written}");
     let failure = run(folder.path(), &["--out", to], Output::Table).expect_err("the entry exists");
@@ -434,17 +434,17 @@ fn output_is_printed_or_written_without_overwriting() {
 #[test]
 fn directory_without_valid_configuration_is_rejected() {
     let code = |folder: &Path| run(folder, &[], Output::Table).expect_err("refused").code;
-    let empty = folder(&[("pjsip.conf", "")]);
+    let empty = dir(&[("pjsip.conf", "")]);
     assert_eq!(code(empty.path()), ErrorCode::FileMissing);
     assert_eq!(code(&empty.path().join("none")), ErrorCode::FileMissing);
     assert_eq!(code(&empty.path().join("pjsip.conf")), ErrorCode::FileMissing);
-    assert_eq!(code(folder(&[("queues.conf", "[a")]).path()), ErrorCode::AsteriskConfig);
-    assert_eq!(code(folder(&[("queues.conf/a", "")]).path()), ErrorCode::FileUnreadable);
+    assert_eq!(code(dir(&[("queues.conf", "[a")]).path()), ErrorCode::AsteriskConfig);
+    assert_eq!(code(dir(&[("queues.conf/a", "")]).path()), ErrorCode::FileUnreadable);
 }
 
 /// Generates input from fragments of valid syntax.
-fn pieces() -> impl Strategy<Value = String> {
-    let words = [
+fn syntax_fragments() -> impl Strategy<Value = String> {
+    let fragments = [
         "[",
         "]",
         "(",
@@ -492,8 +492,8 @@ fn pieces() -> impl Strategy<Value = String> {
         "-1",
     ];
     let word =
-        prop_oneof![9 => select(words.to_vec()).prop_map(str::to_owned), 1 => any::<String>()];
-    prop::collection::vec(word, 0..60).prop_map(|words| words.concat())
+        prop_oneof![9 => select(fragments.to_vec()).prop_map(str::to_owned), 1 => any::<String>()];
+    prop::collection::vec(word, 0..60).prop_map(|fragments| fragments.concat())
 }
 
 proptest! {
@@ -506,14 +506,14 @@ proptest! {
 
     #[test]
     fn arbitrary_input_is_rejected_or_yields_valid_file(
-        queues in pieces(),
-        phones in pieces(),
+        queues in syntax_fragments(),
+        phones in syntax_fragments(),
         has_section in any::<bool>(),
     ) {
         let queues = if has_section { format!("[a]\n{queues}") } else { queues };
-        let folder = folder(&[("queues.conf", &queues), ("pjsip.conf", &phones)]);
+        let folder = dir(&[("queues.conf", &queues), ("pjsip.conf", &phones)]);
         if let Ok(read) = Asterisk::read(folder.path()) {
-            made(&read.expect("a queues.conf"));
+            generate(&read.expect("a queues.conf"));
         }
     }
 }

@@ -29,13 +29,13 @@ impl AgentCounts {
     }
 
     /// Formats the counts, as in `2 free, 5 busy, 1 not ready, 12 offline`.
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let counters::AgentCounts { free, busy, not_ready, unreachable, offline, out_of_service } =
             self.0;
-        let words = tr!("agent-state-counts", free, busy, not_ready, unreachable, offline);
+        let summary = tr!("agent-state-counts", free, busy, not_ready, unreachable, offline);
         match out_of_service {
-            0 => words,
-            count => tr!("agent-state-counts-out-of-service", words, count),
+            0 => summary,
+            count => tr!("agent-state-counts-out-of-service", words = summary, count),
         }
     }
 }
@@ -87,7 +87,7 @@ impl QueueMetrics {
     }
 
     /// Returns the counters that determine the current service level.
-    pub(crate) fn now(&self) -> QueueSums {
+    pub(crate) fn current(&self) -> QueueSums {
         QueueSums::lately(self.interval(), self.previous())
     }
 
@@ -155,7 +155,7 @@ impl OutgoingMetrics {
     }
 
     /// Formats today's counts, as in `12, of them 9 reached`.
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let OutgoingCounters { calls, reached, .. } = self.today;
         tr!("outbound-call-counts", calls, reached)
     }

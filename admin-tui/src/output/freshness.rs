@@ -58,7 +58,7 @@ impl Freshness {
         let Some(stored) = stored else {
             return Err(incomplete(tr!("response-lacks-freshness")));
         };
-        zone::note(&stored.time_zone);
+        zone::set_centre_zone(&stored.time_zone);
         let is_current = stored.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX);
         let decides = is_current && stored.leader.is_some() && stored.halted.is_none();
         let part = match stored.part() {
@@ -111,7 +111,7 @@ impl Freshness {
 
     /// Returns whether the node has recently confirmed a leader with a quorum. Only then is its
     /// state current.
-    pub(crate) fn hears_a_leader(&self) -> bool {
+    pub(crate) fn has_recent_leader(&self) -> bool {
         self.leader.is_some() && self.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX)
     }
 
@@ -122,7 +122,7 @@ impl Freshness {
     }
 
     /// Returns the table footer, preceded by a warning if the node has halted or has no leader.
-    pub(crate) fn line(&self) -> String {
+    pub(crate) fn footer(&self) -> String {
         let Self { node, lag, now_ms, read_ms, .. } = self;
         let site = plain(&self.site);
         let age = match self.age_ms {
@@ -168,7 +168,7 @@ impl Freshness {
 }
 
 /// Returns a warning if the node's contact or agent state records are `incomplete`.
-pub(crate) fn may_lack(incomplete: bool) -> Option<&'static str> {
+pub(crate) fn incomplete_warning(incomplete: bool) -> Option<&'static str> {
     incomplete.then(|| tr!("freshness-records-incomplete"))
 }
 
@@ -204,44 +204,48 @@ mod tests {
         }
     }
 
-    fn line(stored: api::Freshness, read_ms: u64) -> String {
+    fn footer(stored: api::Freshness, read_ms: u64) -> String {
         let read = Freshness::of(Some(stored)).expect("complete");
-        Freshness { read_ms, ..read }.line()
+        Freshness { read_ms, ..read }.footer()
     }
 
     #[test]
     fn footer_shows_age_and_source_node() {
         let now = fresh().now_ms;
-        assert_eq!(line(fresh(), now), "as of 0.2 s ago, lag 14, follower node 1 (kyiv)\n");
+        assert_eq!(footer(fresh(), now), "as of 0.2 s ago, lag 14, follower node 1 (kyiv)\n");
         assert_eq!(
-            Language::Ukrainian.within(|| line(fresh(), now)),
+            Language::Ukrainian.within(|| footer(fresh(), now)),
             "давність 0,2 с, відставання 14, вузол 1 (kyiv), ведений\n"
         );
         let old = api::Freshness { age_ms: Some(125_000), ..fresh() };
         assert_eq!(
-            line(old, now),
+            footer(old, now),
             "STALE: node 1 cannot confirm that leader 2 has a quorum; this data may be out of date\n\
              as of 2m 05s ago, lag 14, follower node 1 (kyiv)\n"
         );
-        let alone = api::Freshness {
+        let isolated = api::Freshness {
             age_ms: Some(8_000),
             leader: Some(1),
             part: api::Part::Leader.into(),
             ..fresh()
         };
-        let known = Freshness::of(Some(alone.clone())).expect("complete");
+        let freshness = Freshness::of(Some(isolated.clone())).expect("complete");
         assert_eq!(
-            (known.leader, known.part),
+            (freshness.leader, freshness.part),
             (None, "leaderless"),
             "the node still records itself as leader"
         );
         assert_eq!(
-            line(alone, now),
+            footer(isolated, now),
             "STALE: node 1 was the leader but has lost its quorum; this data may be out of date\n\
              as of 8.0 s ago, lag 14, leaderless node 1 (kyiv)\n"
         );
         let never = api::Freshness { age_ms: None, leader: Some(1), ..fresh() };
-        assert!(line(never.clone(), now).contains("\ndata age unknown, "), "{}", line(never, now));
+        assert!(
+            footer(never.clone(), now).contains("\ndata age unknown, "),
+            "{}",
+            footer(never, now)
+        );
         assert!(Freshness::of(None).is_err());
     }
 
@@ -253,7 +257,7 @@ mod tests {
             leader: None,
             ..fresh()
         };
-        let text = line(halted, now);
+        let text = footer(halted, now);
         let mut lines = text.lines();
         let first = lines.next().expect("a line");
         assert!(first.starts_with("HALTED: node 1 (kyiv) has stopped (its state"), "{text}");
@@ -264,12 +268,12 @@ mod tests {
     #[test]
     fn skew_between_log_time_and_clock_is_reported() {
         let now = fresh().now_ms;
-        let text = line(fresh(), now + 65_000);
+        let text = footer(fresh(), now + 65_000);
         assert!(
             text.contains("log time 2027-02-01 10:00:00Z (1m 05s behind this machine's clock)"),
             "{text}"
         );
-        assert!(!line(fresh(), now + 5_000).contains("log time"));
+        assert!(!footer(fresh(), now + 5_000).contains("log time"));
     }
 
     #[test]
@@ -279,6 +283,6 @@ mod tests {
         let mut plan = Freshness::of(Some(stored)).expect("complete");
         // The operator spends 10 s reading the plan.
         (plan.now_ms, plan.read_ms) = (plan.now_ms - 10_000, plan.read_ms - 10_000);
-        assert!(!plan.line().contains("log time"), "{}", plan.line());
+        assert!(!plan.footer().contains("log time"), "{}", plan.footer());
     }
 }

@@ -42,15 +42,15 @@ pub(crate) fn round_for_display(ms: u64) -> u64 {
 /// `2027-02-01 10:00:00Z`.
 pub(crate) fn time(ms: u64) -> String {
     let at = i64::try_from(ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
-    let words = |at| {
-        let zone = zone::shown();
-        let (there, offset) = (zone.rules().to_datetime(at), zone.rules().to_offset(at));
-        let day = date(there.year(), there.month(), there.day());
+    let format_at = |at| {
+        let zone = zone::output_zone();
+        let (local, offset) = (zone.time_zone().to_datetime(at), zone.time_zone().to_offset(at));
+        let day = date(local.year(), local.month(), local.day());
         let offset = if offset == Offset::UTC { "Z".to_owned() } else { offset.to_string() };
-        format!("{day} {}{offset}", there.strftime("%H:%M:%S"))
+        format!("{day} {}{offset}", local.strftime("%H:%M:%S"))
     };
     // Times beyond the year 9999 do not occur in practice, so show the raw number.
-    at.map_or_else(|| format!("{ms} {}", fixed("ms")), words)
+    at.map_or_else(|| format!("{ms} {}", fixed("ms")), format_at)
 }
 
 /// Formats a past instant: `2027-02-01 10:00:00Z, 1m 23s ago`.
@@ -127,11 +127,11 @@ mod tests {
     #[test]
     fn times_use_centre_zone_but_utc_for_json() {
         let (winter, summer) = (1_801_476_000_000, 1_785_578_400_000);
-        zone::note("Europe/Kyiv");
+        zone::set_centre_zone("Europe/Kyiv");
         assert_eq!(time(winter), "2027-02-01 12:00:00+02");
         assert_eq!(time(summer), "2026-08-01 13:00:00+03");
-        assert_eq!(zone::for_programs(|| time(winter)), "2027-02-01 10:00:00Z");
-        zone::note("Mars/Olympus");
+        assert_eq!(zone::with_machine_output(|| time(winter)), "2027-02-01 10:00:00Z");
+        zone::set_centre_zone("Mars/Olympus");
         assert_eq!(time(winter), "2027-02-01 10:00:00Z");
     }
 

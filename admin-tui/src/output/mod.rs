@@ -18,21 +18,21 @@ use std::io::{self, Write};
 use language::tr;
 use serde::Serialize;
 
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Output;
 
 pub(crate) use client::counters::{OutgoingCounters, QueueCounters, share};
 pub(crate) use counters::{AgentCounts, AgentMetrics, BusyCounts, OutgoingMetrics, QueueMetrics};
-pub(crate) use freshness::{Freshness, incomplete, may_lack};
+pub(crate) use freshness::{Freshness, incomplete, incomplete_warning};
 pub(crate) use human::{ago, ahead, decimal_mark, duration, percent, round_for_display, time};
 pub use sheet::Separator;
-pub(crate) use sheet::{Cell, CsvStyle, Heading, Kind, Sheet, SheetKind};
+pub(crate) use sheet::{Cell, ColumnType, CsvStyle, Heading, Sheet, SheetFormat};
 pub use table::set_machine_readable;
-pub(crate) use table::{Column, Facts, Table, is_machine_readable, left, right, whole};
+pub(crate) use table::{Column, PropertyList, Table, is_machine_readable, left, right, whole};
 pub(crate) use text::plain;
 pub(crate) use zone::{
-    choose as choose_zone, chosen as chosen_zone, for_programs, note as note_zone,
-    of_people as zone_of_people,
+    input_zone as zone_of_people, set_centre_zone as note_zone, set_user_zone as choose_zone,
+    user_zone as chosen_zone, with_machine_output,
 };
 
 /// A printable command result.
@@ -56,16 +56,16 @@ pub fn print(answer: &impl Printable, output: Output) -> Result<String, Failure>
 /// Formats an unexecuted plan: as `words` for tables, or as its initial `report` for JSON.
 /// `failure` is the reason it will not be executed, if any.
 pub(crate) fn print_plan(
-    words: String,
+    plan_text: String,
     report: &impl Serialize,
     output: Output,
     failure: Option<Failure>,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let text = match output {
-        Output::Table | Output::Markdown => words,
+        Output::Table | Output::Markdown => plan_text,
         Output::Json => json(report)?,
     };
-    Ok(Answer { text, failure })
+    Ok(CommandOutput { text, failure })
 }
 
 /// Formats a result as JSON.

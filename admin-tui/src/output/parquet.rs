@@ -10,7 +10,7 @@ use parquet::file::properties::WriterProperties;
 use parquet::file::writer::{SerializedColumnWriter, SerializedFileWriter};
 use parquet::schema::types::{Type, TypePtr};
 
-use super::sheet::{Cell, Heading, Kind, Sheet, seconds};
+use super::sheet::{Cell, ColumnType, Heading, Sheet, seconds};
 
 impl Sheet {
     /// Encodes the sheet as Parquet.
@@ -31,9 +31,13 @@ impl Sheet {
             let Some(mut column) = rows.next_column()? else { break };
             let cells = self.rows.iter().map(|row| &row[at]);
             match heading.kind {
-                Kind::Text => write::<ByteArrayType>(&mut column, cells, text)?,
-                Kind::Count | Kind::Time => write::<Int64Type>(&mut column, cells, whole)?,
-                Kind::Duration | Kind::Share => write::<DoubleType>(&mut column, cells, decimal)?,
+                ColumnType::Text => write::<ByteArrayType>(&mut column, cells, text)?,
+                ColumnType::Count | ColumnType::Time => {
+                    write::<Int64Type>(&mut column, cells, whole)?
+                }
+                ColumnType::Duration | ColumnType::Ratio => {
+                    write::<DoubleType>(&mut column, cells, decimal)?
+                }
             }
             column.close()?;
         }
@@ -44,10 +48,10 @@ impl Sheet {
 
 fn field(heading: &Heading) -> Result<TypePtr, ParquetError> {
     let (physical, logical) = match heading.kind {
-        Kind::Text => (Physical::BYTE_ARRAY, Some(LogicalType::String)),
-        Kind::Count => (Physical::INT64, None),
-        Kind::Time => (Physical::INT64, Some(LogicalType::timestamp(true, TimeUnit::MILLIS))),
-        Kind::Duration | Kind::Share => (Physical::DOUBLE, None),
+        ColumnType::Text => (Physical::BYTE_ARRAY, Some(LogicalType::String)),
+        ColumnType::Count => (Physical::INT64, None),
+        ColumnType::Time => (Physical::INT64, Some(LogicalType::timestamp(true, TimeUnit::MILLIS))),
+        ColumnType::Duration | ColumnType::Ratio => (Physical::DOUBLE, None),
     };
     let field = Type::primitive_type_builder(&heading.name, physical)
         .with_repetition(Repetition::OPTIONAL)
@@ -62,9 +66,9 @@ fn write<'a, T: DataType>(
     value: impl Fn(&Cell) -> Option<T::T>,
 ) -> Result<(), ParquetError> {
     let fields: Vec<_> = cells.map(value).collect();
-    let is_there: Vec<_> = fields.iter().map(|field| i16::from(field.is_some())).collect();
+    let definition_levels: Vec<_> = fields.iter().map(|field| i16::from(field.is_some())).collect();
     let values: Vec<_> = fields.into_iter().flatten().collect();
-    column.typed::<T>().write_batch(&values, Some(&is_there), None).map(drop)
+    column.typed::<T>().write_batch(&values, Some(&definition_levels), None).map(drop)
 }
 
 fn text(cell: &Cell) -> Option<ByteArray> {
@@ -80,7 +84,7 @@ fn whole(cell: &Cell) -> Option<i64> {
 fn decimal(cell: &Cell) -> Option<f64> {
     match cell {
         Cell::Duration(ms) => Some(seconds(*ms)),
-        Cell::Share(share) => Some(*share),
+        Cell::Ratio(share) => Some(*share),
         _ => None,
     }
 }
@@ -96,17 +100,23 @@ mod tests {
 
     #[test]
     fn parquet_has_typed_nullable_columns() {
-        let kinds = [Kind::Text, Kind::Count, Kind::Duration, Kind::Share, Kind::Time];
+        let kinds = [
+            ColumnType::Text,
+            ColumnType::Count,
+            ColumnType::Duration,
+            ColumnType::Ratio,
+            ColumnType::Time,
+        ];
         let columns = ["text", "count", "duration", "share", "time"].into_iter().zip(kinds);
         let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
         let full = vec![
             Cell::Text("=1+1, Київ".into()),
             Cell::Count(7),
             Cell::Duration(1_500),
-            Cell::Share(0.5),
+            Cell::Ratio(0.5),
             Cell::Time(1_801_476_000_000),
         ];
-        let rows = vec![full, vec![Cell::Nothing; 5]];
+        let rows = vec![full, vec![Cell::Empty; 5]];
         let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         let sheet = Sheet { columns, rows, zone, incomplete: true };
         let bytes = sheet.to_parquet().expect("an in-memory write succeeds");
@@ -117,9 +127,9 @@ mod tests {
         let incomplete = KeyValue::new("incomplete".into(), "true".to_owned());
         assert!(notes.is_some_and(|notes| notes.contains(&incomplete)), "{notes:?}");
         let rows: Vec<_> = reader.get_row_iter(None).expect("rows").map(Result::unwrap).collect();
-        let told: Vec<_> = rows.iter().map(ToString::to_string).collect();
+        let rendered: Vec<_> = rows.iter().map(ToString::to_string).collect();
         let full = r#"{text: "=1+1, Київ", count: 7, duration: 1.5, share: 0.5, time: 2027-02-01 10:00:00.000 +00:00}"#;
         let empty = "{text: null, count: null, duration: null, share: null, time: null}";
-        assert_eq!(told, [full, empty]);
+        assert_eq!(rendered, [full, empty]);
     }
 }

@@ -17,7 +17,7 @@ const INCOMPLETE: &str = "Incomplete: the responding node is missing some record
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Cell {
-    Nothing,
+    Empty,
     Text(String),
     /// A contact id, which must not be parsed as a number or date. Asterisk's look like
     /// `1798296540.10`.
@@ -26,7 +26,7 @@ pub(crate) enum Cell {
     /// Milliseconds; written as seconds.
     Duration(u64),
     /// A ratio from 0 to 1.
-    Share(f64),
+    Ratio(f64),
     /// Milliseconds since the Unix epoch; written in the sheet's zone.
     Time(u64),
 }
@@ -34,17 +34,17 @@ pub(crate) enum Cell {
 impl Cell {
     /// Creates a text cell, or an empty cell for `None`.
     pub(crate) fn text(text: Option<impl Into<String>>) -> Self {
-        text.map_or(Self::Nothing, |text| Self::Text(text.into()))
+        text.map_or(Self::Empty, |text| Self::Text(text.into()))
     }
 }
 
 /// The type of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum ColumnType {
     Text,
     Count,
     Duration,
-    Share,
+    Ratio,
     Time,
 }
 
@@ -53,11 +53,11 @@ pub(crate) enum Kind {
 pub(crate) struct Heading {
     pub name: String,
     /// The type of all non-empty cells.
-    pub kind: Kind,
+    pub kind: ColumnType,
 }
 
 impl Heading {
-    pub(crate) fn new(name: impl Into<String>, kind: Kind) -> Self {
+    pub(crate) fn new(name: impl Into<String>, kind: ColumnType) -> Self {
         Self { name: name.into(), kind }
     }
 }
@@ -93,14 +93,14 @@ pub(crate) struct CsvStyle {
 
 /// An export format, determined by the file extension.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SheetKind {
+pub(crate) enum SheetFormat {
     Csv,
     Xlsx,
     /// For DuckDB and other analytics engines.
     Parquet,
 }
 
-impl SheetKind {
+impl SheetFormat {
     /// Returns the format for `file`, or `None` for an unknown extension. Standard output (`-`)
     /// uses CSV.
     pub(crate) fn of(file: &Path) -> Option<Self> {
@@ -135,7 +135,7 @@ impl Sheet {
             .quote_style(QuoteStyle::Necessary)
             .terminator(Terminator::CRLF)
             .from_writer(&mut bytes);
-        writer.write_record(self.columns.iter().map(|column| harmless(&column.name)))?;
+        writer.write_record(self.columns.iter().map(|column| escape_formulas(&column.name)))?;
         for row in &self.rows {
             writer.write_record(row.iter().map(|cell| self.field(cell, style)))?;
         }
@@ -150,14 +150,14 @@ impl Sheet {
             false => number,
         };
         match cell {
-            Cell::Nothing => String::new(),
+            Cell::Empty => String::new(),
             Cell::Id(id) if resembles_value(id) && !id.starts_with(['+', '-']) => {
-                format!("'{}", harmless(id))
+                format!("'{}", escape_formulas(id))
             }
-            Cell::Text(text) | Cell::Id(text) => harmless(text),
+            Cell::Text(text) | Cell::Id(text) => escape_formulas(text),
             Cell::Count(count) => count.to_string(),
             Cell::Duration(ms) => decimal(seconds(*ms).to_string()),
-            Cell::Share(share) => decimal(share.to_string()),
+            Cell::Ratio(share) => decimal(share.to_string()),
             Cell::Time(ms) => {
                 let time = self.civil(*ms);
                 time.map_or_else(String::new, |time| time.strftime(TIME_FORMAT).to_string())
@@ -187,11 +187,11 @@ impl Sheet {
         for (row, cells) in (1..).zip(&self.rows) {
             for (column, cell) in (0..).zip(cells) {
                 match cell {
-                    Cell::Nothing => continue,
+                    Cell::Empty => continue,
                     Cell::Text(text) | Cell::Id(text) => sheet.write_string(row, column, text)?,
                     Cell::Count(count) => sheet.write_number(row, column, *count as f64)?,
                     Cell::Duration(ms) => sheet.write_number(row, column, seconds(*ms))?,
-                    Cell::Share(part) => {
+                    Cell::Ratio(part) => {
                         sheet.write_number_with_format(row, column, *part, &share)?
                     }
                     Cell::Time(ms) => match self.civil(*ms) {
@@ -225,12 +225,12 @@ impl Sheet {
 /// start a field there.
 ///
 /// Escape sequences are also neutralised, because CSV is read in terminals too.
-fn harmless(text: &str) -> String {
+fn escape_formulas(text: &str) -> String {
     let text = without_escapes(text);
     let mut harmless = String::with_capacity(text.len() + 1);
-    let mut begins = true;
+    let mut at_start = true;
     for char in text.chars() {
-        if begins
+        if at_start
             && !harmless.ends_with('\r')
             && matches!(
                 char,
@@ -240,9 +240,9 @@ fn harmless(text: &str) -> String {
             harmless.push('\'');
         }
         harmless.push(char);
-        begins = match char {
+        at_start = match char {
             ',' | ';' | '\t' | '\r' | '\n' => true,
-            ' ' | '"' => begins,
+            ' ' | '"' => at_start,
             _ => false,
         };
     }
@@ -301,7 +301,13 @@ mod tests {
     use super::*;
 
     fn sheet(cells: Vec<Cell>) -> Sheet {
-        let kinds = [Kind::Text, Kind::Count, Kind::Duration, Kind::Share, Kind::Time];
+        let kinds = [
+            ColumnType::Text,
+            ColumnType::Count,
+            ColumnType::Duration,
+            ColumnType::Ratio,
+            ColumnType::Time,
+        ];
         let columns = ["a", "b", "c", "d", "e"].into_iter().zip(kinds).take(cells.len());
         let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
         let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
@@ -318,7 +324,7 @@ mod tests {
             Cell::Text("Рахунки; \"нові\"".into()),
             Cell::Count(1_234_567),
             Cell::Duration(1_500),
-            Cell::Share(0.875),
+            Cell::Ratio(0.875),
             Cell::Time(1_801_476_000_000),
         ]
     }
@@ -337,16 +343,16 @@ mod tests {
     #[test]
     fn csv_text_cannot_inject_formula() {
         for text in ["=1+1", "+380441234567", "-1", "@sum(a1)", "\tx"] {
-            let told = csv(vec![Cell::Text(text.into())], CsvStyle::default());
-            assert!(told.starts_with(&format!("a\r\n'{text}")), "{told:?}");
+            let output = csv(vec![Cell::Text(text.into())], CsvStyle::default());
+            assert!(output.starts_with(&format!("a\r\n'{text}")), "{output:?}");
         }
         for text in ["1=1", "a-b", "a, b; c", "from=+380441234567; to=+380447654321"] {
-            assert_eq!(harmless(text), text);
+            assert_eq!(escape_formulas(text), text);
         }
         // A spreadsheet using the other separator would see two fields.
-        assert_eq!(harmless("x;=1+1"), "x;'=1+1");
-        assert_eq!(harmless("x, \"@sum(a1)"), "x, \"'@sum(a1)");
-        assert_eq!(harmless(" ＝1"), " '＝1");
+        assert_eq!(escape_formulas("x;=1+1"), "x;'=1+1");
+        assert_eq!(escape_formulas("x, \"@sum(a1)"), "x, \"'@sum(a1)");
+        assert_eq!(escape_formulas(" ＝1"), " '＝1");
     }
 
     #[test]
@@ -452,11 +458,11 @@ mod tests {
 
     #[test]
     fn extension_determines_format() {
-        let kind = |name: &str| SheetKind::of(Path::new(name));
-        assert_eq!(kind("report.CSV"), Some(SheetKind::Csv));
-        assert_eq!(kind("a/report.xlsx"), Some(SheetKind::Xlsx));
-        assert_eq!(kind("-"), Some(SheetKind::Csv));
-        assert_eq!(kind("report.parquet"), Some(SheetKind::Parquet));
+        let kind = |name: &str| SheetFormat::of(Path::new(name));
+        assert_eq!(kind("report.CSV"), Some(SheetFormat::Csv));
+        assert_eq!(kind("a/report.xlsx"), Some(SheetFormat::Xlsx));
+        assert_eq!(kind("-"), Some(SheetFormat::Csv));
+        assert_eq!(kind("report.parquet"), Some(SheetFormat::Parquet));
         assert_eq!((kind("report.xls"), kind("report"), kind("")), (None, None, None));
     }
 }

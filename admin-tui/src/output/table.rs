@@ -33,12 +33,12 @@ pub(crate) fn is_machine_readable() -> bool {
 #[derive(Clone, Copy)]
 pub(crate) struct Column {
     name: &'static str,
-    right: bool,
-    whole: bool,
-    folds: bool,
+    right_aligned: bool,
+    untruncated: bool,
+    wraps: bool,
     /// Restricts the column to machine-readable (`true`) or human-readable (`false`) output. `None`
     /// for both.
-    for_programs: Option<bool>,
+    machine_readable: Option<bool>,
     is_shown: bool,
 }
 
@@ -46,13 +46,13 @@ impl Column {
     /// Restricts the column to human-readable output, when scripts can find the data in other
     /// columns.
     pub(crate) const fn human_only(self) -> Self {
-        Self { for_programs: Some(false), ..self }
+        Self { machine_readable: Some(false), ..self }
     }
 
     /// Restricts the column to machine-readable output, when it would not fit or is redundant on a
     /// terminal.
-    pub(crate) const fn for_programs(self) -> Self {
-        Self { for_programs: Some(true), ..self }
+    pub(crate) const fn machine_only(self) -> Self {
+        Self { machine_readable: Some(true), ..self }
     }
 
     /// Omits the column from all output unless `is_shown`.
@@ -63,23 +63,30 @@ impl Column {
     /// Lets the column wrap if the table is wider than a standard terminal. For sentences and lists
     /// such as `billing 1, general 2`.
     pub(crate) const fn wrappable(self) -> Self {
-        Self { whole: true, folds: true, ..self }
+        Self { untruncated: true, wraps: true, ..self }
     }
 }
 
 /// Creates a left-aligned text column.
 pub(crate) const fn left(name: &'static str) -> Column {
-    Column { name, right: false, whole: false, folds: false, for_programs: None, is_shown: true }
+    Column {
+        name,
+        right_aligned: false,
+        untruncated: false,
+        wraps: false,
+        machine_readable: None,
+        is_shown: true,
+    }
 }
 
 /// Creates a text column that is never truncated.
 pub(crate) const fn whole(name: &'static str) -> Column {
-    Column { whole: true, ..left(name) }
+    Column { untruncated: true, ..left(name) }
 }
 
 /// Creates a right-aligned numeric column.
 pub(crate) const fn right(name: &'static str) -> Column {
-    Column { right: true, ..left(name) }
+    Column { right_aligned: true, ..left(name) }
 }
 
 /// A table with `N` columns.
@@ -97,9 +104,9 @@ impl<const N: usize> Table<N> {
     pub(crate) fn row(&mut self, cells: [String; N]) {
         let mut columns = self.columns.iter();
         self.rows.push(cells.map(|cell| {
-            let is_whole = columns.next().is_some_and(|column| column.whole);
+            let is_whole = columns.next().is_some_and(|column| column.untruncated);
             let cell = plain(&cell);
-            if is_whole || is_machine_readable() { cell.into_owned() } else { cut(&cell) }
+            if is_whole || is_machine_readable() { cell.into_owned() } else { truncate(&cell) }
         }));
     }
 
@@ -108,11 +115,11 @@ impl<const N: usize> Table<N> {
         self.text_for(is_machine_readable(), nothing)
     }
 
-    fn text_for(&self, programs: bool, nothing: &str) -> String {
+    fn text_for(&self, machine_readable: bool, nothing: &str) -> String {
         if self.rows.is_empty() {
             return format!("{}\n", language::text(nothing));
         }
-        let widths = self.widths(programs);
+        let widths = self.widths(machine_readable);
         let mut text = String::new();
         self.write(&mut text, &widths, |at| fixed(self.columns[at].name));
         for row in &self.rows {
@@ -135,19 +142,19 @@ impl<const N: usize> Table<N> {
 
     /// Returns each column's width, 0 if omitted. On a terminal, wrapping columns shrink to fit,
     /// but not below their longest item.
-    fn widths(&self, programs: bool) -> [usize; N] {
+    fn widths(&self, machine_readable: bool) -> [usize; N] {
         let widest = |width: fn(&str) -> usize| -> [usize; N] {
             std::array::from_fn(|at| match self.columns[at] {
                 Column { is_shown: false, .. } => 0,
-                Column { for_programs: Some(readers), .. } if readers != programs => 0,
+                Column { machine_readable: Some(readers), .. } if readers != machine_readable => 0,
                 _ => self.widest(at, width),
             })
         };
-        let (mut widths, least) = (widest(UnicodeWidthStr::width), widest(longest_part));
+        let (mut widths, least) = (widest(UnicodeWidthStr::width), widest(longest_segment));
         let shown = widths.iter().filter(|width| **width > 0).count();
         let gaps = GAP.len() * shown.saturating_sub(1);
-        while !programs && widths.iter().sum::<usize>() + gaps > STANDARD_TABLE_WIDTH {
-            let lists = (0..N).filter(|at| self.columns[*at].folds && widths[*at] > least[*at]);
+        while !machine_readable && widths.iter().sum::<usize>() + gaps > STANDARD_TABLE_WIDTH {
+            let lists = (0..N).filter(|at| self.columns[*at].wraps && widths[*at] > least[*at]);
             let Some(widest) = lists.max_by_key(|at| widths[*at]) else { break };
             widths[widest] -= 1;
         }
@@ -166,7 +173,7 @@ impl<const N: usize> Table<N> {
             let cell = cell(at);
             let padding = " ".repeat(width.saturating_sub(cell.width()));
             let gap = if text.len() == start { "" } else { GAP };
-            let (before, after) = if self.columns[at].right {
+            let (before, after) = if self.columns[at].right_aligned {
                 (padding, String::new())
             } else {
                 (String::new(), padding)
@@ -183,22 +190,22 @@ impl<const N: usize> Table<N> {
 
 /// An object's properties, one per line.
 #[derive(Default)]
-pub(crate) struct Facts {
-    facts: Vec<(String, String)>,
+pub(crate) struct PropertyList {
+    properties: Vec<(String, String)>,
 }
 
-impl Facts {
+impl PropertyList {
     pub(crate) fn fact(&mut self, name: &str, value: impl Into<String>) -> &mut Self {
-        self.facts
+        self.properties
             .push((plain(&language::text(name)).into_owned(), plain(&value.into()).into_owned()));
         self
     }
 
     /// Renders the names and values in two aligned columns.
     pub(crate) fn text(&self) -> String {
-        let width = self.facts.iter().map(|(name, _)| name.width()).max().unwrap_or(0);
+        let width = self.properties.iter().map(|(name, _)| name.width()).max().unwrap_or(0);
         let mut text = String::new();
-        for (name, value) in &self.facts {
+        for (name, value) in &self.properties {
             let padding = " ".repeat(width - name.width());
             let line = format!("{name}{padding}{GAP}{value}");
             text.push_str(line.trim_end());
@@ -228,14 +235,14 @@ fn split_at_width(text: &str, width: usize) -> (&str, &str) {
 }
 
 /// Returns the width of the longest unbreakable segment.
-fn longest_part(text: &str) -> usize {
+fn longest_segment(text: &str) -> usize {
     let starts = std::iter::once(0).chain(wrap_points(text));
     let parts = starts.zip(wrap_points(text).chain([text.len()]));
     parts.map(|(start, end)| text[start..end].trim_start().width()).max().unwrap_or(0)
 }
 
 /// Truncates text to the maximum column width.
-fn cut(text: &str) -> String {
+fn truncate(text: &str) -> String {
     if text.width() <= COLUMN_WIDTH_MAX {
         return text.to_owned();
     }
@@ -318,19 +325,25 @@ mod tests {
     fn machine_readable_table_has_unwrapped_rows_and_own_columns() {
         let mut table = Table::new([
             left("AGENT"),
-            right("CONTACTS").for_programs(),
+            right("CONTACTS").machine_only(),
             left("SERVES").wrappable(),
             left("OUTCOME").human_only(),
             right("BUSY"),
         ]);
         let serves = format!("billing 1, general 2, {} 3", "b".repeat(64));
         table.row(["anna".into(), "2".into(), serves.clone(), "done".into(), "7".into()]);
-        let programs = table.text_for(true, "none");
+        let machine_readable = table.text_for(true, "none");
         let heading = format!("AGENT  CONTACTS  SERVES{}  BUSY", " ".repeat(serves.len() - 6));
-        assert_eq!(programs, format!("{heading}\nanna          2  {serves}     7\n"));
-        let people = table.text("none");
-        assert!(people.starts_with("AGENT  SERVES ") && people.contains("  OUTCOME  BUSY\n"));
-        assert!(people.lines().count() > 2 && !people.contains("CONTACTS"), "{people}");
+        assert_eq!(machine_readable, format!("{heading}\nanna          2  {serves}     7\n"));
+        let human_readable = table.text("none");
+        assert!(
+            human_readable.starts_with("AGENT  SERVES ")
+                && human_readable.contains("  OUTCOME  BUSY\n")
+        );
+        assert!(
+            human_readable.lines().count() > 2 && !human_readable.contains("CONTACTS"),
+            "{human_readable}"
+        );
     }
 
     #[test]
@@ -338,7 +351,7 @@ mod tests {
         let text = |is_shown| {
             let mut table = Table::new([left("FROM").only_if(is_shown), left("CONTACT")]);
             table.row(["10:00".into(), "c-1".into()]);
-            [true, false].map(|programs| table.text_for(programs, "none"))
+            [true, false].map(|machine_readable| table.text_for(machine_readable, "none"))
         };
         assert_eq!(text(false), ["CONTACT\nc-1\n"; 2]);
         assert_eq!(text(true), ["FROM   CONTACT\n10:00  c-1\n"; 2]);
@@ -346,7 +359,7 @@ mod tests {
 
     #[test]
     fn facts_align_with_names() {
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts.fact("id", "kyiv").fact("leader priority", "90").fact("drain", "");
         assert_eq!(facts.text(), "id               kyiv\nleader priority  90\ndrain\n");
     }

@@ -7,8 +7,8 @@ const REPLACEMENT: char = '\u{fffd}';
 
 /// Replaces characters that move the cursor, change colours, break lines or alter text direction.
 pub(crate) fn plain(text: &str) -> Cow<'_, str> {
-    if text.chars().any(is_obeyed) {
-        text.chars().map(|c| if is_obeyed(c) { REPLACEMENT } else { c }).collect()
+    if text.chars().any(is_terminal_control) {
+        text.chars().map(|c| if is_terminal_control(c) { REPLACEMENT } else { c }).collect()
     } else {
         Cow::Borrowed(text)
     }
@@ -42,7 +42,7 @@ pub(crate) fn escape_json_controls(json: &str) -> String {
 
 /// Returns whether `c` is a control character, a line or paragraph separator, or a bidirectional
 /// mark that could disguise text.
-fn is_obeyed(c: char) -> bool {
+fn is_terminal_control(c: char) -> bool {
     c.is_control()
         || matches!(
             c,

@@ -17,12 +17,12 @@ thread_local! {
 }
 
 /// Sets the process's zone to `asked`, or else to the `TZ` environment variable.
-pub(crate) fn choose(asked: Option<&Zone>) {
+pub(crate) fn set_user_zone(requested: Option<&Zone>) {
     let of_environment = || -> Option<Zone> {
         let name = std::env::var("TZ").ok()?;
         name.trim_start_matches(':').parse().ok()
     };
-    if let Some(zone) = asked.cloned().or_else(of_environment) {
+    if let Some(zone) = requested.cloned().or_else(of_environment) {
         // Only the first choice takes effect.
         _ = USER_ZONE.set(zone);
     }
@@ -31,40 +31,40 @@ pub(crate) fn choose(asked: Option<&Zone>) {
 /// Records the centre's zone from a response. An unknown zone is treated as UTC.
 ///
 /// An empty name is ignored, because older nodes send the zone only with the cluster status.
-pub(crate) fn note(name: &str) {
-    CENTRE_ZONE.with_borrow_mut(|(known, zone)| {
-        if !name.is_empty() && *known != name {
+pub(crate) fn set_centre_zone(name: &str) {
+    CENTRE_ZONE.with_borrow_mut(|(cached_name, zone)| {
+        if !name.is_empty() && *cached_name != name {
             *zone = name.parse().unwrap_or_else(|_| Zone::utc());
-            name.clone_into(known);
+            name.clone_into(cached_name);
         }
     });
 }
 
 /// Returns the zone chosen by the user, if any.
-pub(crate) fn chosen() -> Option<Zone> {
+pub(crate) fn user_zone() -> Option<Zone> {
     USER_ZONE.get().cloned()
 }
 
 /// Returns the zone in which user input is interpreted.
-pub(crate) fn of_people() -> Zone {
+pub(crate) fn input_zone() -> Zone {
     let of_centre = || CENTRE_ZONE.with_borrow(|(_, zone)| zone.clone());
-    chosen().unwrap_or_else(of_centre)
+    user_zone().unwrap_or_else(of_centre)
 }
 
 /// Returns the zone for this thread's output.
-pub(super) fn shown() -> Zone {
-    if MACHINE_READABLE.get() { Zone::utc() } else { of_people() }
+pub(super) fn output_zone() -> Zone {
+    if MACHINE_READABLE.get() { Zone::utc() } else { input_zone() }
 }
 
 /// Calls `run` with times formatted in UTC, for machine-readable output.
-pub(crate) fn for_programs<T>(run: impl FnOnce() -> T) -> T {
+pub(crate) fn with_machine_output<T>(run: impl FnOnce() -> T) -> T {
     /// Restores the previous mode, even on panic.
-    struct Restore(bool);
-    impl Drop for Restore {
+    struct ModeGuard(bool);
+    impl Drop for ModeGuard {
         fn drop(&mut self) {
             MACHINE_READABLE.set(self.0);
         }
     }
-    let _restore = Restore(MACHINE_READABLE.replace(true));
+    let _restore = ModeGuard(MACHINE_READABLE.replace(true));
     run()
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use acd::config::{
-    AgentConfig, Choice, Object as Whole, QueueConfig, SiteConfig, WholeAgent, WholeCalendar,
+    AgentConfig, CodeConfig, Object as Whole, QueueConfig, SiteConfig, WholeAgent, WholeCalendar,
     WholeChoice, WholeQueue, WholeSettings, WholeSite,
 };
 use acd::ids::{PrincipalId, Revision};
@@ -14,27 +14,27 @@ use jiff::Timestamp;
 use language::{fixed, tr};
 use serde::Serialize;
 
-use super::object::{Kind, Object};
-use super::running::Running;
-use crate::centre_file::Written;
+use super::object::{Object, ObjectKind};
+use super::running::RunningConfig;
+use crate::centre_file::ObjectEntry;
 
 /// Pseudo-field for the rules that generate future opening hours and reporting days.
 const RECURRENCE_FIELD: &str = "goes on by";
 
 /// Maximum characters of those rules to show.
-const RULES_SHOWN: usize = 60;
+const RULE_CHARS_MAX: usize = 60;
 
 /// Maximum instants shown from a changed list. The rest are counted.
 const INSTANTS_SHOWN: usize = 3;
 
 #[derive(Clone, Debug)]
-pub(super) struct Change {
+pub(super) struct ObjectChange {
     pub object: Object,
-    pub what: What,
+    pub kind: ChangeKind,
     /// The current revision, or 0 if the object does not exist.
     pub revision: Revision,
     /// The changed fields: the non-default ones for a new object, and none for a removed one.
-    pub fields: Vec<Field>,
+    pub fields: Vec<FieldChange>,
     /// The current object. `None` if it is new.
     pub before: Option<Whole>,
     /// The desired object. `None` if it is being removed.
@@ -44,7 +44,7 @@ pub(super) struct Change {
 /// The kind of a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum What {
+pub(super) enum ChangeKind {
     /// The object is new.
     Added,
     Changed,
@@ -54,7 +54,7 @@ pub(super) enum What {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct Field {
+pub(crate) struct FieldChange {
     /// The field's name in the file, dotted for nested tables.
     pub field: String,
     /// The old value as written in the file, or null.
@@ -64,7 +64,7 @@ pub(crate) struct Field {
 }
 
 /// Formats as `wrap_up: "20s" → "45s"`.
-impl fmt::Display for Field {
+impl fmt::Display for FieldChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // Other field names come from the file and are not translated.
         let field = if self.field == RECURRENCE_FIELD {
@@ -88,10 +88,10 @@ impl fmt::Display for Field {
 /// it.
 pub(super) fn differences(
     wanted: Vec<Whole>,
-    running: &Running,
+    running: &RunningConfig,
     prune: bool,
     applies: &PrincipalId,
-) -> Vec<Change> {
+) -> Vec<ObjectChange> {
     // A queue with a forward reference appears twice. The last occurrence wins.
     let wanted: BTreeMap<Object, Whole> =
         wanted.into_iter().map(|object| (Object::of(&object), object)).collect();
@@ -99,22 +99,24 @@ pub(super) fn differences(
     for (object, after) in &wanted {
         let change = match running.objects.get(object) {
             None => Some(added(object, after)),
-            Some(there) => changed(object, there.revision, &there.whole, after, running.now),
+            Some(existing) => {
+                changed(object, existing.revision, &existing.whole, after, running.now)
+            }
         };
         changes.extend(change);
     }
     if prune {
         let unnamed = running.objects.iter().filter(|(object, _)| {
             !wanted.contains_key(*object)
-                && object.kind != Kind::Settings
+                && object.kind != ObjectKind::Settings
                 && !is_self(object, applies)
         });
-        changes.extend(unnamed.map(|(object, there)| Change {
+        changes.extend(unnamed.map(|(object, existing)| ObjectChange {
             object: object.clone(),
-            what: What::Removed,
-            revision: there.revision,
+            kind: ChangeKind::Removed,
+            revision: existing.revision,
             fields: Vec::new(),
-            before: Some(there.whole.clone()),
+            before: Some(existing.whole.clone()),
             after: None,
         }));
         changes.sort_by(|a, b| a.object.cmp(&b.object));
@@ -124,27 +126,27 @@ pub(super) fn differences(
 
 /// Returns whether `object` is the principal applying the file.
 pub(super) fn is_self(object: &Object, applies: &PrincipalId) -> bool {
-    object.kind == Kind::Principal && object.id == applies.as_str()
+    object.kind == ObjectKind::Principal && object.id == applies.as_str()
 }
 
 /// Mandatory fields, which are shown for every new object.
 const MANDATORY_FIELDS: [&str; 2] = ["home_site", "name"];
 
-pub(super) fn added(object: &Object, after: &Whole) -> Change {
+pub(super) fn added(object: &Object, after: &Whole) -> ObjectChange {
     let other = diff_objects(default_of(after).as_ref(), after);
-    let is_told = |field: &Field| {
+    let is_shown = |field: &FieldChange| {
         MANDATORY_FIELDS.contains(&&*field.field)
             || other.iter().any(|other| other.field == field.field)
     };
     let mut fields = diff_objects(None, after);
-    fields.retain(is_told);
+    fields.retain(is_shown);
     if let Whole::Calendar(calendar) = after {
         let openings = tr!("calendar-opening-count", count = calendar.config.open.len());
-        fields.push(Field { field: "open".into(), before: None, after: Some(openings) });
+        fields.push(FieldChange { field: "open".into(), before: None, after: Some(openings) });
     }
-    Change {
+    ObjectChange {
         object: object.clone(),
-        what: What::Added,
+        kind: ChangeKind::Added,
         revision: Revision(0),
         fields,
         before: None,
@@ -158,7 +160,7 @@ pub(super) fn changed(
     before: &Whole,
     after: &Whole,
     now: LogTime,
-) -> Option<Change> {
+) -> Option<ObjectChange> {
     if before == after {
         return None;
     }
@@ -167,16 +169,16 @@ pub(super) fn changed(
     let is_renewal = rules_before == rules_after
         && fields.iter().all(|field| field.field == "covers_until")
         && extends_horizon(before, after, now);
-    let what = if is_renewal { What::Renewed } else { What::Changed };
-    fields.extend(diff_instants(before, after, what, now));
+    let kind = if is_renewal { ChangeKind::Renewed } else { ChangeKind::Changed };
+    fields.extend(diff_instants(before, after, kind, now));
     // Show the rules only if no other field reveals the change.
     if rules_before != rules_after && fields.is_empty() {
         let (before, after) = (rules_before.map(shortened), rules_after.map(shortened));
-        fields.push(Field { field: RECURRENCE_FIELD.into(), before, after });
+        fields.push(FieldChange { field: RECURRENCE_FIELD.into(), before, after });
     }
-    Some(Change {
+    Some(ObjectChange {
         object: object.clone(),
-        what,
+        kind,
         revision,
         fields,
         before: Some(before.clone()),
@@ -203,7 +205,7 @@ fn default_of(after: &Whole) -> Option<Whole> {
         Whole::Choice(choice) => {
             let (names, queues) = (Vec::new(), Vec::new());
             let config =
-                Choice { names, key: None, is_work: false, queues, ..choice.config.clone() };
+                CodeConfig { names, key: None, is_work: false, queues, ..choice.config.clone() };
             WholeChoice::from(config).into()
         }
         Whole::Skill(_) | Whole::Calendar(_) | Whole::Principal(_) | Whole::Settings(_) => {
@@ -213,9 +215,10 @@ fn default_of(after: &Whole) -> Option<Whole> {
 }
 
 /// Returns the differing fields, sorted by name.
-fn diff_objects(before: Option<&Whole>, after: &Whole) -> Vec<Field> {
-    let fields =
-        |object: &Whole| Written::of(object).iter().flat_map(Written::fields).collect::<Fields>();
+fn diff_objects(before: Option<&Whole>, after: &Whole) -> Vec<FieldChange> {
+    let fields = |object: &Whole| {
+        ObjectEntry::of(object).iter().flat_map(ObjectEntry::fields).collect::<Fields>()
+    };
     diff_fields(before.map(fields).unwrap_or_default(), fields(after))
 }
 
@@ -223,15 +226,15 @@ fn diff_objects(before: Option<&Whole>, after: &Whole) -> Vec<Field> {
 pub(super) type Fields = BTreeMap<String, String>;
 
 /// Returns the fields whose values differ, sorted by name.
-pub(super) fn diff_fields(before: Fields, mut after: Fields) -> Vec<Field> {
+pub(super) fn diff_fields(before: Fields, mut after: Fields) -> Vec<FieldChange> {
     let mut found = Vec::new();
     for (field, before) in before {
         let after = after.remove(&field);
         if after.as_ref() != Some(&before) {
-            found.push(Field { field, before: Some(before), after });
+            found.push(FieldChange { field, before: Some(before), after });
         }
     }
-    let new = |(field, after)| Field { field, before: None, after: Some(after) };
+    let new = |(field, after)| FieldChange { field, before: None, after: Some(after) };
     found.extend(after.into_iter().map(new));
     found.sort_by(|a, b| a.field.cmp(&b.field));
     found
@@ -248,7 +251,7 @@ fn recurrence_rules(object: &Whole) -> Option<&Rules> {
 
 fn shortened(rules: &Rules) -> String {
     let text = rules.as_str();
-    let short: String = text.chars().take(RULES_SHOWN).collect();
+    let short: String = text.chars().take(RULE_CHARS_MAX).collect();
     if short.len() < text.len() { format!("{short}…") } else { short }
 }
 
@@ -269,11 +272,16 @@ fn extends_horizon(before: &Whole, after: &Whole, now: LogTime) -> bool {
 }
 
 /// Returns the instants removed from and added to an object's list of times.
-fn diff_instants(before: &Whole, after: &Whole, what: What, now: LogTime) -> Option<Field> {
+fn diff_instants(
+    before: &Whole,
+    after: &Whole,
+    what: ChangeKind,
+    now: LogTime,
+) -> Option<FieldChange> {
     let (field, before, after) = match (before, after) {
         (Whole::Calendar(before), Whole::Calendar(after)) => {
             // The other fields already show the new horizon.
-            if what == What::Renewed {
+            if what == ChangeKind::Renewed {
                 return None;
             }
             let hours = |calendar: &WholeCalendar| -> Vec<String> {
@@ -287,7 +295,7 @@ fn diff_instants(before: &Whole, after: &Whole, what: What, now: LogTime) -> Opt
                 let days = settings.config.day_starts.iter().copied();
                 let mut days = days.filter(|day| *day > now);
                 match what {
-                    What::Renewed => days.next_back().map(instant).into_iter().collect(),
+                    ChangeKind::Renewed => days.next_back().map(instant).into_iter().collect(),
                     _ => days.map(instant).collect(),
                 }
             };
@@ -297,12 +305,16 @@ fn diff_instants(before: &Whole, after: &Whole, what: What, now: LogTime) -> Opt
     };
     let goes: Vec<_> = before.iter().filter(|instant| !after.contains(instant)).collect();
     let comes: Vec<_> = after.iter().filter(|instant| !before.contains(instant)).collect();
-    let field = Field { field: field.into(), before: few(&goes), after: few(&comes) };
+    let field = FieldChange {
+        field: field.into(),
+        before: abbreviate_list(&goes),
+        after: abbreviate_list(&comes),
+    };
     (field.before.is_some() || field.after.is_some()).then_some(field)
 }
 
 /// Formats the first few items and a count of the rest.
-fn few(all: &[&String]) -> Option<String> {
+fn abbreviate_list(all: &[&String]) -> Option<String> {
     let shown: Vec<_> = all.iter().take(INSTANTS_SHOWN).map(|text| text.as_str()).collect();
     let more = all.len() - shown.len();
     match (shown.is_empty(), more) {

@@ -7,18 +7,22 @@ use acd::config::Object as Whole;
 use acd::ids::SiteId;
 use acd::time::Millis;
 
-use super::running::Running;
+use super::running::RunningConfig;
 use crate::centre_file::CentreFile;
 
 /// Default time without a quorum before a site enters island mode.
 const DEFAULT_ISLAND_DELAY: Millis = Millis::seconds(10);
 
 /// Applies the default to sites whose entries omit `island`.
-pub(super) fn apply_island_default(wanted: &mut [Whole], file: &CentreFile, running: &Running) {
-    let there = || running.objects.values().map(|configured| &configured.whole);
+pub(super) fn apply_island_default(
+    wanted: &mut [Whole],
+    file: &CentreFile,
+    running: &RunningConfig,
+) {
+    let existing = || running.objects.values().map(|configured| &configured.whole);
     let sites =
-        || there().filter_map(|it| if let Whole::Site(site) = it { Some(site) } else { None });
-    let is_new = running.rules >= 4 && !there().any(|it| matches!(it, Whole::Queue(_)));
+        || existing().filter_map(|it| if let Whole::Site(site) = it { Some(site) } else { None });
+    let is_new = running.feature_level >= 4 && !existing().any(|it| matches!(it, Whole::Queue(_)));
     // A new site follows the existing ones.
     let is_on = |id: &SiteId| match sites().find(|site| site.config.id == *id) {
         Some(site) => site.options.island.is_some(),

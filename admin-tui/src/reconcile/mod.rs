@@ -13,12 +13,12 @@
 //! Revisions also advance on state changes; a site's does when another site is lost. A command
 //! rejected only for that reason is retried with the current revision.
 
-mod acts;
+mod audit;
 mod difference;
 mod islands;
+mod legacy;
 mod object;
 mod order;
-mod released;
 mod removal;
 mod report;
 mod running;
@@ -33,24 +33,25 @@ use std::path::Path;
 use acd::command::Command;
 use acd::config::Object as Whole;
 use acd::roles::{Role, Roles};
-pub(crate) use acts::fields_changed;
+pub(crate) use audit::fields_changed;
 use client::ClientError;
-pub(crate) use difference::Field;
-use difference::{Change, differences};
+pub(crate) use difference::FieldChange;
+use difference::{ObjectChange, differences};
 use language::tr;
 use object::Object;
-use order::{Circle, Wave, commands, waves};
+use order::{OverflowCycle, Wave, commands, waves};
 use removal::Removal;
-use report::Report;
-use running::Running;
+use report::ApplyReport;
+use running::RunningConfig;
 use send::{Outcome, send};
 
-use crate::centre_file::{CentreFile, CentreFileError, limited};
+use crate::centre_file::{CentreFile, CentreFileError, limit_to_level};
 use crate::cli::{
-    ApplyArgs, Ask, Consent, DiffArgs, Flow, Forecast, Proposal, STANDARD_INPUT, preview_caveat,
+    ApplyArgs, ChangeFlow, Confirmation, Consent, DiffArgs, Preview, Proposal, STANDARD_INPUT,
+    preview_caveat,
 };
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Printable, plain, print};
 use crate::terminal::Terminal;
@@ -62,7 +63,7 @@ pub(crate) fn diff(
     options: &Options,
     args: &DiffArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let file = read_file(&args.file, args.prune, terminal)?;
     let conversation = ClusterConnection::open(options)?;
     let plan = ApplyPlan::make(&conversation, &args.file, &file, args.prune, true)?;
@@ -76,25 +77,25 @@ pub(crate) fn diff(
             tr!("diff-found-remedy", file = args.file.display()),
         )
     });
-    Ok(Answer { text, failure })
+    Ok(CommandOutput { text, failure })
 }
 
 pub(crate) fn apply(
     options: &Options,
     args: &ApplyArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let file = read_file(&args.file, args.prune, terminal)?;
     let conversation = ClusterConnection::open(options)?;
-    let ApplyPlan { report, removal, rules, changes, waves } =
+    let ApplyPlan { report, removal, feature_level, changes, waves } =
         ApplyPlan::make(&conversation, &args.file, &file, args.prune, !args.yes)?;
     if changes.is_empty() {
-        return print(&report, options.output).map(Answer::from);
+        return print(&report, options.output).map(CommandOutput::from);
     }
     let consent = Consent { reason: args.reason.clone(), yes: args.yes, dry_run: args.dry_run };
     if !consent.dry_run {
         removal.check(args.removes, consent.yes)?;
-        send::check_size(rules, changes.len())?;
+        send::check_size(feature_level, changes.len())?;
         // Fail early: the flow would print the whole plan, which may list every agent.
         if !consent.yes && !terminal.is_attended() {
             return Err(Failure::new(
@@ -109,19 +110,20 @@ pub(crate) fn apply(
     let most = Some(&removal).filter(|removal| removal.is_mass_removal() && args.removes.is_none());
     let proposal = Proposal {
         text: report.table(),
-        obstacle: None,
-        ask: question(&report, most),
+        failed_precondition: None,
+        confirmation: confirmation(&report, most),
         needs_reason: false,
         report,
     };
-    let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
-    let answer = flow.carry_out(proposal, |report, reason, terminal| {
-        let outcomes = conversation.ask(|client| async {
+    let flow = ChangeFlow { options, consent: &consent, terminal, out: &mut io::sink() };
+    let answer = flow.execute(proposal, |report, reason, terminal| {
+        let outcomes = conversation.request(|client| async {
             let progress = |done, all| terminal.progress(done, all);
-            let sent = send(client, &changes, rules, waves, reason.as_ref(), progress).await;
+            let sent =
+                send(client, &changes, feature_level, waves, reason.as_ref(), progress).await;
             Ok::<_, Failure>(sent)
         })?;
-        report.note(&outcomes);
+        report.record_outcomes(&outcomes);
         Ok(failure_of(&changes, &outcomes))
     });
     answer.map_err(|failure| match failure.code {
@@ -135,11 +137,11 @@ pub(crate) fn apply(
 
 /// The plan that makes a centre match a file.
 struct ApplyPlan {
-    report: Report,
+    report: ApplyReport,
     removal: Removal,
     /// The cluster's feature level.
-    rules: u32,
-    changes: Vec<Change>,
+    feature_level: u32,
+    changes: Vec<ObjectChange>,
     waves: Vec<Wave>,
 }
 
@@ -151,12 +153,13 @@ impl ApplyPlan {
         prune: bool,
         foretells: bool,
     ) -> Result<Self, Failure> {
-        let running = conversation.ask(Running::read)?;
-        let (applies, rules) = (conversation.principal(), running.rules);
+        let running = conversation.request(RunningConfig::read)?;
+        let (applies, feature_level) = (conversation.principal(), running.feature_level);
         let wanted = file.to_objects(running.now).map_err(|error| refused(path, &error))?;
-        let mut wanted: Vec<_> = wanted.into_iter().map(|object| limited(rules, object)).collect();
+        let mut wanted: Vec<_> =
+            wanted.into_iter().map(|object| limit_to_level(feature_level, object)).collect();
         islands::apply_island_default(&mut wanted, file, &running);
-        let own = Object { kind: object::Kind::Principal, id: applies.as_str().into() };
+        let own = Object { kind: object::ObjectKind::Principal, id: applies.as_str().into() };
         let named = file.principals.iter().any(|entry| entry.id.0 == *applies);
         let keeps_own = prune && !named && running.objects.contains_key(&own);
         let changes = differences(wanted, &running, prune, applies);
@@ -166,15 +169,17 @@ impl ApplyPlan {
         let removal = Removal::of(&changes, &running, applies);
         let file = path.display().to_string();
         let mut consequences = match foretells && !changes.is_empty() {
-            true => consequences(conversation, &changes, &commands(&changes, rules, &waves)),
+            true => {
+                consequences(conversation, &changes, &commands(&changes, feature_level, &waves))
+            }
             false => Vec::new(),
         };
-        if rules >= 4 {
-            consequences.extend(changes.iter().filter_map(cut_off));
+        if feature_level >= 4 {
+            consequences.extend(changes.iter().filter_map(revocation_warning));
         }
         let report =
-            Report::planned(running.freshness, file, &changes, &removal, consequences, kept);
-        Ok(Self { report, removal, rules, changes, waves })
+            ApplyReport::planned(running.freshness, file, &changes, &removal, consequences, kept);
+        Ok(Self { report, removal, feature_level, changes, waves })
     }
 }
 
@@ -182,63 +187,65 @@ impl ApplyPlan {
 /// state.
 fn consequences(
     conversation: &ClusterConnection,
-    changes: &[Change],
+    changes: &[ObjectChange],
     commands: &[(usize, Command)],
 ) -> Vec<String> {
-    let forecast = Forecast::of(conversation, commands.iter().map(|(_, command)| command));
-    let mut words = forecast.as_ref().map(Forecast::words).unwrap_or_default();
+    let forecast = Preview::of(conversation, commands.iter().map(|(_, command)| command));
+    let mut lines = forecast.as_ref().map(Preview::describe).unwrap_or_default();
     // A user running `diff` may lack permission to make changes.
-    let may = forecast.as_ref().and_then(Forecast::refusal) != Some("not-permitted");
+    let may = forecast.as_ref().and_then(Preview::refusal) != Some("not-permitted");
     if let Some(doubt) = preview_caveat(forecast.as_ref()).filter(|_| may) {
         let refused = forecast.and_then(|forecast| forecast.refused()).map(|at| commands[at].0);
-        words.push(match refused {
+        lines.push(match refused {
             Some(change) => format!("{}: {doubt}", changes[change].object),
             None => doubt,
         });
     }
-    words
+    lines
 }
 
 /// Returns a warning if the change removes an ingress or gateway principal, which invalidates its
 /// certificate permanently.
-fn cut_off(change: &Change) -> Option<String> {
+fn revocation_warning(change: &ObjectChange) -> Option<String> {
     let (Some(Whole::Principal(gone)), None) = (&change.before, &change.after) else { return None };
-    let is_front_end = gone.roles.any_of(Roles::of(&[Role::Ingress, Role::Gateway]));
-    is_front_end.then(|| tr!("apply-principal-loses-access", principal = gone.id))
+    let is_ingress = gone.roles.any_of(Roles::of(&[Role::Ingress, Role::Gateway]));
+    is_ingress.then(|| tr!("apply-principal-loses-access", principal = gone.id))
 }
 
 /// Returns the confirmation prompt for a plan. `most` holds its removals if they require more than
 /// a yes.
-fn question(report: &Report, most: Option<&Removal>) -> Ask {
+fn confirmation(report: &ApplyReport, most: Option<&Removal>) -> Confirmation {
     let cluster = plain(report.cluster());
     match most {
         Some(removal) => {
-            let words = removal.words();
-            let question = tr!("apply-confirm-removal", words, cluster, removal);
-            Ask::Phrase { words, question }
+            let phrase = removal.confirmation_phrase();
+            let prompt = tr!("apply-confirm-removal", words = phrase, cluster, removal);
+            Confirmation::Phrase { phrase, prompt }
         }
         None => {
             let summary = report.summary();
-            Ask::YesOrNo(tr!("apply-confirm", cluster, summary))
+            Confirmation::YesOrNo(tr!("apply-confirm", cluster, summary))
         }
     }
 }
 
 /// Returns the failure for a partially applied plan, or `None` if it completed.
-fn failure_of(changes: &[Change], outcomes: &[Outcome]) -> Option<Failure> {
+fn failure_of(changes: &[ObjectChange], outcomes: &[Outcome]) -> Option<Failure> {
     let failed = outcomes.iter().zip(changes).find_map(|(outcome, change)| match outcome {
-        Outcome::Failed { request, error, begun } => Some((*request, error, *begun, change)),
+        Outcome::Failed { request, error, partly_applied } => {
+            Some((*request, error, *partly_applied, change))
+        }
         _ => None,
     });
-    let (request, error, begun, change) = failed?;
-    let done = outcomes.iter().filter(|outcome| matches!(outcome, Outcome::Done { .. })).count();
+    let (request, error, partly_applied, change) = failed?;
+    let done = outcomes.iter().filter(|outcome| matches!(outcome, Outcome::Applied { .. })).count();
     let Failure { code, why, remedy, .. } = Failure::from_error(error);
     let object = &change.object;
     let missing = match error {
         ClientError::Unknown { .. } => {
             tr!("apply-change-unknown", object)
         }
-        _ if begun => tr!("apply-change-partial", object),
+        _ if partly_applied => tr!("apply-change-partial", object),
         _ => tr!("apply-change-failed", object),
     };
     let all = changes.len();
@@ -301,7 +308,7 @@ fn refused(path: &Path, error: &CentreFileError) -> Failure {
     )
 }
 
-fn cycle_failure(path: &Path, Circle(queues): &Circle) -> Failure {
+fn cycle_failure(path: &Path, OverflowCycle(queues): &OverflowCycle) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
         tr!("apply-centre-invalid", file = path.display()),

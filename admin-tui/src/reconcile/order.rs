@@ -20,9 +20,9 @@ use acd::command::Command;
 use acd::config::{Object, Overflow, QueueConfig, WholeQueue};
 use acd::ids::{PrincipalId, Revision};
 
-use super::difference::{Change, What, is_self};
-use super::object::Kind;
-use super::running::Running;
+use super::difference::{ChangeKind, ObjectChange, is_self};
+use super::object::ObjectKind;
+use super::running::RunningConfig;
 use crate::centre_file::{next_command, referenced_queues, without_queue_references};
 
 /// A step of a plan.
@@ -39,14 +39,14 @@ impl Step {
     /// if the step is complete.
     pub(super) fn next(
         &self,
-        rules: u32,
-        there: Option<&Object>,
+        feature_level: u32,
+        existing: Option<&Object>,
         expected: Option<Revision>,
     ) -> Option<(Command, Option<Object>)> {
         let Some(wanted) = &self.wanted else {
-            return Some((there?.deletion(expected)?, None));
+            return Some((existing?.deletion(expected)?, None));
         };
-        let (command, left) = next_command(rules, there, wanted, expected)?;
+        let (command, left) = next_command(feature_level, existing, wanted, expected)?;
         Some((command, Some(left)))
     }
 }
@@ -56,32 +56,38 @@ pub(super) type Wave = Vec<Step>;
 
 /// Queues that form an overflow cycle.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Circle(pub Vec<String>);
+pub(super) struct OverflowCycle(pub Vec<String>);
 
 /// Groups a plan's steps into waves to be sent in sequence.
 pub(super) fn waves(
-    changes: &[Change],
-    running: &Running,
+    changes: &[ObjectChange],
+    running: &RunningConfig,
     applies: &PrincipalId,
-) -> Result<Vec<Wave>, Circle> {
-    let of = |kinds: &[Kind], removed: bool| -> Wave {
-        let wanted = |(_, change): &(usize, &Change)| {
+) -> Result<Vec<Wave>, OverflowCycle> {
+    let of = |kinds: &[ObjectKind], removed: bool| -> Wave {
+        let wanted = |(_, change): &(usize, &ObjectChange)| {
             kinds.contains(&change.object.kind)
-                && (change.what == What::Removed) == removed
+                && (change.kind == ChangeKind::Removed) == removed
                 && !is_self(&change.object, applies)
         };
         let changes = changes.iter().enumerate().filter(wanted);
         changes.map(|(change, of)| Step { change, wanted: of.after.clone() }).collect()
     };
-    let mut waves = vec![of(&[Kind::Site, Kind::Skill, Kind::Calendar], false)];
-    waves.extend(queue_waves(of(&[Kind::Queue], false), changes, running)?);
-    let rest = [Kind::Agent, Kind::Break, Kind::Disposition, Kind::Principal, Kind::Settings];
+    let mut waves = vec![of(&[ObjectKind::Site, ObjectKind::Skill, ObjectKind::Calendar], false)];
+    waves.extend(queue_waves(of(&[ObjectKind::Queue], false), changes, running)?);
+    let rest = [
+        ObjectKind::Agent,
+        ObjectKind::Break,
+        ObjectKind::Disposition,
+        ObjectKind::Principal,
+        ObjectKind::Settings,
+    ];
     waves.push(of(&rest, false));
-    waves.push(of(&[Kind::Agent, Kind::Break, Kind::Disposition], true));
-    waves.push(of(&[Kind::Principal], true));
-    waves.extend(queue_deletions(of(&[Kind::Queue], true), changes));
-    waves.push(of(&[Kind::Calendar, Kind::Skill], true));
-    waves.push(of(&[Kind::Site], true));
+    waves.push(of(&[ObjectKind::Agent, ObjectKind::Break, ObjectKind::Disposition], true));
+    waves.push(of(&[ObjectKind::Principal], true));
+    waves.extend(queue_deletions(of(&[ObjectKind::Queue], true), changes));
+    waves.push(of(&[ObjectKind::Calendar, ObjectKind::Skill], true));
+    waves.push(of(&[ObjectKind::Site], true));
     let own = changes.iter().enumerate().filter(|(_, change)| is_self(&change.object, applies));
     waves.push(own.map(|(change, own)| Step { change, wanted: own.after.clone() }).collect());
     waves.retain(|wave| !wave.is_empty());
@@ -89,12 +95,16 @@ pub(super) fn waves(
 }
 
 /// Returns all commands of a plan, without expected revisions, each with the index of its change.
-pub(super) fn commands(changes: &[Change], rules: u32, waves: &[Wave]) -> Vec<(usize, Command)> {
+pub(super) fn commands(
+    changes: &[ObjectChange],
+    feature_level: u32,
+    waves: &[Wave],
+) -> Vec<(usize, Command)> {
     let mut objects: Vec<_> = changes.iter().map(|change| change.before.clone()).collect();
     let mut commands = Vec::new();
     for step in waves.iter().flatten() {
         let object = &mut objects[step.change];
-        while let Some((command, left)) = step.next(rules, object.as_ref(), None) {
+        while let Some((command, left)) = step.next(feature_level, object.as_ref(), None) {
             commands.push((step.change, command));
             *object = left;
         }
@@ -114,9 +124,13 @@ fn config_in(object: Option<&Object>) -> Option<&QueueConfig> {
 }
 
 /// Returns waves that first create new queues and then put all queues in their final form.
-fn queue_waves(puts: Wave, changes: &[Change], running: &Running) -> Result<Vec<Wave>, Circle> {
+fn queue_waves(
+    puts: Wave,
+    changes: &[ObjectChange],
+    running: &RunningConfig,
+) -> Result<Vec<Wave>, OverflowCycle> {
     let depths = depths(changes, running)?;
-    let is_new = |step: &Step| changes[step.change].what == What::Added;
+    let is_new = |step: &Step| changes[step.change].kind == ChangeKind::Added;
     let new: BTreeSet<_> = puts
         .iter()
         .filter(|step| is_new(step))
@@ -143,11 +157,14 @@ fn queue_waves(puts: Wave, changes: &[Change], running: &Running) -> Result<Vec<
 }
 
 /// Returns the length of each queue's overflow chain in the final configuration.
-fn depths(changes: &[Change], running: &Running) -> Result<BTreeMap<String, usize>, Circle> {
+fn depths(
+    changes: &[ObjectChange],
+    running: &RunningConfig,
+) -> Result<BTreeMap<String, usize>, OverflowCycle> {
     let mut next: BTreeMap<&str, Option<&str>> = BTreeMap::new();
-    let there = running.objects.values().map(|there| Some(&there.whole));
+    let existing = running.objects.values().map(|existing| Some(&existing.whole));
     let wanted = changes.iter().map(|change| change.after.as_ref());
-    for config in there.chain(wanted).filter_map(config_in) {
+    for config in existing.chain(wanted).filter_map(config_in) {
         let overflow = match &config.overflow {
             Overflow::Queue(queue) => Some(queue.as_str()),
             Overflow::Reject | Overflow::Callback => None,
@@ -158,20 +175,22 @@ fn depths(changes: &[Change], running: &Running) -> Result<BTreeMap<String, usiz
     for start in next.keys() {
         let mut path: Vec<&str> = Vec::new();
         let mut at = Some(*start);
-        let known = loop {
+        let base_depth = loop {
             let Some(queue) = at else { break 0 };
             if let Some(depth) = depths.get(queue) {
                 break depth + 1;
             }
             if let Some(from) = path.iter().position(|passed| *passed == queue) {
                 path.push(queue);
-                return Err(Circle(path[from..].iter().map(|id| (*id).to_owned()).collect()));
+                return Err(OverflowCycle(
+                    path[from..].iter().map(|id| (*id).to_owned()).collect(),
+                ));
             }
             path.push(queue);
             at = next.get(queue).copied().flatten();
         };
         for (passed, queue) in path.iter().rev().enumerate() {
-            depths.insert((*queue).to_owned(), known + passed);
+            depths.insert((*queue).to_owned(), base_depth + passed);
         }
     }
     Ok(depths)
@@ -179,7 +198,7 @@ fn depths(changes: &[Change], running: &Running) -> Result<BTreeMap<String, usiz
 
 /// Orders queue deletions so that unreferenced queues go first. Queues that reference each other
 /// have their references removed before deletion.
-fn queue_deletions(deletions: Wave, changes: &[Change]) -> Vec<Wave> {
+fn queue_deletions(deletions: Wave, changes: &[ObjectChange]) -> Vec<Wave> {
     let queue = |step: &Step| queue_in(changes[step.change].before.as_ref());
     let config = |step: &Step| queue(step).map(|queue| &queue.config);
     let mut left = deletions;

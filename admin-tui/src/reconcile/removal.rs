@@ -10,9 +10,9 @@ use std::fmt;
 use acd::ids::PrincipalId;
 use language::tr;
 
-use super::difference::{Change, What, is_self};
-use super::object::Kind;
-use super::running::Running;
+use super::difference::{ChangeKind, ObjectChange, is_self};
+use super::object::ObjectKind;
+use super::running::RunningConfig;
 use crate::failure::{ErrorCode, Failure};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,15 +21,19 @@ pub(super) struct Removal {
     count: usize,
     /// Kinds that lose more than half of their objects, with the removed and total counts. Removing
     /// more than half of all objects implies at least one such kind.
-    most: Vec<(Kind, usize, usize)>,
+    mostly_removed: Vec<(ObjectKind, usize, usize)>,
 }
 
 impl Removal {
     /// Counts the removals in a plan. The principal that `applies` it is never removed and is not
     /// counted.
-    pub(super) fn of(changes: &[Change], running: &Running, applies: &PrincipalId) -> Self {
-        let mut removed: BTreeMap<Kind, usize> = BTreeMap::new();
-        for change in changes.iter().filter(|change| change.what == What::Removed) {
+    pub(super) fn of(
+        changes: &[ObjectChange],
+        running: &RunningConfig,
+        applies: &PrincipalId,
+    ) -> Self {
+        let mut removed: BTreeMap<ObjectKind, usize> = BTreeMap::new();
+        for change in changes.iter().filter(|change| change.kind == ChangeKind::Removed) {
             *removed.entry(change.object.kind).or_default() += 1;
         }
         let count = removed.values().sum();
@@ -38,16 +42,16 @@ impl Removal {
             let all = others.filter(|object| object.kind == kind).count();
             (gone * 2 > all).then_some((kind, gone, all))
         });
-        Self { count, most: most.collect() }
+        Self { count, mostly_removed: most.collect() }
     }
 
     /// Returns whether the plan needs more than a yes to confirm.
     pub(super) fn is_mass_removal(&self) -> bool {
-        !self.most.is_empty()
+        !self.mostly_removed.is_empty()
     }
 
     /// Returns the phrase that confirms the plan interactively.
-    pub(super) fn words(&self) -> String {
+    pub(super) fn confirmation_phrase(&self) -> String {
         format!("remove {}", self.count)
     }
 
@@ -56,10 +60,10 @@ impl Removal {
     /// # Errors
     ///
     /// Fails if the count is wrong, or is missing where `--yes` is insufficient.
-    pub(super) fn check(&self, said: Option<usize>, yes: bool) -> Result<(), Failure> {
-        let why = match said {
-            Some(said) if said != self.count => {
-                tr!("apply-removal-count-mismatch", count = self.count, said)
+    pub(super) fn check(&self, declared: Option<usize>, yes: bool) -> Result<(), Failure> {
+        let why = match declared {
+            Some(declared) if declared != self.count => {
+                tr!("apply-removal-count-mismatch", count = self.count, said = declared)
             }
             None if yes && self.is_mass_removal() => tr!("apply-mass-removal-cause", what = self),
             _ => return Ok(()),
@@ -76,17 +80,17 @@ impl Removal {
 /// Lists the kinds that lose most of their objects: `118 of 120 agents, 5 of 6 queues`.
 impl fmt::Display for Removal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let parts = self.most.iter().map(|(kind, gone, all)| match kind {
+        let parts = self.mostly_removed.iter().map(|(kind, gone, all)| match kind {
             // Settings are never removed.
-            Kind::Settings => tr!("apply-object-settings").to_owned(),
-            Kind::Site => tr!("apply-removed-sites", gone, all),
-            Kind::Skill => tr!("apply-removed-skills", gone, all),
-            Kind::Calendar => tr!("apply-removed-calendars", gone, all),
-            Kind::Queue => tr!("apply-removed-queues", gone, all),
-            Kind::Agent => tr!("apply-removed-agents", gone, all),
-            Kind::Break => tr!("apply-removed-breaks", gone, all),
-            Kind::Disposition => tr!("apply-removed-dispositions", gone, all),
-            Kind::Principal => tr!("apply-removed-principals", gone, all),
+            ObjectKind::Settings => tr!("apply-object-settings").to_owned(),
+            ObjectKind::Site => tr!("apply-removed-sites", gone, all),
+            ObjectKind::Skill => tr!("apply-removed-skills", gone, all),
+            ObjectKind::Calendar => tr!("apply-removed-calendars", gone, all),
+            ObjectKind::Queue => tr!("apply-removed-queues", gone, all),
+            ObjectKind::Agent => tr!("apply-removed-agents", gone, all),
+            ObjectKind::Break => tr!("apply-removed-breaks", gone, all),
+            ObjectKind::Disposition => tr!("apply-removed-dispositions", gone, all),
+            ObjectKind::Principal => tr!("apply-removed-principals", gone, all),
         });
         f.write_str(&parts.collect::<Vec<_>>().join(", "))
     }

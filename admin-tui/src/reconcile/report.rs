@@ -3,8 +3,8 @@
 use language::{fixed, tr};
 use serde::Serialize;
 
-use super::difference::{Change, Field, What};
-use super::object::{Kind, Object};
+use super::difference::{ChangeKind, FieldChange, ObjectChange};
+use super::object::{Object, ObjectKind};
 use super::removal::Removal;
 use super::send;
 use crate::cli::{Outcome, OutcomeError};
@@ -15,7 +15,7 @@ const OUTCOME_WIDTH: usize = 12;
 
 /// The differences between a centre and a file, with the outcome of each.
 #[derive(Debug, Serialize)]
-pub(super) struct Report {
+pub(super) struct ApplyReport {
     freshness: Freshness,
     file: String,
     summary: Summary,
@@ -45,40 +45,40 @@ struct Summary {
 
 #[derive(Debug, Serialize)]
 struct ChangeRow {
-    kind: Kind,
+    kind: ObjectKind,
     id: String,
     /// One of `added`, `changed`, `renewed` or `removed`.
-    change: What,
+    change: ChangeKind,
     /// The revision that the plan is based on, or 0 if the object does not exist.
     revision: u64,
-    fields: Vec<Field>,
+    fields: Vec<FieldChange>,
     #[serde(flatten)]
     outcome: Outcome,
 }
 
-impl Report {
+impl ApplyReport {
     /// Creates the report for a plan that has not been applied yet.
     pub(super) fn planned(
         freshness: Freshness,
         file: String,
-        changes: &[Change],
+        changes: &[ObjectChange],
         removal: &Removal,
         consequences: Vec<String>,
         kept: Vec<Object>,
     ) -> Self {
         let mut summary = Summary::default();
         for change in changes {
-            *match change.what {
-                What::Added => &mut summary.added,
-                What::Changed => &mut summary.changed,
-                What::Renewed => &mut summary.renewed,
-                What::Removed => &mut summary.removed,
+            *match change.kind {
+                ChangeKind::Added => &mut summary.added,
+                ChangeKind::Changed => &mut summary.changed,
+                ChangeKind::Renewed => &mut summary.renewed,
+                ChangeKind::Removed => &mut summary.removed,
             } += 1;
         }
-        let row = |change: &Change| ChangeRow {
+        let row = |change: &ObjectChange| ChangeRow {
             kind: change.object.kind,
             id: change.object.id.clone(),
-            change: change.what,
+            change: change.kind,
             revision: change.revision.0,
             fields: change.fields.clone(),
             outcome: Outcome::planned(),
@@ -87,11 +87,11 @@ impl Report {
         Self { freshness, file, summary, changes, consequences, kept, most_go }
     }
 
-    pub(super) fn note(&mut self, outcomes: &[send::Outcome]) {
+    pub(super) fn record_outcomes(&mut self, outcomes: &[send::Outcome]) {
         for (row, outcome) in self.changes.iter_mut().zip(outcomes) {
             row.outcome = match outcome {
-                send::Outcome::Done { request, revision } => Outcome::done(*request, *revision),
-                send::Outcome::Begun { request } => Outcome::begun(*request),
+                send::Outcome::Applied { request, revision } => Outcome::done(*request, *revision),
+                send::Outcome::Partial { request } => Outcome::created(*request),
                 send::Outcome::Failed { request, error, .. } => Outcome::failed(*request, error),
                 send::Outcome::Skipped => Outcome::skipped(),
             };
@@ -104,7 +104,7 @@ impl Report {
 
     /// Returns whether the centre differs from the file, ignoring mere renewals of compiled times.
     pub(super) fn has_drifted(&self) -> bool {
-        self.changes.iter().any(|row| row.change != What::Renewed)
+        self.changes.iter().any(|row| row.change != ChangeKind::Renewed)
     }
 
     /// Summarises the changes, as in `2 added, 1 removed`.
@@ -140,14 +140,14 @@ impl ChangeRow {
     /// Appends the row to `text`. `width` is the width of the outcome column.
     fn write(&self, text: &mut String, width: usize) {
         let sign = match self.change {
-            What::Added => '+',
-            What::Changed => '~',
-            What::Renewed => '>',
-            What::Removed => '-',
+            ChangeKind::Added => '+',
+            ChangeKind::Changed => '~',
+            ChangeKind::Renewed => '>',
+            ChangeKind::Removed => '-',
         };
         let object = Object { kind: self.kind, id: self.id.clone() };
         let at = match self.change {
-            What::Added => String::new(),
+            ChangeKind::Added => String::new(),
             _ => format!(" ({})", tr!("revision-numbered", revision = self.revision)),
         };
         let outcome = self.outcome();
@@ -166,7 +166,7 @@ impl ChangeRow {
     }
 }
 
-impl Printable for Report {
+impl Printable for ApplyReport {
     fn table(&self) -> String {
         let mut text = String::new();
         let planned = self.changes.iter().all(|row| row.outcome.as_str() == "planned");
@@ -196,13 +196,15 @@ impl Printable for Report {
             }
         };
         if planned {
-            text.extend(self.consequences.iter().map(|words| format!("{}\n", plain(words))));
+            text.extend(
+                self.consequences.iter().map(|consequence| format!("{}\n", plain(consequence))),
+            );
         }
         for object in &self.kept {
             text += &tr!("apply-own-principal-kept", object);
             text.push('\n');
         }
         text.push('\n');
-        text + &self.freshness.line()
+        text + &self.freshness.footer()
     }
 }

@@ -13,8 +13,8 @@ use proto::api::v1 as api;
 use proto::api::v1::configured_object::Object as Wire;
 use tonic::{Response, Status};
 
+use super::legacy;
 use super::object::Object;
-use super::released;
 use crate::failure::Failure;
 use crate::output::{Freshness, incomplete};
 
@@ -28,23 +28,23 @@ const OBJECTS_MAX: usize = limits::SITES_MAX
     + limits::PRINCIPALS_MAX
     + 2;
 
-pub(super) struct Running {
+pub(super) struct RunningConfig {
     /// The freshness of the data.
     pub freshness: Freshness,
     /// The reference time for compiling local opening hours.
     pub now: LogTime,
     /// The cluster's feature level.
-    pub rules: u32,
-    pub objects: BTreeMap<Object, Configured>,
+    pub feature_level: u32,
+    pub objects: BTreeMap<Object, VersionedObject>,
 }
 
 /// A complete configuration object and its revision.
-pub(super) struct Configured {
+pub(super) struct VersionedObject {
     pub revision: Revision,
     pub whole: Whole,
 }
 
-async fn ask(client: &Client) -> Result<Vec<api::ConfiguredObject>, ClientError> {
+async fn fetch_objects(client: &Client) -> Result<Vec<api::ConfiguredObject>, ClientError> {
     client
         .read(|channel| async move {
             let request = api::GetConfigurationRequest { whole: true };
@@ -61,21 +61,21 @@ async fn ask(client: &Client) -> Result<Vec<api::ConfiguredObject>, ClientError>
         .await
 }
 
-impl Running {
+impl RunningConfig {
     /// Reads the whole configuration.
     pub(super) async fn read(client: Client) -> Result<Self, Failure> {
-        let mut told = ask(&client).await?;
-        let mut rules = None;
-        if !told.iter().any(|told| matches!(told.object, Some(Wire::Whole(_)))) {
+        let mut reported = fetch_objects(&client).await?;
+        let mut feature_level = None;
+        if !reported.iter().any(|reported| matches!(reported.object, Some(Wire::Whole(_)))) {
             // Read the parts after the objects. A concurrent change to a part then leaves us with
             // an outdated object revision, so a command that expects it is rejected.
             let parts = client.ask(api::GetRulesRequest {}).await?;
-            rules = Some(parts.version);
-            told = released::wholes(told, parts);
+            feature_level = Some(parts.version);
+            reported = legacy::assemble(reported, parts);
         }
         let mut freshness = None;
         let mut objects = BTreeMap::new();
-        for api::ConfiguredObject { revision, object } in told {
+        for api::ConfiguredObject { revision, object } in reported {
             let put = match object {
                 Some(Wire::Freshness(stored)) => {
                     freshness = Some(Freshness::of(Some(stored))?);
@@ -85,12 +85,12 @@ impl Running {
                 _ => None,
             };
             let put = put.ok_or_else(|| incomplete(tr!("response-unknown-object")))?;
-            rules.get_or_insert(put.rules);
+            feature_level.get_or_insert(put.rules);
             let (name, whole) = (Object::of(&put.object), put.object);
-            objects.insert(name, Configured { revision: Revision(revision), whole });
+            objects.insert(name, VersionedObject { revision: Revision(revision), whole });
         }
         let freshness = freshness.ok_or_else(|| incomplete(tr!("response-lacks-freshness")))?;
         let now = LogTime(freshness.now_ms);
-        Ok(Self { freshness, now, rules: rules.unwrap_or_default(), objects })
+        Ok(Self { freshness, now, feature_level: feature_level.unwrap_or_default(), objects })
     }
 }

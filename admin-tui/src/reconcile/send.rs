@@ -11,15 +11,15 @@ use client::{Client, ClientError, Committed};
 use futures::future::join_all;
 use language::tr;
 
-use super::difference::Change;
+use super::difference::ObjectChange;
 use super::order::{Step, Wave};
-use super::running::Running;
-use crate::cli::Sent;
+use super::running::RunningConfig;
+use crate::cli::SentCommand;
 use crate::failure::{ErrorCode, Failure};
 
 /// Maximum number of independent commands in flight. Sent serially over a WAN, 10,000 agents would
 /// take 15 minutes.
-const IN_FLIGHT: usize = 32;
+const IN_FLIGHT_MAX: usize = 32;
 
 /// Maximum retries of a command whose object's revision advanced between the read and the command.
 pub(super) const RETRIES_MAX: usize = 3;
@@ -27,7 +27,7 @@ pub(super) const RETRIES_MAX: usize = 3;
 #[derive(Debug)]
 pub(super) enum Outcome {
     /// The change was applied.
-    Done {
+    Applied {
         /// The last request sent for the change.
         request: RequestId,
         /// The object's new revision. `None` if it was deleted.
@@ -35,7 +35,7 @@ pub(super) enum Outcome {
     },
     /// The change was partly applied: a new queue lacks its references, or an older cluster lacks
     /// part of the object.
-    Begun {
+    Partial {
         /// The last request sent for the change.
         request: RequestId,
     },
@@ -45,7 +45,7 @@ pub(super) enum Outcome {
         request: RequestId,
         error: ClientError,
         /// Whether part of the change was applied.
-        begun: bool,
+        partly_applied: bool,
     },
     /// The change was not attempted.
     Skipped,
@@ -53,8 +53,8 @@ pub(super) enum Outcome {
 
 /// Rejects a plan that a cluster below feature level 5 would stop half way. Such a cluster accepts a limited number of
 /// requests from all clients together, so the attempt would also block all administration for ten minutes.
-pub(super) fn check_size(rules: u32, changes: usize) -> Result<(), Failure> {
-    if rules >= LEVEL_5 || changes < REQUESTS_MAX {
+pub(super) fn check_size(feature_level: u32, changes: usize) -> Result<(), Failure> {
+    if feature_level >= LEVEL_5 || changes < REQUESTS_MAX {
         return Ok(());
     }
     Err(Failure::new(
@@ -71,8 +71,8 @@ pub(super) fn check_size(rules: u32, changes: usize) -> Result<(), Failure> {
 /// feature level.
 pub(super) async fn send(
     client: Client,
-    changes: &[Change],
-    rules: u32,
+    changes: &[ObjectChange],
+    feature_level: u32,
     waves: Vec<Wave>,
     reason: Option<&Label>,
     mut progress: impl FnMut(usize, usize),
@@ -80,10 +80,10 @@ pub(super) async fn send(
     let all: usize = waves.iter().map(Vec::len).sum();
     let revisions = changes.iter().map(|change| change.revision).collect();
     let objects = changes.iter().map(|change| change.before.clone()).collect();
-    let mut sender = Sender { client, changes, reason, rules, revisions, objects };
+    let mut sender = PlanSender { client, changes, reason, feature_level, revisions, objects };
     let mut outcomes: Vec<Outcome> = changes.iter().map(|_| Outcome::Skipped).collect();
     let mut done = 0;
-    for steps in waves.iter().flat_map(|wave| wave.chunks(IN_FLIGHT)) {
+    for steps in waves.iter().flat_map(|wave| wave.chunks(IN_FLIGHT_MAX)) {
         // Older clusters need several commands per object. Send them one at a time, so that a later
         // reply cannot mask a rejection.
         loop {
@@ -94,17 +94,17 @@ pub(super) async fn send(
             }
             let sent = sender.send(&steps).await;
             let mut failed = false;
-            for (step, Sent { request, answer }) in steps.into_iter().zip(sent) {
+            for (step, SentCommand { request, reply: answer }) in steps.into_iter().zip(sent) {
                 let outcome = &mut outcomes[step.change];
                 *outcome = match answer {
                     Ok(Committed { reply, .. }) => {
                         done += 1;
-                        sender.note(step, &reply, request)
+                        sender.record_applied(step, &reply, request)
                     }
                     Err(error) => {
                         failed = true;
-                        let begun = matches!(outcome, Outcome::Begun { .. });
-                        Outcome::Failed { request, error, begun }
+                        let partly_applied = matches!(outcome, Outcome::Partial { .. });
+                        Outcome::Failed { request, error, partly_applied }
                     }
                 };
             }
@@ -118,26 +118,26 @@ pub(super) async fn send(
 }
 
 /// Sends commands with the current revisions of their objects.
-struct Sender<'a> {
+struct PlanSender<'a> {
     client: Client,
-    changes: &'a [Change],
+    changes: &'a [ObjectChange],
     reason: Option<&'a Label>,
-    rules: u32,
+    feature_level: u32,
     /// The last known revision of each change's object.
     revisions: Vec<Revision>,
     /// Each change's object after the commands applied so far.
     objects: Vec<Option<Object>>,
 }
 
-impl Sender<'_> {
+impl PlanSender<'_> {
     /// Returns a step's next command and the resulting object, or `None` if the step is complete.
     fn next(&self, step: &Step) -> Option<(Command, Option<Object>)> {
-        let there = self.objects[step.change].as_ref();
-        step.next(self.rules, there, Some(self.revisions[step.change]))
+        let existing = self.objects[step.change].as_ref();
+        step.next(self.feature_level, existing, Some(self.revisions[step.change]))
     }
 
     /// Records that a step's next command was applied.
-    fn note(&mut self, step: &Step, reply: &Reply, request: RequestId) -> Outcome {
+    fn record_applied(&mut self, step: &Step, reply: &Reply, request: RequestId) -> Outcome {
         let change = step.change;
         if let Some((_, left)) = self.next(step) {
             self.objects[change] = left;
@@ -149,15 +149,15 @@ impl Sender<'_> {
         match *object == self.changes[change].after {
             true => {
                 let revision = object.as_ref().map(|_| self.revisions[change]);
-                Outcome::Done { request, revision }
+                Outcome::Applied { request, revision }
             }
-            false => Outcome::Begun { request },
+            false => Outcome::Partial { request },
         }
     }
 
     /// Sends the next command of each of the independent `steps`. A command rejected as stale is
     /// retried if its object's configuration is unchanged.
-    async fn send(&mut self, steps: &[&Step]) -> Vec<Sent> {
+    async fn send(&mut self, steps: &[&Step]) -> Vec<SentCommand> {
         let mut sent = self.send_once(steps.iter().copied()).await;
         let mut stale: Vec<usize> = (0..steps.len()).collect();
         for _ in 0..RETRIES_MAX {
@@ -166,12 +166,12 @@ impl Sender<'_> {
                 break;
             }
             // If the read fails, the rejections stand.
-            let Ok(running) = Running::read(self.client.clone()).await else { break };
+            let Ok(running) = RunningConfig::read(self.client.clone()).await else { break };
             stale.retain(|at| {
                 let change = steps[*at].change;
-                let there = running.objects.get(&self.changes[change].object);
-                let same =
-                    there.filter(|there| Some(&there.whole) == self.objects[change].as_ref());
+                let existing = running.objects.get(&self.changes[change].object);
+                let same = existing
+                    .filter(|existing| Some(&existing.whole) == self.objects[change].as_ref());
                 if let Some(same) = same {
                     self.revisions[change] = same.revision;
                 }
@@ -187,17 +187,17 @@ impl Sender<'_> {
 
     /// Sends each command with a new request id, since a different revision makes it a different
     /// command.
-    async fn send_once<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<Sent> {
+    async fn send_once<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<SentCommand> {
         let commands: Vec<_> = steps.filter_map(|step| Some(self.next(step)?.0)).collect();
         let sent = commands
             .iter()
-            .map(|command| Sent::send_concurrent(&self.client, command, self.reason));
+            .map(|command| SentCommand::send_concurrent(&self.client, command, self.reason));
         join_all(sent).await
     }
 }
 
-fn is_stale(sent: &Sent) -> bool {
-    let error = sent.answer.as_ref().err();
+fn is_stale(sent: &SentCommand) -> bool {
+    let error = sent.reply.as_ref().err();
     error.is_some_and(|error| Failure::from_error(error).code == ErrorCode::StalePlan)
 }
 

@@ -1,7 +1,7 @@
-mod choices;
+mod concurrent;
 mod consequences;
-mod overtaken;
-mod released;
+mod legacy;
+mod reason_codes;
 mod whole;
 
 use acd::Centre;
@@ -12,7 +12,7 @@ use acd::text::Label;
 use acd::time::Millis;
 
 use super::*;
-use crate::testing::{ADMIN, Fault, Node, Ran, principal, run_as};
+use crate::testing::{ADMIN, CliRun, Fault, TestNode, principal, run_as};
 
 const REFERENCE: &str = include_str!("../../../docs/centre-file.md");
 
@@ -49,41 +49,42 @@ queues = { a = 1 }
 "#;
 
 /// Replaces the centre with a new one at feature level `rules`.
-fn begin_anew(node: &Node, rules: u32) {
-    node.inside().centre = Centre::new();
+fn reset_centre(node: &TestNode, feature_level: u32) {
+    node.state().centre = Centre::new();
     let cluster = Label::new("Old").expect("a label");
     let (site, admin) = (SiteId::new("kyiv").expect("a slug"), principal(ADMIN));
-    let init = ClusterCommand::Init { cluster, site, admin, replay: false, rules: Some(rules) };
-    node.inside().configure(init).expect("founded");
+    let init =
+        ClusterCommand::Init { cluster, site, admin, replay: false, rules: Some(feature_level) };
+    node.state().configure(init).expect("founded");
 }
 
-fn apply_file(node: &Node, content: &str, args: &[&str]) -> Ran {
-    let path = node.file("centre.toml", content);
+fn apply_file(node: &TestNode, content: &str, args: &[&str]) -> CliRun {
+    let path = node.write_file("centre.toml", content);
     let path = path.to_str().expect("UTF-8");
     node.run(&[&["apply", "-f", path, "--yes"], args].concat())
 }
 
-fn diff_file(node: &Node, content: &str, args: &[&str]) -> Ran {
-    let path = node.file("centre.toml", content);
+fn diff_file(node: &TestNode, content: &str, args: &[&str]) -> CliRun {
+    let path = node.write_file("centre.toml", content);
     node.run(&[&["diff", "-f", path.to_str().expect("UTF-8")], args].concat())
 }
 
 /// Applies a file with `--prune`, confirming any number of removals.
-fn prune(node: &Node, content: &str, args: &[&str]) -> Ran {
+fn prune(node: &TestNode, content: &str, args: &[&str]) -> CliRun {
     let plan = diff_file(node, content, &["--prune", "-o", "json"]).ok().json();
     let removes = plan["summary"]["removed"].to_string();
     apply_file(node, content, &[&["--prune", "--removes", &removes], args].concat())
 }
 
-fn overflow_of(node: &Node, queue: &str) -> Overflow {
-    let inside = node.inside();
+fn overflow_of(node: &TestNode, queue: &str) -> Overflow {
+    let inside = node.state();
     let queue = inside.centre.queue(&QueueId::new(queue).expect("a slug"));
     queue.expect("there").config.overflow.clone()
 }
 
 #[test]
 fn apply_is_idempotent() {
-    let node = Node::start();
+    let node = TestNode::start();
     let plan = diff_file(&node, &example(), &[]).ok();
     assert!(plan.out.contains("+ queue billing\n"), "{}", plan.out);
     assert!(
@@ -98,12 +99,12 @@ fn apply_is_idempotent() {
         "{}",
         plan.out
     );
-    assert!(node.inside().commands.is_empty(), "a diff changes nothing");
+    assert!(node.state().commands.is_empty(), "a diff changes nothing");
 
     let applied = apply_file(&node, &example(), &["--reason", "spring"]).ok();
     assert!(applied.out.contains("changes applied"), "{}", applied.out);
-    assert_eq!(node.inside().centre.counts(), (0, 1, 3, 3));
-    let reasons: Vec<_> = node.inside().commands.iter().map(|(_, reason)| reason.clone()).collect();
+    assert_eq!(node.state().centre.counts(), (0, 1, 3, 3));
+    let reasons: Vec<_> = node.state().commands.iter().map(|(_, reason)| reason.clone()).collect();
     assert!(reasons.iter().all(|r| r.as_ref().is_some_and(|r| r.as_str() == "spring")));
     let sent = reasons.len();
 
@@ -111,22 +112,22 @@ fn apply_is_idempotent() {
     assert!(again.out.starts_with("no changes: "), "{}", again.out);
     let plan = diff_file(&node, &example(), &["--check"]).ok();
     assert!(plan.out.starts_with("no changes: "), "{}", plan.out);
-    assert_eq!(node.inside().commands.len(), sent);
+    assert_eq!(node.state().commands.len(), sent);
 }
 
 #[test]
 fn island_mode_defaults_on_only_for_new_centres() {
     let more = format!("{TWO_QUEUES}[[site]]\nid = \"lviv\"\nname = \"Lviv\"\n");
-    for (founded_by, after) in [(4, Some(Millis::seconds(10))), (3, None)] {
-        let node = Node::start();
-        let island = |city: &str| {
-            let inside = node.inside();
-            inside.centre.site(&SiteId::new(city).expect("a slug")).expect("there").options.island
+    for (feature_level, after) in [(4, Some(Millis::seconds(10))), (3, None)] {
+        let node = TestNode::start();
+        let island = |site: &str| {
+            let inside = node.state();
+            inside.centre.site(&SiteId::new(site).expect("a slug")).expect("there").options.island
         };
-        begin_anew(&node, founded_by);
+        reset_centre(&node, feature_level);
         apply_file(&node, TWO_QUEUES, &[]).ok();
-        if founded_by < 4 {
-            node.inside().configure(ClusterCommand::RaiseVersion { to: 4 }).expect("upgraded");
+        if feature_level < 4 {
+            node.state().configure(ClusterCommand::RaiseVersion { to: 4 }).expect("upgraded");
         }
         diff_file(&node, TWO_QUEUES, &["--check"]).ok();
         apply_file(&node, &more, &[]).ok();
@@ -138,7 +139,7 @@ fn island_mode_defaults_on_only_for_new_centres() {
 
 #[test]
 fn changes_are_reported_field_by_field() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, &example(), &[]).ok();
     let changed = example()
         .replace("wait_max = \"30m\"", "wait_max = \"45m\"\nauto_answer = true")
@@ -187,10 +188,10 @@ fn changes_are_reported_field_by_field() {
 
 #[test]
 fn unlisted_objects_remain_unless_pruned() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, &example(), &[]).ok();
     apply_file(&node, TWO_QUEUES, &[]).ok();
-    assert_eq!(node.inside().centre.counts(), (0, 1, 5, 3), "nothing was deleted");
+    assert_eq!(node.state().centre.counts(), (0, 1, 5, 3), "nothing was deleted");
 
     let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).ok();
     assert!(plan.out.contains("- queue billing (revision 2)\n"), "{}", plan.out);
@@ -201,20 +202,20 @@ fn unlisted_objects_remain_unless_pruned() {
     );
     let pruned = prune(&node, TWO_QUEUES, &["-o", "json"]).ok().json();
     assert_eq!(pruned["summary"]["not_done"], 0);
-    assert_eq!(node.inside().centre.counts(), (0, 1, 2, 1));
-    assert!(node.inside().centre.principal(&principal(ADMIN)).is_some());
-    assert!(node.inside().centre.principal(&principal("edge-kyiv")).is_none());
+    assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
+    assert!(node.state().centre.principal(&principal(ADMIN)).is_some());
+    assert!(node.state().centre.principal(&principal("edge-kyiv")).is_none());
     let again = apply_file(&node, TWO_QUEUES, &["--prune"]).ok();
     assert!(again.out.starts_with("no changes"), "{}", again.out);
 }
 
 #[test]
 fn mutually_referencing_queues_can_be_pruned() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, TWO_QUEUES, &[]).ok();
     let nothing = "[[site]]\nid = \"kyiv\"\nname = \"Київ\"\n";
     prune(&node, nothing, &[]).ok();
-    assert_eq!(node.inside().centre.counts(), (0, 0, 0, 1));
+    assert_eq!(node.state().centre.counts(), (0, 0, 0, 1));
 }
 
 /// Returns `TWO_QUEUES` with `count` additional agents.
@@ -226,7 +227,7 @@ fn with_agents(count: usize) -> String {
 
 #[test]
 fn empty_file_is_rejected_before_connecting() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, TWO_QUEUES, &[]).ok();
     let settings = "[settings]\norphan_after = \"9m\"\n";
     for (content, args) in [
@@ -240,13 +241,13 @@ fn empty_file_is_rejected_before_connecting() {
         assert!(refused.err.contains("the file defines no sites"), "{}", refused.err);
     }
     assert_eq!(diff_file(&node, "", &["--prune"]).error(), "E-CENTRE-REFUSED");
-    assert_eq!(node.inside().centre.counts(), (0, 1, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
     apply_file(&node, settings, &[]).ok();
 }
 
 #[test]
 fn mass_removal_needs_more_than_yes() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, &with_agents(7), &[]).ok();
     // Simulates a file truncated by a full disk.
     let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).ok();
@@ -258,32 +259,32 @@ fn mass_removal_needs_more_than_yes() {
     let another = apply_file(&node, TWO_QUEUES, &["--prune", "--removes", "6"]);
     assert_eq!(another.error(), "E-REMOVALS");
     assert!(another.err.contains("removals in the plan is 7, not 6"), "{}", another.err);
-    assert_eq!(node.inside().centre.counts(), (0, 8, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 8, 2, 1));
 
     // First a routine removal of less than half, then a mass removal with the right count.
     apply_file(&node, &with_agents(4), &["--prune"]).ok();
-    assert_eq!(node.inside().centre.counts(), (0, 5, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 5, 2, 1));
     apply_file(&node, TWO_QUEUES, &["--prune", "--removes", "4"]).ok();
-    assert_eq!(node.inside().centre.counts(), (0, 1, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
 }
 
 #[test]
 fn truncated_file_cannot_prune_small_centre() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, &with_agents(2), &[]).ok();
-    assert_eq!(node.inside().centre.counts(), (0, 3, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 3, 2, 1));
     // Removing one of three is normal.
     apply_file(&node, &with_agents(1), &["--prune"]).ok();
-    let (cut_off, _) = TWO_QUEUES.split_once("[[queue]]").expect("a site comes first");
-    let refused = apply_file(&node, cut_off, &["--prune"]);
+    let (truncated, _) = TWO_QUEUES.split_once("[[queue]]").expect("a site comes first");
+    let refused = apply_file(&node, truncated, &["--prune"]);
     assert_eq!(refused.error(), "E-REMOVALS");
     assert!(refused.err.contains("2 of 2 queues, 2 of 2 agents"), "{}", refused.err);
-    assert_eq!(node.inside().centre.counts(), (0, 2, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 2, 2, 1));
 }
 
 #[test]
 fn removing_only_ingress_needs_more_than_yes() {
-    let node = Node::start();
+    let node = TestNode::start();
     let edge = "[[principal]]\nid = \"edge-kyiv\"\nroles = [\"ingress\"]\nsite = \"kyiv\"\n";
     apply_file(&node, &format!("{TWO_QUEUES}\n{edge}"), &[]).ok();
     // The file lacks its last section. The applying principal is always kept.
@@ -294,14 +295,14 @@ fn removing_only_ingress_needs_more_than_yes() {
 
 #[test]
 fn interactive_mass_removal_requires_typing_count() {
-    struct Says(&'static str, String);
+    struct ScriptedAnswer(&'static str, String);
 
-    impl Terminal for Says {
+    impl Terminal for ScriptedAnswer {
         fn is_attended(&self) -> bool {
             true
         }
 
-        fn ask(&mut self, _: &str, question: &str) -> io::Result<String> {
+        fn prompt(&mut self, _: &str, question: &str) -> io::Result<String> {
             self.1 = question.to_owned();
             Ok(self.0.into())
         }
@@ -311,27 +312,28 @@ fn interactive_mass_removal_requires_typing_count() {
         fn progress(&mut self, _: usize, _: usize) {}
     }
 
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, &with_agents(7), &[]).ok();
     let (options, args) = arguments(&node, TWO_QUEUES);
     let args = ApplyArgs { prune: true, ..args };
-    let mut terminal = Says("yes", String::new());
+    let mut terminal = ScriptedAnswer("yes", String::new());
     let refused = apply(&options, &args, &mut terminal).expect_err("a plain yes is not sufficient");
     assert_eq!(refused.code, ErrorCode::NotConfirmed);
     let question = "Type `remove 7` to change Three cities (REMOVES 7 of 8 agents):";
     assert_eq!(terminal.1, question);
-    assert_eq!(node.inside().centre.counts(), (0, 8, 2, 1));
-    let done = apply(&options, &args, &mut Says("remove 7", String::new())).expect("agreed");
+    assert_eq!(node.state().centre.counts(), (0, 8, 2, 1));
+    let done =
+        apply(&options, &args, &mut ScriptedAnswer("remove 7", String::new())).expect("agreed");
     assert_eq!(done.failure, None);
-    assert_eq!(node.inside().centre.counts(), (0, 1, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
 }
 
 #[test]
 fn object_in_use_is_not_pruned_and_user_is_named() {
-    let node = Node::start();
+    let node = TestNode::start();
     let add = SiteCommand::AddNode { site: SiteId::new("lviv").expect("a slug") };
     apply_file(&node, &example(), &[]).ok();
-    node.inside().configure(add).expect("the operator role suffices");
+    node.state().configure(add).expect("the operator role suffices");
     let refused = prune(&node, TWO_QUEUES, &[]);
     assert_eq!(refused.error(), "E-REFUSED");
     assert!(refused.err.contains("in-use: lviv is in use by node 2"), "{}", refused.err);
@@ -346,7 +348,7 @@ fn object_in_use_is_not_pruned_and_user_is_named() {
 
 #[test]
 fn overflow_chain_is_reordered_without_transient_cycle() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, TWO_QUEUES, &[]).ok();
     assert_eq!(overflow_of(&node, "a"), Overflow::Queue(QueueId::new("b").expect("a slug")));
     let turned = TWO_QUEUES
@@ -365,9 +367,9 @@ fn overflow_chain_is_reordered_without_transient_cycle() {
 }
 
 /// Returns the parsed arguments of `quorumcall apply -f FILE`.
-fn arguments(node: &Node, content: &str) -> (Options, ApplyArgs) {
+fn arguments(node: &TestNode, content: &str) -> (Options, ApplyArgs) {
     use clap::Parser;
-    let path = node.file("centre.toml", content);
+    let path = node.write_file("centre.toml", content);
     let identity = node.identity(ADMIN, &[node.address]);
     let args = ["quorumcall".as_ref(), "apply".as_ref(), "-f".as_ref(), path.as_os_str()];
     let identity = ["--identity".as_ref(), identity.as_os_str()];
@@ -378,17 +380,17 @@ fn arguments(node: &Node, content: &str) -> (Options, ApplyArgs) {
 
 #[test]
 fn nothing_changes_without_confirmation() {
-    struct Asked {
+    struct ConfirmingTerminal {
         attended: bool,
         answer: bool,
     }
 
-    impl Terminal for Asked {
+    impl Terminal for ConfirmingTerminal {
         fn is_attended(&self) -> bool {
             self.attended
         }
 
-        fn ask(&mut self, _: &str, _: &str) -> io::Result<String> {
+        fn prompt(&mut self, _: &str, _: &str) -> io::Result<String> {
             Ok(if self.answer { "yes".into() } else { String::new() })
         }
 
@@ -397,31 +399,31 @@ fn nothing_changes_without_confirmation() {
         fn progress(&mut self, _: usize, _: usize) {}
     }
 
-    let node = Node::start();
+    let node = TestNode::start();
     let (options, args) = arguments(&node, TWO_QUEUES);
     for (mut terminal, code) in [
-        (Asked { attended: true, answer: false }, ErrorCode::NotConfirmed),
-        (Asked { attended: false, answer: true }, ErrorCode::NeedsYes),
+        (ConfirmingTerminal { attended: true, answer: false }, ErrorCode::NotConfirmed),
+        (ConfirmingTerminal { attended: false, answer: true }, ErrorCode::NeedsYes),
     ] {
         let failure = apply(&options, &args, &mut terminal).expect_err("refused");
         assert_eq!(failure.code, code, "{failure}");
     }
-    assert!(node.inside().commands.is_empty());
-    let mut terminal = Asked { attended: true, answer: true };
+    assert!(node.state().commands.is_empty());
+    let mut terminal = ConfirmingTerminal { attended: true, answer: true };
     let answer = apply(&options, &args, &mut terminal).expect("done");
     assert_eq!(answer.failure, None);
-    assert_eq!(node.inside().centre.counts(), (0, 1, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
 }
 
 #[test]
 fn apply_stops_at_first_unauthorised_change() {
-    let node = Node::start();
+    let node = TestNode::start();
     let supervisor = "[[principal]]\nid = \"petro\"\nroles = [\"supervisor\"]\n";
     apply_file(&node, supervisor, &[]).ok();
     let identity = node.identity("petro", &[node.address]);
     let file = TWO_QUEUES.to_owned()
         + "[[principal]]\nid = \"petro\"\nroles = [\"admin\"]\n[settings]\norphan_after = \"9m\"\n";
-    let path = node.file("mine.toml", &file);
+    let path = node.write_file("mine.toml", &file);
     let refused = run_as(&identity, &["apply", "-f", path.to_str().expect("UTF-8"), "--yes"]);
     assert_eq!(refused.error(), "E-NOT-PERMITTED");
     assert!(refused.err.contains("one of these roles: operator, admin"), "{}", refused.err);
@@ -430,12 +432,12 @@ fn apply_stops_at_first_unauthorised_change() {
 
 #[test]
 fn applying_principal_changes_own_roles_last() {
-    let node = Node::start();
+    let node = TestNode::start();
     let file = TWO_QUEUES.to_owned()
         + "[[principal]]\nid = \"olena\"\nroles = [\"viewer\"]\n\
            [[principal]]\nid = \"zoya\"\nroles = [\"admin\"]\n[settings]\norphan_after = \"9m\"\n";
     apply_file(&node, &file, &[]).ok();
-    let inside = node.inside();
+    let inside = node.state();
     let last = &inside.commands.last().expect("commands").0;
     let Command::Config(ConfigCommand::Put(put)) = last else { panic!("{last:?}") };
     assert_eq!(Object::of(&put.object).to_string(), format!("principal {ADMIN}"));
@@ -443,11 +445,11 @@ fn applying_principal_changes_own_roles_last() {
 
 #[test]
 fn command_with_lost_reply_is_applied_once() {
-    let node = Node::start();
-    node.inside().fault = Fault::LosesFirstAnswers;
+    let node = TestNode::start();
+    node.state().fault = Fault::LosesFirstReplies;
     let applied = apply_file(&node, TWO_QUEUES, &["-o", "json"]).ok().json();
     assert_eq!(applied["summary"]["not_done"], 0);
-    let inside = node.inside();
+    let inside = node.state();
     let a = inside.centre.queue(&QueueId::new("a").expect("a slug")).expect("there");
     assert_eq!(a.revision.0, 2, "the object is created, then updated");
     assert!(applied["changes"].as_array().expect("rows").iter().all(|row| {
@@ -456,9 +458,9 @@ fn command_with_lost_reply_is_applied_once() {
 }
 
 #[test]
-fn an_outcome_that_nobody_knows_is_told_as_such() {
-    let node = Node::start();
-    node.inside().fault = Fault::Unsure;
+fn unknown_outcome_is_reported() {
+    let node = TestNode::start();
+    node.state().fault = Fault::UnknownOutcome;
     let (options, args) = arguments(&node, TWO_QUEUES);
     let (timeout, output) = (std::time::Duration::from_secs(2), crate::Output::Json);
     let options = Options { timeout, output, ..options };
@@ -471,17 +473,18 @@ fn an_outcome_that_nobody_knows_is_told_as_such() {
         failure.what.contains("the outcome of the change to site kyiv is unknown"),
         "{failure}"
     );
-    let told: serde_json::Value = serde_json::from_str(&unsure.text).expect("JSON");
-    let outcome = |row: usize| told["changes"][row]["outcome"].as_str().expect("a word").to_owned();
+    let report: serde_json::Value = serde_json::from_str(&unsure.text).expect("JSON");
+    let outcome =
+        |row: usize| report["changes"][row]["outcome"].as_str().expect("a word").to_owned();
     assert_eq!((outcome(0), outcome(1)), ("unknown".into(), "not-tried".into()));
     let acd::ids::RequestId(request) =
         failure.request.expect("the command was sent with a request ID");
-    assert_eq!(told["changes"][0]["request"], format!("{request:032x}"));
+    assert_eq!(report["changes"][0]["request"], format!("{request:032x}"));
 }
 
 #[test]
 fn invalid_file_is_rejected_before_connecting() {
-    let node = Node::start();
+    let node = TestNode::start();
     for (content, code, part) in [
         ("[[queue]]\nid = 7\n", "E-CENTRE-REFUSED", "line 2"),
         ("[[agent]]\nid = \"a\"\nname = \"A\"\nhome_site = \"x\"\n", "E-CENTRE-REFUSED", "site x"),
@@ -492,7 +495,7 @@ fn invalid_file_is_rejected_before_connecting() {
     }
     assert_eq!(node.run(&["diff", "-f", "/nowhere/centre.toml"]).error(), "E-FILE-MISSING");
     assert_eq!(node.run(&["diff", "-f", "/"]).error(), "E-FILE-IS-DIRECTORY");
-    let path = node.file("latin.toml", "");
+    let path = node.write_file("latin.toml", "");
     std::fs::write(&path, b"name = \"\xcd\"").expect("writable");
     let refused = node.run(&["diff", "-f", path.to_str().expect("UTF-8")]);
     assert_eq!(refused.error(), "E-CENTRE-REFUSED");
@@ -500,7 +503,7 @@ fn invalid_file_is_rejected_before_connecting() {
 
 #[test]
 fn objects_of_one_kind_are_sent_concurrently() {
-    let node = Node::start();
+    let node = TestNode::start();
     apply_file(&node, &with_agents(150), &[]).ok();
-    assert_eq!(node.inside().centre.counts(), (0, 151, 2, 1));
+    assert_eq!(node.state().centre.counts(), (0, 151, 2, 1));
 }

@@ -15,7 +15,7 @@ use super::ANSWER_BYTES_MAX;
 /// The terminal modes saved while echo is off. `None` while echo is on.
 static SAVED_MODES: Mutex<Option<Termios>> = Mutex::new(None);
 
-fn shown() -> MutexGuard<'static, Option<Termios>> {
+fn saved_termios() -> MutexGuard<'static, Option<Termios>> {
     SAVED_MODES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -23,7 +23,7 @@ fn shown() -> MutexGuard<'static, Option<Termios>> {
 pub(super) struct EchoGuard;
 
 impl EchoGuard {
-    pub(super) fn take() -> io::Result<Self> {
+    pub(super) fn disable_echo() -> io::Result<Self> {
         watch_signals()?;
         let input = io::stdin();
         let before = termios::tcgetattr(&input)?;
@@ -35,7 +35,7 @@ impl EchoGuard {
             hidden.special_codes[SpecialCodeIndex::VMIN],
             hidden.special_codes[SpecialCodeIndex::VTIME],
         ) = (1, 0);
-        let mut shown = shown();
+        let mut shown = saved_termios();
         termios::tcsetattr(&input, OptionalActions::Flush, &hidden)?;
         *shown = Some(before);
         Ok(Self)
@@ -44,7 +44,7 @@ impl EchoGuard {
 
 impl Drop for EchoGuard {
     fn drop(&mut self) {
-        restore_echo(&mut shown());
+        restore_echo(&mut saved_termios());
     }
 }
 
@@ -67,7 +67,7 @@ fn watch_signals() -> io::Result<()> {
         thread::Builder::new().name("signals".to_owned()).spawn(move || {
             for signal in signals.forever() {
                 // Hold the lock until exit, so that echo cannot be disabled again.
-                let mut shown = shown();
+                let mut shown = saved_termios();
                 restore_echo(&mut shown);
                 _ = emulate_default_handler(signal);
             }

@@ -7,10 +7,10 @@ use proto::stored::v1 as stored;
 use tonic::{Request, Response, Status};
 
 use super::Fault;
-use super::server::Service;
+use super::server::TestService;
 
 #[tonic::async_trait]
-impl Administration for Service {
+impl Administration for TestService {
     async fn configure(
         &self,
         call: Request<api::ConfigureRequest>,
@@ -18,7 +18,7 @@ impl Administration for Service {
         let api::ConfigureRequest { request, reason, command } = call.get_ref().clone();
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = stored::any_command::Command::Config(command);
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn steer_site(
@@ -28,7 +28,7 @@ impl Administration for Service {
         let api::SteerSiteRequest { request, reason, command } = call.get_ref().clone();
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = stored::any_command::Command::Site(command);
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn steer_drill(
@@ -38,7 +38,7 @@ impl Administration for Service {
         let api::SteerDrillRequest { request, reason, command } = call.get_ref().clone();
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = stored::any_command::Command::Drill(command);
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn steer_duty(
@@ -48,7 +48,7 @@ impl Administration for Service {
         let api::SteerDutyRequest { request, reason, command } = call.get_ref().clone();
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = stored::any_command::Command::Duty(command);
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn steer_agent(
@@ -58,7 +58,7 @@ impl Administration for Service {
         let api::SteerAgentRequest { request, reason, command } = call.get_ref().clone();
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = stored::any_command::Command::Agent(command);
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn steer_contact(
@@ -68,17 +68,17 @@ impl Administration for Service {
         let api::SteerContactRequest { request, reason, command } = call.get_ref().clone();
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = stored::any_command::Command::Contact(command);
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn play_recording(
         &self,
         call: Request<api::PlayRecordingRequest>,
     ) -> Result<Response<api::Answer>, Status> {
-        let ask = call.get_ref().clone();
-        let api::PlayRecordingRequest { request, reason, contact, phone, site } = ask;
+        let payload = call.get_ref().clone();
+        let api::PlayRecordingRequest { request, reason, contact, phone, site } = payload;
         let recording = {
-            let inside = self.inside();
+            let inside = self.state();
             let id = ContactId::new(&contact).map_err(|_| Status::invalid_argument("no id"))?;
             let details = inside.centre.contact(&id).and_then(|live| live.details.as_deref());
             details.and_then(|details| Some(details.recording.as_ref()?.as_str().to_owned()))
@@ -95,7 +95,7 @@ impl Administration for Service {
         let play = stored::contact_command::PlayRecording { contact, recording, phone };
         let command = Some(stored::contact_command::Command::PlayRecording(play));
         let command = stored::any_command::Command::Contact(stored::ContactCommand { command });
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn erase_customer(
@@ -113,14 +113,14 @@ impl Administration for Service {
         };
         let command = Some(stored::cluster_command::Command::Erase(erase));
         let command = stored::any_command::Command::Cluster(stored::ClusterCommand { command });
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn steer_identity(
         &self,
         call: Request<api::SteerIdentityRequest>,
     ) -> Result<Response<api::Answer>, Status> {
-        if self.inside().fault == Fault::SignsOnly {
+        if self.state().fault == Fault::SignsOnly {
             let message = "the leader was lost".into();
             let answer = Some(api::answer::Answer::Unknown(api::answer::Unknown { message }));
             return Ok(Response::new(api::Answer { answer }));
@@ -128,7 +128,7 @@ impl Administration for Service {
         let api::SteerIdentityRequest { request, reason, command } = call.get_ref().clone();
         let command = command.ok_or_else(|| Status::invalid_argument("no command"))?;
         let command = stored::any_command::Command::Identity(command);
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn transfer_leader(
@@ -136,14 +136,14 @@ impl Administration for Service {
         call: Request<api::TransferLeaderRequest>,
     ) -> Result<Response<api::TransferLeaderResponse>, Status> {
         let api::TransferLeaderRequest { request, reason, to } = call.get_ref().clone();
-        let (stays, leader) = {
-            let inside = self.inside();
-            (inside.stays.clone(), inside.elected)
+        let (rejection, leader) = {
+            let inside = self.state();
+            (inside.transfer_rejection.clone(), inside.elected)
         };
-        let wish = stored::cluster_command::TransferLeader { to, stays };
-        let command = Some(stored::cluster_command::Command::TransferLeader(wish));
+        let transfer = stored::cluster_command::TransferLeader { to, stays: rejection };
+        let command = Some(stored::cluster_command::Command::TransferLeader(transfer));
         let command = stored::any_command::Command::Cluster(stored::ClusterCommand { command });
-        let answer = self.carry_out(&call, request, reason, command).await?.into_inner();
+        let answer = self.execute(&call, request, reason, command).await?.into_inner();
         Ok(Response::new(api::TransferLeaderResponse { answer: Some(answer), leader }))
     }
 
@@ -152,7 +152,7 @@ impl Administration for Service {
         call: Request<api::FinalizeUpgradeRequest>,
     ) -> Result<Response<api::Answer>, Status> {
         let api::FinalizeUpgradeRequest { request, reason, to } = call.get_ref().clone();
-        let waits = self.inside().waits.clone();
+        let waits = self.state().upgrade_rejection.clone();
         if let Some(message) = waits {
             let code = "upgrade-waits".into();
             let refused = api::answer::Refused { code, message, ..Default::default() };
@@ -162,7 +162,7 @@ impl Administration for Service {
         let raise = stored::cluster_command::RaiseVersion { to };
         let command = Some(stored::cluster_command::Command::RaiseVersion(raise));
         let command = stored::any_command::Command::Cluster(stored::ClusterCommand { command });
-        self.carry_out(&call, request, reason, command).await
+        self.execute(&call, request, reason, command).await
     }
 
     async fn advance_time(

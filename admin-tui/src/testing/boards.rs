@@ -8,12 +8,12 @@ use proto::api::v1::boards_server::Boards;
 use tokio::time::sleep;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::server::Service;
+use super::server::TestService;
 
-const ANSWERS_EVERY: Duration = Duration::from_millis(100);
+const SNAPSHOT_INTERVAL: Duration = Duration::from_millis(100);
 
 #[tonic::async_trait]
-impl Boards for Service {
+impl Boards for TestService {
     type FollowStream = BoxStream<'static, Result<api::FollowResponse, Status>>;
 
     async fn follow(
@@ -24,13 +24,13 @@ impl Boards for Service {
         // snapshots.
         let follower = (self.clone(), request.into_inner());
         let boards = stream::unfold(follower, |follower| async {
-            sleep(ANSWERS_EVERY).await;
-            let board = follower.0.read(false).await.map(|inside| api::FollowResponse {
+            sleep(SNAPSHOT_INTERVAL).await;
+            let snapshot = follower.0.read(false).await.map(|inside| api::FollowResponse {
                 freshness: Some(inside.freshness.clone()),
-                cluster: inside.boards.cluster.clone(),
+                cluster: inside.canned.cluster.clone(),
                 ..api::FollowResponse::default()
             });
-            Some((board, follower))
+            Some((snapshot, follower))
         });
         Ok(Response::new(Box::pin(boards)))
     }

@@ -12,10 +12,10 @@ use client::{Client, ClientError, Committed, Identity, NewKey, Secret, new_reque
 use proto::stored::v1 as stored;
 use tokio::runtime::Runtime;
 
-use super::{ADMIN, Node};
+use super::{ADMIN, TestNode};
 
 /// Returns one command for each administrative method of the test node.
-fn acts() -> Vec<Command> {
+fn admin_commands() -> Vec<Command> {
     let name = Label::new("French").expect("a label");
     let skill = SkillId::new("french").expect("a slug");
     let principal = PrincipalId::new("petro").expect("a slug");
@@ -36,44 +36,49 @@ fn code<T: std::fmt::Debug>(answer: Result<T, ClientError>) -> String {
 
 #[test]
 fn every_console_command_carries_its_elevation() {
-    let node = Node::start();
+    let node = TestNode::start();
     let identity = node.identity(ADMIN, &[node.address]);
     let identity = Identity::load(&identity).expect("an identity");
     let runtime = Runtime::new().expect("threads");
     runtime.block_on(async {
         let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("a way");
-        let looks = client.clone().under(Some(0));
-        for act in acts() {
-            assert_eq!(code(looks.administer(&act, None).await), "not-elevated", "{act:?}");
+        let read_only = client.clone().with_elevation(Some(0));
+        for command in admin_commands() {
+            assert_eq!(
+                code(read_only.administer(&command, None).await),
+                "not-elevated",
+                "{command:?}"
+            );
         }
         let to = LeaderChoice::Node(NodeId(1));
-        assert_eq!(code(looks.transfer_leader(&to, None).await), "not-elevated");
-        let raised = looks.finalize_upgrade(3, new_request(), None).await;
+        assert_eq!(code(read_only.transfer_leader(&to, None).await), "not-elevated");
+        let raised = read_only.finalize_upgrade(3, new_request(), None).await;
         assert_eq!(code(raised), "not-elevated");
-        let (out, petro) = (node.file("petro", ""), PrincipalId::new("petro").expect("a slug"));
+        let (out, petro) =
+            (node.write_file("petro", ""), PrincipalId::new("petro").expect("a slug"));
         let key = NewKey::begin(&out, &petro, 1, true, new_request()).expect("a key");
-        let ask = key.ask(None).expect("a request");
-        assert_eq!(code(looks.issue(&identity, &ask).await), "not-elevated");
+        let signing_request = key.ask(None).expect("a request");
+        assert_eq!(code(read_only.issue(&identity, &signing_request).await), "not-elevated");
 
-        let elevation = looks.elevate(Millis::minutes(15), "new skills").await;
+        let elevation = read_only.elevate(Millis::minutes(15), "new skills").await;
         let elevation = elevation.expect("an elevation");
         assert_eq!(elevation.principal, ADMIN);
-        let changes = looks.clone().under(Some(elevation.number));
-        let Ok(Committed { .. }) = changes.administer(&acts()[0], None).await else {
+        let changes = read_only.clone().with_elevation(Some(elevation.number));
+        let Ok(Committed { .. }) = changes.administer(&admin_commands()[0], None).await else {
             panic!("the command is not applied")
         };
         // The same key with the same request id.
-        changes.issue(&identity, &ask).await.expect("a certificate");
-        changes.step_down(elevation.number).await.expect("the elevation was valid");
-        assert_eq!(code(changes.administer(&acts()[0], None).await), "not-elevated");
-        assert_eq!(code(looks.step_down(elevation.number).await), "unknown");
-        client.administer(&acts()[0], None).await.expect("a script needs no elevation");
+        changes.issue(&identity, &signing_request).await.expect("a certificate");
+        changes.drop_elevation(elevation.number).await.expect("the elevation was valid");
+        assert_eq!(code(changes.administer(&admin_commands()[0], None).await), "not-elevated");
+        assert_eq!(code(read_only.drop_elevation(elevation.number).await), "unknown");
+        client.administer(&admin_commands()[0], None).await.expect("a script needs no elevation");
     });
 }
 
 #[test]
 fn nodes_read_what_is_made_here() {
-    let cluster = Node::start();
+    let cluster = TestNode::start();
     let identity = Identity::load(&cluster.identity(ADMIN, &[])).expect("an identity");
     let secret = Secret::draw();
     let addresses = vec!["10.0.0.1:7400".to_owned(), "[fd00::1]:7400".to_owned()];
@@ -81,7 +86,7 @@ fn nodes_read_what_is_made_here() {
     let text = secret.token(&identity, addresses.clone(), "odesa", role, 9);
     let read = node::joining::Token::parse(&text).expect("a token");
     assert_eq!(read.cluster.to_string(), identity.cluster);
-    assert_eq!(read.authority, node::identity::sha256(&[identity.authority_der()]));
+    assert_eq!(read.ca_hash, node::identity::sha256(&[identity.authority_der()]));
     assert_eq!((read.hash(), read.site.as_str()), (secret.hash(), "odesa"));
     assert_eq!(read.addresses, addresses);
 }

@@ -15,52 +15,52 @@ use acd::text::{Attributes, Label};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use super::{ADMIN, Inside, Node, principal};
+use super::{ADMIN, TestNode, TestNodeState, principal};
 
-impl Node {
+impl TestNode {
     /// Starts a node with live work.
     ///
     /// It has voice queues `billing` and `general` and mail queue `post`. anna and petro serve
     /// `billing` and are ready; olha is logged out. In `billing`, calls `c-1` and `c-2` are offered
     /// and `c-3` is waiting.
-    pub fn at_work() -> Self {
+    pub fn with_live_work() -> Self {
         let node = Self::start();
-        node.inside().open();
-        node.show();
+        node.state().open();
+        node.refresh_dashboard();
         node
     }
 
     /// Refreshes the dashboard data from the centre and clears the recorded commands.
-    pub fn show(&self) {
-        let mut inside = self.inside();
-        let board = inside.centre.board();
-        let queues = board.queue_rows(None).into_iter().map(queue).collect();
+    pub fn refresh_dashboard(&self) {
+        let mut inside = self.state();
+        let dashboard = inside.centre.board();
+        let queues = dashboard.queue_rows(None).into_iter().map(queue).collect();
         let mut agents: Vec<_> =
-            board.agents().map(|a| agent(&board, board.agent_row(a))).collect();
+            dashboard.agents().map(|a| agent(&dashboard, dashboard.agent_row(a))).collect();
         agents.sort_by_key(|agent| agent.config.as_ref().map(|config| config.id.clone()));
-        let contacts = board.contacts().map(|contact| api::ContactStatus {
+        let contacts = dashboard.contacts().map(|contact| api::ContactStatus {
             id: contact.id.as_str().to_owned(),
             channel: channel_to_stored(&contact.channel),
-            queue: board.queue(contact.queue).id().as_str().to_owned(),
+            queue: dashboard.queue(contact.queue).id().as_str().to_owned(),
             stage: contact.stage.word().to_owned(),
-            with: board.with(contact).as_ref().map(acd::codec::engagement_to_stored),
+            with: dashboard.with(contact).as_ref().map(acd::codec::engagement_to_stored),
             ..api::ContactStatus::default()
         });
         let contacts = contacts.collect();
-        inside.boards.queues = queues;
-        inside.boards.agents = agents;
-        inside.boards.contacts = contacts;
+        inside.canned.queues = queues;
+        inside.canned.agents = agents;
+        inside.canned.contacts = contacts;
         inside.commands.clear();
     }
 
-    pub fn sent(&self) -> Vec<Command> {
-        self.inside().commands.iter().map(|(command, _)| command.clone()).collect()
+    pub fn sent_commands(&self) -> Vec<Command> {
+        self.state().commands.iter().map(|(command, _)| command.clone()).collect()
     }
 }
 
-impl Inside {
+impl TestNodeState {
     /// Applies a command that must succeed.
-    pub fn must(&mut self, who: &str, command: impl Into<Command>) -> Reply {
+    pub fn must_apply(&mut self, who: &str, command: impl Into<Command>) -> Reply {
         self.apply(Submission::new(principal(who), command.into())).expect("the command is applied")
     }
 
@@ -73,7 +73,7 @@ impl Inside {
             if id == "post" {
                 config.channels = Channels::of(&[Channel::Email]);
             }
-            self.must(ADMIN, ConfigCommand::PutQueue { config, expected: None });
+            self.must_apply(ADMIN, ConfigCommand::PutQueue { config, expected: None });
         }
         for name in ["anna", "olha", "petro"] {
             let agent = AgentId::new(name).expect("a slug");
@@ -86,11 +86,11 @@ impl Inside {
                 queues: vec![Assignment { queue: queue("billing"), grade }],
                 capacity: Capacity::default(),
             };
-            self.must(ADMIN, ConfigCommand::PutAgent { config, expected: None });
+            self.must_apply(ADMIN, ConfigCommand::PutAgent { config, expected: None });
             if name != "olha" {
                 let log_in = AgentCommand::LogIn { agent: agent.clone(), node: NodeId(1) };
-                let Reply::LoggedIn { epoch, .. } = self.must(name, log_in) else { panic!() };
-                self.must(name, AgentCommand::Ready { agent, epoch });
+                let Reply::LoggedIn { epoch, .. } = self.must_apply(name, log_in) else { panic!() };
+                self.must_apply(name, AgentCommand::Ready { agent, epoch });
             }
         }
         let put = ConfigCommand::PutPrincipal {
@@ -99,7 +99,7 @@ impl Inside {
             site: Some(site),
             expected: None,
         };
-        self.must(ADMIN, put);
+        self.must_apply(ADMIN, put);
         for id in ["c-1", "c-2", "c-3"] {
             let enqueue = Enqueue {
                 contact: ContactId::new(id).expect("a valid ID"),
@@ -114,7 +114,7 @@ impl Inside {
                 attributes: Attributes::default(),
                 asked_for: None,
             };
-            self.must("edge", ContactCommand::Enqueue(enqueue));
+            self.must_apply("edge", ContactCommand::Enqueue(enqueue));
         }
     }
 }
@@ -135,7 +135,7 @@ fn queue(row: QueueRow<'_>) -> api::QueueStatus {
     }
 }
 
-fn agent(board: &acd::board::Board, row: AgentRow<'_>) -> api::AgentStatus {
+fn agent(dashboard: &acd::board::Board, row: AgentRow<'_>) -> api::AgentStatus {
     let AgentRow { agent, work, .. } = row;
     let work =
         work.into_iter().map(|Work { contact, stage, queue }| api::agent_status::AgentWork {
@@ -149,11 +149,12 @@ fn agent(board: &acd::board::Board, row: AgentRow<'_>) -> api::AgentStatus {
         revision: agent.revision.0,
         presence: Some(presence_to_stored(&agent.presence)),
         pending: agent.pending.as_ref().map(not_ready_reason_to_stored),
-        session: session.map(|session| session_to_stored(session, board.site(session.site).id())),
+        session: session
+            .map(|session| session_to_stored(session, dashboard.site(session.site).id())),
         moved: agent.moved.as_deref().map(temporary_move_to_stored),
         work: work.collect(),
         metrics: Some(stored::AgentMetrics::default()),
-        phone: agent.rings().map(phone_to_stored),
+        phone: agent.effective_phone().map(phone_to_stored),
         alone: agent.has_phone_alone(),
         teams: agent.teams.iter().map(ToString::to_string).collect(),
         ..api::AgentStatus::default()

@@ -10,17 +10,17 @@ use proto::grpc::health::v1::{
 use tonic::{Request, Response, Status};
 
 use super::Fault;
-use super::server::Service;
+use super::server::TestService;
 
 #[tonic::async_trait]
-impl Health for Service {
+impl Health for TestService {
     type WatchStream = Pending<Result<HealthCheckResponse, Status>>;
 
     async fn check(
         &self,
         _: Request<HealthCheckRequest>,
     ) -> Result<Response<HealthCheckResponse>, Status> {
-        let fault = self.inside().fault;
+        let fault = self.state().fault;
         if fault == Fault::Hangs {
             pending::<()>().await;
         }

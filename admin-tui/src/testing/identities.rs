@@ -12,19 +12,19 @@ use proto::stored::v1 as stored;
 use stored::identity_command::{Command, Issue};
 use tonic::{Request, Response, Status};
 
-use super::server::Service;
+use super::server::TestService;
 use super::{Fault, validity};
 
 #[tonic::async_trait]
-impl Identities for Service {
+impl Identities for TestService {
     async fn issue(
         &self,
         call: Request<api::IssueCertificateRequest>,
     ) -> Result<Response<api::IssueCertificateResponse>, Status> {
-        let ask = call.get_ref().clone();
+        let payload = call.get_ref().clone();
         let answer =
             |result| Ok(Response::new(api::IssueCertificateResponse { result: Some(result) }));
-        let Some(authority) = self.inside().authority.clone() else {
+        let Some(ca) = self.state().ca.clone() else {
             let why = "this node does not have the key".to_owned();
             let addresses = Vec::new();
             return answer(Outcome::Elsewhere(api::IssueElsewhere {
@@ -33,39 +33,40 @@ impl Identities for Service {
                 key_missing: true,
             }));
         };
-        let key = SigningRequest::parse(&ask.signing_request).expect("a request");
-        if self.inside().fault == Fault::KnowsNoP256 && key.key_kind() == KeyKind::P256 {
+        let key = SigningRequest::parse(&payload.signing_request).expect("a request");
+        if self.state().fault == Fault::NoP256 && key.key_kind() == KeyKind::P256 {
             let (code, message) = ("malformed".to_owned(), "its key is not Ed25519".to_owned());
             let refused = api::answer::Refused { code, message, ..Default::default() };
             let refused = Some(api::answer::Answer::Refused(refused));
             return answer(Outcome::Answer(api::Answer { answer: refused }));
         }
-        let number = serial(fingerprint(&[&ask.request.as_ref().expect("there").id]));
+        let number = serial(fingerprint(&[&payload.request.as_ref().expect("there").id]));
         let number_bytes = number.to_be_bytes().to_vec();
-        let asked_ms = ask.request.as_ref().expect("there").issued_at_ms;
-        let expires_ms = asked_ms + u64::from(ask.days) * 86_400_000;
+        let asked_ms = payload.request.as_ref().expect("there").issued_at_ms;
+        let expires_ms = asked_ms + u64::from(payload.days) * 86_400_000;
         let issue = Issue {
-            principal: ask.principal.clone(),
+            principal: payload.principal.clone(),
             serial: number_bytes.clone().into(),
             // Stable across retries.
-            expires_ms: ask.request.as_ref().expect("there").issued_at_ms + 86_400_000,
+            expires_ms: payload.request.as_ref().expect("there").issued_at_ms + 86_400_000,
             instead: false,
             expected: None,
         };
         let command = stored::IdentityCommand { command: Some(Command::Issue(issue)) };
         let command = stored::any_command::Command::Identity(command);
-        let carried_out = self.carry_out(&call, ask.request.clone(), ask.reason.clone(), command);
+        let carried_out =
+            self.execute(&call, payload.request.clone(), payload.reason.clone(), command);
         let carried_out = carried_out.await?.into_inner();
         if !matches!(carried_out.answer, Some(api::answer::Answer::Committed(_))) {
             return answer(Outcome::Answer(carried_out));
         }
-        let subject = Subject::Client(super::principal(&ask.principal));
-        let certificate = authority.sign(&subject, &key, number, validity()).expect("signed");
-        let inside = self.inside();
-        let roles = inside.centre.roles_of(&super::principal(&ask.principal));
+        let subject = Subject::Client(super::principal(&payload.principal));
+        let certificate = ca.sign(&subject, &key, number, validity()).expect("signed");
+        let inside = self.state();
+        let roles = inside.centre.roles_of(&super::principal(&payload.principal));
         answer(Outcome::Issued(api::IssuedCertificate {
             certificate: certificate.to_vec().into(),
-            authority: authority.certificate().to_vec().into(),
+            authority: ca.certificate().to_vec().into(),
             serial: number_bytes.into(),
             expires_ms,
             roles: acd::codec::roles_to_stored(&roles),
@@ -87,28 +88,29 @@ impl Identities for Service {
         let more = names.len() > 1;
         names.truncate(1);
         let rows = names.iter().map(|name| {
-            let holder = centre.holder(name);
+            let subject = centre.subject(name);
             api::IdentityRow {
                 principal: name.to_string(),
                 roles: acd::codec::roles_to_stored(&centre.roles_of(name)),
-                certificates: holder
-                    .map(|holder| holder.certificates.iter().map(certificate_to_stored).collect())
+                certificates: subject
+                    .map(|subject| subject.certificates.iter().map(certificate_to_stored).collect())
                     .unwrap_or_default(),
-                unlisted: holder.is_none_or(|holder| holder.good_since().is_some()),
+                unlisted: subject.is_none_or(|subject| subject.good_since().is_some()),
                 revoked: Vec::new(),
-                revision: holder.map_or(0, |holder| holder.revision.0),
+                revision: subject.map_or(0, |subject| subject.revision.0),
                 ssh_keys: {
                     let keys = centre.ssh_keys().iter().filter(|key| key.principal == *name);
                     keys.map(acd::codec::ssh_key_to_stored).collect()
                 },
                 sessions: {
-                    let theirs = centre.sign_ins().filter(|session| session.principal == *name);
+                    let own_sessions =
+                        centre.sign_ins().filter(|session| session.principal == *name);
                     let row = |session: &SignInSession| api::SessionRow {
                         way: session.way.as_str().to_owned(),
                         began_ms: session.began.0,
                         expires_ms: session.expires.0,
                     };
-                    theirs.map(row).collect()
+                    own_sessions.map(row).collect()
                 },
                 password_ms: centre.password_of(name).map(|password| password.chosen.0),
                 invited_until_ms: centre
@@ -119,8 +121,8 @@ impl Identities for Service {
                 scope: centre
                     .limit_of(name, acd::config::GroupRoles::grantable())
                     .map(|scope| acd::codec::scope_to_stored(&scope)),
-                unlisted_since_ms: holder
-                    .and_then(|holder| holder.good_since())
+                unlisted_since_ms: subject
+                    .and_then(|subject| subject.good_since())
                     .map_or(0, |since| since.0),
             }
         });

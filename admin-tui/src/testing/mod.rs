@@ -29,7 +29,7 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::LogTime;
 use clap::Parser;
-use node::identity::{Authority, ClusterId, Validity};
+use node::identity::{CertificateAuthority, ClusterId, Validity};
 use proto::api::v1 as api;
 use proto::api::v1::preview_response;
 use proto::stored::v1 as stored;
@@ -45,7 +45,7 @@ const CLUSTER: ClusterId = ClusterId(0xfeed);
 
 /// Canned read responses set by a test. Reads of missing parts are rejected.
 #[derive(Default)]
-pub struct Boards {
+pub struct CannedReads {
     pub cluster: Option<api::ClusterStatus>,
     pub queues: Vec<api::QueueStatus>,
     pub agents: Vec<api::AgentStatus>,
@@ -58,13 +58,13 @@ pub struct Boards {
     pub impact: api::SiteImpact,
     pub audit: Vec<api::AuditEntry>,
     /// The audit log as held in the state.
-    pub trail: Option<stored::AuditTrail>,
+    pub audit_log: Option<stored::AuditTrail>,
     /// The response to every report request.
     pub report: Vec<api::ReportRow>,
     /// Closed contacts.
     pub records: Vec<api::RecordedContact>,
     /// The closed contacts returned by any text search.
-    pub alike: Vec<api::RecordedContact>,
+    pub search_hits: Vec<api::RecordedContact>,
     /// The state history returned for every agent.
     pub states: api::ListAgentStatesResponse,
     /// Whether reports, closed contacts and the audit log are flagged as incomplete.
@@ -85,49 +85,49 @@ pub enum Fault {
     /// Responds that it is unavailable.
     Unavailable,
     /// Responds to commands with an unknown outcome.
-    Unsure,
+    UnknownOutcome,
     /// Applies commands but responds with an unknown outcome.
-    UnsureOfAll,
+    AppliedButUnknown,
     /// Applies commands but loses the first reply to each.
-    LosesFirstAnswers,
+    LosesFirstReplies,
     /// Signs only Ed25519 keys, like the first release.
-    KnowsNoP256,
+    NoP256,
     /// Signs certificates but responds to other identity commands with an unknown outcome.
     SignsOnly,
     /// Does not support previews, like older releases.
-    KnowsNoPreviews,
+    NoPreviews,
     /// Advances each object's revision just before its command arrives.
-    Overtakes,
+    BumpsRevisions,
 }
 
 /// The test node's internal state.
-pub struct Inside {
+pub struct TestNodeState {
     pub centre: Centre,
-    pub boards: Boards,
+    pub canned: CannedReads,
     pub freshness: api::Freshness,
     pub fault: Fault,
     /// Applied and rejected commands, with the reason given for each.
     pub commands: Vec<(Command, Option<Label>)>,
     /// If set, the reason for rejecting a leadership transfer.
-    pub stays: Option<String>,
+    pub transfer_rejection: Option<String>,
     /// If set, the reason for not raising the feature level.
-    pub waits: Option<String>,
+    pub upgrade_rejection: Option<String>,
     /// The leader after a transfer.
     pub elected: Option<u64>,
     /// The CA, if the node holds its key.
-    pub authority: Option<Arc<Authority>>,
+    pub ca: Option<Arc<CertificateAuthority>>,
     /// The number of linearizable reads.
-    pub linearizable: u64,
+    pub linearizable_reads: u64,
     /// How far the cluster's clock is ahead of the local clock, in milliseconds.
     pub ahead_ms: i64,
-    /// All audit entries, served after [`Node::show_acts`].
-    acts: Vec<api::AuditEntry>,
+    /// All audit entries, served after [`TestNode::refresh_audit_log`].
+    audit_entries: Vec<api::AuditEntry>,
     /// Requests whose first reply was lost.
-    lost: Vec<acd::command::Request>,
+    lost_replies: Vec<acd::command::Request>,
     index: u64,
 }
 
-impl Inside {
+impl TestNodeState {
     /// Returns the current log time, as seen by a node in contact with the leader.
     pub fn now(&self) -> LogTime {
         self.centre.now().max(LogTime(wall_time().0.saturating_add_signed(self.ahead_ms)))
@@ -142,7 +142,7 @@ impl Inside {
             Event::Audit(record) => Some(audit_record_to_stored(record)),
             _ => None,
         });
-        self.acts.extend((0..).zip(records).map(|(ordinal, record)| api::AuditEntry {
+        self.audit_entries.extend((0..).zip(records).map(|(ordinal, record)| api::AuditEntry {
             index,
             ordinal,
             record: Some(record),
@@ -196,7 +196,7 @@ fn impact() -> api::SiteImpact {
 
 /// Returns a preview in which a command is rejected with a code or has the given effect on
 /// customers.
-pub fn previewed(outcome: Result<preview_response::Fate, &str>) -> api::PreviewResponse {
+pub fn preview_with(outcome: Result<preview_response::Fate, &str>) -> api::PreviewResponse {
     use api::answer::{Answer, Committed, Refused};
     let (answer, fates) = match outcome {
         Ok(fate) => (Answer::Committed(Committed::default()), vec![fate]),
@@ -215,17 +215,17 @@ pub fn wall_time() -> LogTime {
 }
 
 /// A running test node, stopped on drop.
-pub struct Node {
+pub struct TestNode {
     pub address: SocketAddr,
-    inside: Arc<Mutex<Inside>>,
+    state: Arc<Mutex<TestNodeState>>,
     /// Keeps the server running.
     _runtime: Runtime,
-    folder: TempDir,
-    authority: Arc<Authority>,
+    dir: TempDir,
+    ca: Arc<CertificateAuthority>,
     identities: AtomicU64,
 }
 
-impl Node {
+impl TestNode {
     /// Starts a node for a new centre with one site, `kyiv`, and one operator, [`ADMIN`].
     pub fn start() -> Self {
         Self::start_ahead(0)
@@ -233,24 +233,24 @@ impl Node {
 
     /// Starts a node whose clock is `ahead_ms` ahead of the local clock.
     pub fn start_ahead(ahead_ms: i64) -> Self {
-        let authority = Authority::create(CLUSTER, validity(), &mut rand::rng());
-        Self::of(authority.expect("keys"), 1, ahead_ms)
+        let ca = CertificateAuthority::create(CLUSTER, validity(), &mut rand::rng());
+        Self::of(ca.expect("keys"), 1, ahead_ms)
     }
 
     /// Starts another node of the same cluster, with its own fresh centre.
-    pub fn another(&self) -> Self {
-        let path = self.folder.path().join("ca.pem");
-        self.authority.save(&path).expect("writable");
-        let ahead_ms = self.inside().ahead_ms;
-        Self::of(Authority::load(&path).expect("the file was just written"), 2, ahead_ms)
+    pub fn start_peer(&self) -> Self {
+        let path = self.dir.path().join("ca.pem");
+        self.ca.save(&path).expect("writable");
+        let ahead_ms = self.state().ahead_ms;
+        Self::of(CertificateAuthority::load(&path).expect("the file was just written"), 2, ahead_ms)
     }
 
-    fn of(authority: Authority, number: u64, ahead_ms: i64) -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let authority = Arc::new(authority);
-        let mut inside = Inside {
+    fn of(ca: CertificateAuthority, number: u64, ahead_ms: i64) -> Self {
+        let dir = tempfile::tempdir().expect("a folder");
+        let ca = Arc::new(ca);
+        let mut state = TestNodeState {
             centre: Centre::new(),
-            boards: Boards { impact: impact(), ..Boards::default() },
+            canned: CannedReads { impact: impact(), ..CannedReads::default() },
             freshness: api::Freshness {
                 cluster: "Three cities".into(),
                 node: number,
@@ -264,14 +264,14 @@ impl Node {
             },
             fault: Fault::None,
             commands: Vec::new(),
-            stays: None,
-            waits: None,
+            transfer_rejection: None,
+            upgrade_rejection: None,
             elected: None,
-            authority: Some(authority.clone()),
-            linearizable: 0,
+            ca: Some(ca.clone()),
+            linearizable_reads: 0,
             ahead_ms,
-            acts: Vec::new(),
-            lost: Vec::new(),
+            audit_entries: Vec::new(),
+            lost_replies: Vec::new(),
             index: 0,
         };
         let init = ClusterCommand::Init {
@@ -281,33 +281,26 @@ impl Node {
             replay: false,
             rules: Some(acd::limits::CLUSTER_VERSION_MAX),
         };
-        inside.configure(init).expect("founded");
-        let inside = Arc::new(Mutex::new(inside));
-        let identity = folder.path().join("node.identity");
-        let issued = authority.issue_to_node(NodeId(number), validity(), &mut rand::rng());
+        state.configure(init).expect("founded");
+        let state = Arc::new(Mutex::new(state));
+        let identity = dir.path().join("node.identity");
+        let issued = ca.issue_to_node(NodeId(number), validity(), &mut rand::rng());
         issued.expect("keys").save(&identity).expect("writable");
         let runtime = Runtime::new().expect("threads");
-        let address = server::serve(&runtime, inside.clone(), &identity);
-        Self {
-            address,
-            inside,
-            _runtime: runtime,
-            folder,
-            authority,
-            identities: AtomicU64::new(0),
-        }
+        let address = server::serve(&runtime, state.clone(), &identity);
+        Self { address, state, _runtime: runtime, dir, ca, identities: AtomicU64::new(0) }
     }
 
     /// Locks and returns the internal state.
-    pub fn inside(&self) -> MutexGuard<'_, Inside> {
-        self.inside.lock().unwrap_or_else(PoisonError::into_inner)
+    pub fn state(&self) -> MutexGuard<'_, TestNodeState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Refreshes the dashboard data and audit log from the centre.
-    pub fn show_acts(&self) {
-        self.show();
-        let mut inside = self.inside();
-        inside.boards.audit = inside.acts.clone();
+    pub fn refresh_audit_log(&self) {
+        self.refresh_dashboard();
+        let mut inside = self.state();
+        inside.canned.audit = inside.audit_entries.clone();
     }
 
     /// Stops the node and drops its connections.
@@ -316,8 +309,8 @@ impl Node {
     }
 
     /// Writes a file in the test's temporary directory.
-    pub fn file(&self, name: &str, content: &str) -> PathBuf {
-        let path = self.folder.path().join(name);
+    pub fn write_file(&self, name: &str, content: &str) -> PathBuf {
+        let path = self.dir.path().join(name);
         std::fs::write(&path, content).expect("writable");
         path
     }
@@ -325,15 +318,15 @@ impl Node {
     /// Creates an identity file for this cluster that lists `nodes`.
     pub fn identity(&self, name: &str, nodes: &[SocketAddr]) -> PathBuf {
         let number = self.identities.fetch_add(1, Ordering::Relaxed);
-        let path = self.folder.path().join(format!("{name}-{number}.identity"));
-        let issued = self.authority.issue_to(&principal(name), validity(), &mut rand::rng());
+        let path = self.dir.path().join(format!("{name}-{number}.identity"));
+        let issued = self.ca.issue_to(&principal(name), validity(), &mut rand::rng());
         let endpoints: Vec<_> = nodes.iter().map(SocketAddr::to_string).collect();
         issued.expect("keys").save_with_endpoints(&path, &endpoints).expect("writable");
         path
     }
 
     /// Runs `quorumcall` as the initial operator.
-    pub fn run(&self, args: &[&str]) -> Ran {
+    pub fn run(&self, args: &[&str]) -> CliRun {
         let identity = self.identity(ADMIN, &[self.address]);
         run_as(&identity, args)
     }
@@ -341,13 +334,13 @@ impl Node {
 
 /// The output of a CLI run.
 #[derive(Debug)]
-pub struct Ran {
+pub struct CliRun {
     pub out: String,
     pub err: String,
     pub code: ExitCode,
 }
 
-impl Ran {
+impl CliRun {
     pub fn json(&self) -> serde_json::Value {
         serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("{error}: {self:?}"))
     }
@@ -356,8 +349,8 @@ impl Ran {
     pub fn error(&self) -> &str {
         let code = self.err.strip_prefix("error ").and_then(|rest| rest.split(':').next());
         let code = code.unwrap_or_else(|| panic!("no error: {self:?}"));
-        let known = crate::ErrorCode::ALL.iter().find(|known| known.as_str() == code);
-        let exit = ExitCode::from(known.expect("a known code").exit_code());
+        let listed = crate::ErrorCode::ALL.iter().find(|listed| listed.as_str() == code);
+        let exit = ExitCode::from(listed.expect("a known code").exit_code());
         assert_eq!(self.code, exit, "{self:?}");
         assert!(self.err.contains("\n  why: ") && self.err.contains("\n  do:  "), "{self:?}");
         code
@@ -372,7 +365,7 @@ impl Ran {
 }
 
 /// Runs `quorumcall` with an identity.
-pub fn run_as(identity: &std::path::Path, args: &[&str]) -> Ran {
+pub fn run_as(identity: &std::path::Path, args: &[&str]) -> CliRun {
     let (mut out, mut err) = (Vec::new(), Vec::new());
     let identity = ["quorumcall".into(), "--identity".into(), identity.as_os_str().to_owned()];
     let args = identity.into_iter().chain(args.iter().map(Into::into));
@@ -381,7 +374,7 @@ pub fn run_as(identity: &std::path::Path, args: &[&str]) -> Ran {
         Err(error) => crate::print_usage(&error, &mut out, &mut err),
     };
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    Ran { out: text(out), err: text(err), code }
+    CliRun { out: text(out), err: text(err), code }
 }
 
 fn validity() -> Validity {

@@ -18,7 +18,7 @@ use proto::stored::v1 as stored;
 use tonic::{Request, Response, Status};
 
 use super::Fault;
-use super::server::{Service, answer, caller};
+use super::server::{TestService, answer, caller};
 
 fn drill_report(centre: &Centre, drill: &Drill) -> api::DrillReport {
     let islands = centre.islands_of(drill);
@@ -31,7 +31,7 @@ fn drill_report(centre: &Centre, drill: &Drill) -> api::DrillReport {
 }
 
 #[tonic::async_trait]
-impl Reads for Service {
+impl Reads for TestService {
     type GetConfigurationStream = BoxStream<'static, Result<api::ConfiguredObject, Status>>;
 
     async fn get_cluster(
@@ -39,7 +39,7 @@ impl Reads for Service {
         request: Request<api::GetClusterRequest>,
     ) -> Result<Response<api::GetClusterResponse>, Status> {
         let inside = self.read(request.get_ref().linearizable).await?;
-        let cluster = inside.boards.cluster.clone();
+        let cluster = inside.canned.cluster.clone();
         let cluster = cluster.unwrap_or_else(|| api::ClusterStatus {
             replay: inside.centre.is_replay(),
             ..api::ClusterStatus::default()
@@ -58,7 +58,7 @@ impl Reads for Service {
             let id = queue.config.as_ref().map(|config| &config.id);
             only.as_ref().is_none_or(|only| id == Some(only))
         };
-        let queues = inside.boards.queues.iter().filter(is_wanted).cloned().collect();
+        let queues = inside.canned.queues.iter().filter(is_wanted).cloned().collect();
         let freshness = Some(inside.freshness.clone());
         Ok(Response::new(api::ListQueuesResponse { freshness, queues }))
     }
@@ -74,7 +74,7 @@ impl Reads for Service {
             let queues = &agent.config.as_ref().expect("named").queues;
             request.queue.as_ref().is_none_or(|only| queues.iter().any(|a| a.queue == *only))
         };
-        let all = inside.boards.agents.iter().filter(|agent| serves(agent));
+        let all = inside.canned.agents.iter().filter(|agent| serves(agent));
         let total = all.clone().count() as u64;
         let rest = all.filter(|agent| id(agent) > request.after);
         let agents = rest.take(request.page_size as usize).cloned().collect();
@@ -87,12 +87,12 @@ impl Reads for Service {
         request: Request<api::GetAgentRequest>,
     ) -> Result<Response<api::GetAgentResponse>, Status> {
         let inside = self.read(request.get_ref().linearizable).await?;
-        let asked = &request.get_ref().agent;
+        let query = &request.get_ref().agent;
         let is_asked = |agent: &&api::AgentStatus| {
-            agent.config.as_ref().is_some_and(|config| config.id == *asked)
+            agent.config.as_ref().is_some_and(|config| config.id == *query)
         };
-        let agent = inside.boards.agents.iter().find(is_asked).cloned();
-        let agent = agent.ok_or_else(|| Status::not_found(format!("there is no agent {asked}")))?;
+        let agent = inside.canned.agents.iter().find(is_asked).cloned();
+        let agent = agent.ok_or_else(|| Status::not_found(format!("there is no agent {query}")))?;
         let freshness = Some(inside.freshness.clone());
         Ok(Response::new(api::GetAgentResponse { freshness, agent: Some(agent) }))
     }
@@ -106,7 +106,7 @@ impl Reads for Service {
         let is_wanted = |contact: &&api::ContactStatus| {
             request.stage.as_ref().is_none_or(|stage| contact.stage == *stage)
         };
-        let found: Vec<_> = inside.boards.contacts.iter().filter(is_wanted).cloned().collect();
+        let found: Vec<_> = inside.canned.contacts.iter().filter(is_wanted).cloned().collect();
         let total = found.len() as u64;
         let page = found.into_iter().skip(request.skip as usize).take(request.page_size as usize);
         let freshness = Some(inside.freshness.clone());
@@ -119,15 +119,15 @@ impl Reads for Service {
         request: Request<api::GetContactRequest>,
     ) -> Result<Response<api::GetContactResponse>, Status> {
         let inside = self.read(request.get_ref().linearizable).await?;
-        let asked = &request.get_ref().contact;
+        let query = &request.get_ref().contact;
         let live = || {
             let live =
-                inside.boards.contacts.iter().find(|contact| contact.id == *asked).cloned()?;
+                inside.canned.contacts.iter().find(|contact| contact.id == *query).cloned()?;
             Some(api::GetContactResponse { live: Some(live), ..api::GetContactResponse::default() })
         };
-        let answer = inside.boards.contact.clone().or_else(live);
+        let answer = inside.canned.contact.clone().or_else(live);
         let answer =
-            answer.ok_or_else(|| Status::not_found(format!("there is no contact {asked}")))?;
+            answer.ok_or_else(|| Status::not_found(format!("there is no contact {query}")))?;
         let freshness = Some(inside.freshness.clone());
         Ok(Response::new(api::GetContactResponse { freshness, ..answer }))
     }
@@ -137,10 +137,10 @@ impl Reads for Service {
         request: Request<api::ExplainContactRequest>,
     ) -> Result<Response<api::ExplainContactResponse>, Status> {
         let inside = self.read(request.get_ref().linearizable).await?;
-        let asked = &request.get_ref().contact;
-        let answer = inside.boards.explanation.clone();
+        let query = &request.get_ref().contact;
+        let answer = inside.canned.explanation.clone();
         let answer =
-            answer.ok_or_else(|| Status::not_found(format!("there is no contact {asked}")))?;
+            answer.ok_or_else(|| Status::not_found(format!("there is no contact {query}")))?;
         let freshness = Some(inside.freshness.clone());
         Ok(Response::new(api::ExplainContactResponse { freshness, ..answer }))
     }
@@ -150,8 +150,8 @@ impl Reads for Service {
         request: Request<api::GetSiteImpactRequest>,
     ) -> Result<Response<api::GetSiteImpactResponse>, Status> {
         let inside = self.read(request.get_ref().linearizable).await?;
-        let asked = SiteId::new(&request.get_ref().site);
-        let site = asked.ok().and_then(|id| inside.centre.site(&id));
+        let query = SiteId::new(&request.get_ref().site);
+        let site = query.ok().and_then(|id| inside.centre.site(&id));
         let site = site.ok_or_else(|| Status::not_found("there is no such site"))?;
         // The state comes from the centre, and the impact from the test.
         let impact = api::SiteImpact {
@@ -161,7 +161,7 @@ impl Reads for Service {
             drain: site.drain.as_ref().map(drain_to_stored),
             revision: site.revision.0,
             return_after_ms: Some(30_000),
-            ..inside.boards.impact.clone()
+            ..inside.canned.impact.clone()
         };
         let freshness = Some(inside.freshness.clone());
         Ok(Response::new(api::GetSiteImpactResponse { freshness, impact: Some(impact) }))
@@ -174,11 +174,11 @@ impl Reads for Service {
         let principal = caller(&request)?;
         let api::PreviewRequest { linearizable, commands, reason, after_ms } = request.into_inner();
         let inside = self.read(linearizable).await?;
-        if inside.fault == Fault::KnowsNoPreviews {
+        if inside.fault == Fault::NoPreviews {
             return Err(Status::unimplemented("there is no Preview here"));
         }
         let freshness = inside.freshness.clone();
-        if let Some(told) = inside.boards.preview.clone() {
+        if let Some(told) = inside.canned.preview.clone() {
             let freshness = Some(freshness);
             return Ok(Response::new(api::PreviewResponse { freshness, ..told }));
         }
@@ -199,17 +199,17 @@ impl Reads for Service {
         let inside = self.read(request.get_ref().linearizable).await?;
         // One item per page, to exercise pagination.
         let skip = request.get_ref().after.as_ref().map_or(0, |after| after.len());
-        let all = &inside.boards.audit;
+        let all = &inside.canned.audit;
         let entries = all.iter().skip(skip).take(1).cloned().collect();
         let next = (skip + 1 < all.len()).then(|| "x".repeat(skip + 1));
-        let (freshness, incomplete) = (Some(inside.freshness.clone()), inside.boards.incomplete);
-        let trail = inside.boards.trail.clone();
+        let (freshness, incomplete) = (Some(inside.freshness.clone()), inside.canned.incomplete);
+        let audit_log = inside.canned.audit_log.clone();
         Ok(Response::new(api::ListAuditResponse {
             freshness,
             entries,
             next,
             incomplete,
-            trail,
+            trail: audit_log,
             deleted_before_ms: None,
         }))
     }
@@ -218,13 +218,13 @@ impl Reads for Service {
         &self,
         request: Request<api::GetReportRequest>,
     ) -> Result<Response<api::GetReportResponse>, Status> {
-        let asked = request.get_ref();
-        if asked.to_ms.is_some_and(|to| to.saturating_sub(asked.from_ms) > 400 * 86_400_000) {
+        let query = request.get_ref();
+        if query.to_ms.is_some_and(|to| to.saturating_sub(query.from_ms) > 400 * 86_400_000) {
             return Err(Status::invalid_argument("a report is of 400 days at most"));
         }
-        let inside = self.read(asked.linearizable).await?;
-        let (rows, freshness) = (inside.boards.report.clone(), Some(inside.freshness.clone()));
-        let incomplete = inside.boards.incomplete;
+        let inside = self.read(query.linearizable).await?;
+        let (rows, freshness) = (inside.canned.report.clone(), Some(inside.freshness.clone()));
+        let incomplete = inside.canned.incomplete;
         Ok(Response::new(api::GetReportResponse { freshness, rows, incomplete }))
     }
 
@@ -237,8 +237,8 @@ impl Reads for Service {
             request;
         let inside = self.read(linearizable).await?;
         let mut all = match request.text {
-            Some(_) => inside.boards.alike.clone(),
-            None => inside.boards.records.clone(),
+            Some(_) => inside.canned.search_hits.clone(),
+            None => inside.canned.records.clone(),
         };
         let is_question = |contact: &api::RecordedContact| {
             contact.record.as_ref().is_some_and(|record| record.consult_of.is_some())
@@ -256,13 +256,13 @@ impl Reads for Service {
             !customer.is_empty()
                 && contact.attributes.windows(customer.len()).any(|part| part == customer)
         };
-        let live = inside.boards.contacts.iter().filter(names_them).cloned().collect();
+        let live = inside.canned.contacts.iter().filter(names_them).cloned().collect();
         Ok(Response::new(api::ListRecordsResponse {
             freshness: Some(inside.freshness.clone()),
             contacts,
             next,
-            incomplete: inside.boards.incomplete,
-            deleted_before_ms: inside.boards.deleted_before_ms,
+            incomplete: inside.canned.incomplete,
+            deleted_before_ms: inside.canned.deleted_before_ms,
             live,
             has_looked: true,
         }))
@@ -273,7 +273,7 @@ impl Reads for Service {
         request: Request<api::ListAgentStatesRequest>,
     ) -> Result<Response<api::ListAgentStatesResponse>, Status> {
         let inside = self.read(request.get_ref().linearizable).await?;
-        let (states, freshness) = (inside.boards.states.clone(), Some(inside.freshness.clone()));
+        let (states, freshness) = (inside.canned.states.clone(), Some(inside.freshness.clone()));
         Ok(Response::new(api::ListAgentStatesResponse { freshness, ..states }))
     }
 
@@ -299,7 +299,7 @@ impl Reads for Service {
         let inside = self.read(request.get_ref().linearizable).await?;
         let webhooks = inside.centre.webhooks().map(acd::codec::webhook_to_stored);
         // Administrators do not get the secrets.
-        let webhooks = webhooks.map(|known| stored::Webhook { secret: String::new(), ..known });
+        let webhooks = webhooks.map(|webhook| stored::Webhook { secret: String::new(), ..webhook });
         Ok(Response::new(api::ListWebhooksResponse {
             freshness: Some(inside.freshness.clone()),
             webhooks: webhooks.collect(),

@@ -26,20 +26,24 @@ use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Certificate, Identity, Server, ServerTlsConfig};
 use tonic::{Request, Response, Status};
 
-use super::{CLUSTER, Fault, Inside};
+use super::{CLUSTER, Fault, TestNodeState};
 
 /// Starts serving the API and returns its address.
-pub(super) fn serve(runtime: &Runtime, inside: Arc<Mutex<Inside>>, identity: &Path) -> SocketAddr {
+pub(super) fn serve(
+    runtime: &Runtime,
+    inside: Arc<Mutex<TestNodeState>>,
+    identity: &Path,
+) -> SocketAddr {
     let text = std::fs::read_to_string(identity).expect("the file was just written");
     let parts = pem::parse_many(text).expect("PEM");
-    let [certificate, authority, key] = &parts[..] else { panic!("not an identity") };
+    let [certificate, ca, key] = &parts[..] else { panic!("not an identity") };
     let tls = ServerTlsConfig::new()
         .identity(Identity::from_pem(certificate.to_string(), key.to_string()))
-        .client_ca_root(Certificate::from_pem(authority.to_string()));
+        .client_ca_root(Certificate::from_pem(ca.to_string()));
     let _inside = runtime.enter();
     let incoming = TcpIncoming::bind((std::net::Ipv4Addr::LOCALHOST, 0).into()).expect("a port");
     let address = incoming.local_addr().expect("bound");
-    let service = Service(inside);
+    let service = TestService(inside);
     let server = Server::builder()
         .tls_config(tls)
         .expect("an identity")
@@ -55,58 +59,61 @@ pub(super) fn serve(runtime: &Runtime, inside: Arc<Mutex<Inside>>, identity: &Pa
 }
 
 #[derive(Clone)]
-pub(super) struct Service(Arc<Mutex<Inside>>);
+pub(super) struct TestService(Arc<Mutex<TestNodeState>>);
 
-impl Service {
-    pub(super) fn inside(&self) -> MutexGuard<'_, Inside> {
+impl TestService {
+    pub(super) fn state(&self) -> MutexGuard<'_, TestNodeState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns the internal state for a read, applying any injected fault.
-    pub(super) async fn read(&self, linearizable: bool) -> Result<MutexGuard<'_, Inside>, Status> {
-        let fault = self.inside().fault;
+    pub(super) async fn read(
+        &self,
+        linearizable: bool,
+    ) -> Result<MutexGuard<'_, TestNodeState>, Status> {
+        let fault = self.state().fault;
         match fault {
             Fault::Hangs => std::future::pending().await,
             Fault::Unavailable => Err(Status::unavailable("no leader is known")),
             _ => {
-                let mut inside = self.inside();
-                inside.linearizable += u64::from(linearizable);
+                let mut inside = self.state();
+                inside.linearizable_reads += u64::from(linearizable);
                 inside.freshness.now_ms = inside.now().0;
                 Ok(inside)
             }
         }
     }
 
-    pub(super) async fn carry_out<T>(
+    pub(super) async fn execute<T>(
         &self,
         call: &Request<T>,
         request: Option<stored::Request>,
         reason: Option<String>,
         command: stored::any_command::Command,
     ) -> Result<Response<api::Answer>, Status> {
-        let fault = self.inside().fault;
+        let fault = self.state().fault;
         let answer = match fault {
             Fault::Hangs => std::future::pending().await,
             Fault::Unavailable => {
                 let message = "no leader is known".into();
                 api::answer::Answer::Unavailable(api::answer::Unavailable { message, leader: None })
             }
-            Fault::Unsure => {
+            Fault::UnknownOutcome => {
                 let message = "the leader was lost".into();
                 api::answer::Answer::Unknown(api::answer::Unknown { message })
             }
-            Fault::UnsureOfAll => {
+            Fault::AppliedButUnknown => {
                 // Apply the command without reporting its outcome.
                 let _ = self.apply(call, request, reason, command)?;
                 let message = "the leader was lost".into();
                 api::answer::Answer::Unknown(api::answer::Unknown { message })
             }
             Fault::None
-            | Fault::LosesFirstAnswers
-            | Fault::KnowsNoP256
+            | Fault::LosesFirstReplies
+            | Fault::NoP256
             | Fault::SignsOnly
-            | Fault::KnowsNoPreviews
-            | Fault::Overtakes => self.apply(call, request, reason, command)?,
+            | Fault::NoPreviews
+            | Fault::BumpsRevisions => self.apply(call, request, reason, command)?,
         };
         Ok(Response::new(api::Answer { answer: Some(answer) }))
     }
@@ -135,17 +142,17 @@ impl Service {
             reason: reason.clone(),
             ..Submission::new(principal, command.clone())
         };
-        let mut inside = self.inside();
+        let mut inside = self.state();
         let outcome = match inside.fault {
-            Fault::Overtakes => {
+            Fault::BumpsRevisions => {
                 let (id, expected, actual) = ("kyiv".into(), Revision(1), Revision(2));
                 Err(Rejection::StaleRevision { id, expected, actual })
             }
             _ => inside.apply(submission),
         };
         inside.commands.push((command, reason));
-        if inside.fault == Fault::LosesFirstAnswers && !inside.lost.contains(&request) {
-            inside.lost.push(request);
+        if inside.fault == Fault::LosesFirstReplies && !inside.lost_replies.contains(&request) {
+            inside.lost_replies.push(request);
             return Err(Status::unavailable("the connection broke"));
         }
         let index = inside.index;

@@ -5,7 +5,7 @@ use acd::channel::Channel;
 use acd::command::{ClusterCommand, Command, ConfigCommand, ContactCommand, Enqueue, Submission};
 use acd::config::{Priority, Requirements};
 use acd::ids::{ContactId, PrincipalId, QueueId, SiteId};
-use acd::record::TurnedAway;
+use acd::record::RejectReason;
 use acd::reply::Reply;
 use acd::roles::{Role, Roles};
 use acd::text::{Attributes, Label};
@@ -41,13 +41,13 @@ calendar = "office"
 "#;
 
 /// A centre and its last log index.
-struct Scene {
+struct Fixture {
     centre: Centre,
     index: u64,
 }
 
-impl Scene {
-    fn must(&mut self, now: LogTime, who: &str, command: Command) -> Reply {
+impl Fixture {
+    fn must_apply(&mut self, now: LogTime, who: &str, command: Command) -> Reply {
         self.index += 1;
         let submission = Submission::new(PrincipalId::new(who).unwrap(), command);
         let reply = self.centre.apply(self.index, now, submission, &mut Vec::new());
@@ -65,23 +65,23 @@ impl Scene {
             replay: false,
             rules: Some(acd::limits::CLUSTER_VERSION_MAX),
         };
-        scene.must(now, "olena", init.into());
+        scene.must_apply(now, "olena", init.into());
         let ingress = ConfigCommand::PutPrincipal {
             principal: PrincipalId::new("edge").unwrap(),
             roles: Roles::of(&[Role::Ingress]),
             site: Some(SiteId::new("kyiv").unwrap()),
             expected: None,
         };
-        scene.must(now, "olena", ingress.into());
+        scene.must_apply(now, "olena", ingress.into());
         let file = CentreFile::parse(CENTRE).unwrap();
         for command in file.to_commands(now).unwrap() {
-            scene.must(now, "olena", command);
+            scene.must_apply(now, "olena", command);
         }
         scene
     }
 
     /// Returns whether the queue accepts a call at the given time.
-    fn lets_in(&mut self, text: &str) -> bool {
+    fn accepts_call_at(&mut self, text: &str) -> bool {
         let call = Enqueue {
             contact: ContactId::new(text).unwrap(),
             queue: QueueId::new("billing").unwrap(),
@@ -95,8 +95,8 @@ impl Scene {
             attributes: Attributes::default(),
             asked_for: None,
         };
-        match self.must(at(text), "edge", ContactCommand::Enqueue(call).into()) {
-            Reply::TurnedAway { why: TurnedAway::Closed } => false,
+        match self.must_apply(at(text), "edge", ContactCommand::Enqueue(call).into()) {
+            Reply::TurnedAway { why: RejectReason::Closed } => false,
             Reply::TurnedAway { why } => panic!("{text}: {why:?}"),
             _ => true,
         }
@@ -111,7 +111,7 @@ fn at(text: &str) -> LogTime {
 #[test]
 fn queue_is_closed_outside_local_hours() {
     // A Thursday.
-    let mut scene = Scene::open(at("2026-10-22T08:00:00+03:00"));
+    let mut scene = Fixture::open(at("2026-10-22T08:00:00+03:00"));
     let calls = [
         // Before opening, open, lunch break, after closing.
         ("2026-10-22T08:59:59.999+03:00", false),
@@ -143,20 +143,20 @@ fn queue_is_closed_outside_local_hours() {
         ("2027-11-26T00:00:00+02:00", true),
     ];
     for (when, open) in calls {
-        assert_eq!(scene.lets_in(when), open, "{when}");
+        assert_eq!(scene.accepts_call_at(when), open, "{when}");
     }
 }
 
 #[test]
 fn reapplying_file_does_not_affect_callers() {
-    let mut scene = Scene::open(at("2026-10-23T21:00:00+03:00"));
-    assert!(scene.lets_in("2026-10-23T23:58:00+03:00"));
+    let mut scene = Fixture::open(at("2026-10-23T21:00:00+03:00"));
+    assert!(scene.accepts_call_at("2026-10-23T23:58:00+03:00"));
     // The operator's clock is a few minutes fast, and already past midnight.
     let file = CentreFile::parse(CENTRE).unwrap();
     for command in file.to_commands(at("2026-10-24T00:03:00+03:00")).unwrap() {
-        scene.must(at("2026-10-23T23:58:30+03:00"), "olena", command);
+        scene.must_apply(at("2026-10-23T23:58:30+03:00"), "olena", command);
     }
-    assert!(scene.lets_in("2026-10-23T23:59:00+03:00"));
-    assert!(scene.lets_in("2026-10-24T01:59:00+03:00"));
-    assert!(!scene.lets_in("2026-10-24T02:00:00+03:00"));
+    assert!(scene.accepts_call_at("2026-10-23T23:59:00+03:00"));
+    assert!(scene.accepts_call_at("2026-10-24T01:59:00+03:00"));
+    assert!(!scene.accepts_call_at("2026-10-24T02:00:00+03:00"));
 }

@@ -27,7 +27,7 @@ const HANDLING_S: f64 = 180.0;
 const LOAD: f64 = 10.0;
 /// Target answer time, in seconds.
 const TARGET_S: f64 = 20.0;
-const CITIES: usize = 3;
+const SITES: usize = 3;
 const CALLS: usize = 30_000;
 /// Warm-up calls before the queue reaches steady state.
 const WARM_UP: usize = 2_000;
@@ -44,9 +44,9 @@ fn erlang_c(agents: u32, load: f64) -> (f64, f64) {
 }
 
 /// A deterministic random number generator.
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn exponential_ms(&mut self, mean_s: f64) -> u64 {
         self.0 =
             self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -60,7 +60,7 @@ struct Simulation {
     index: u64,
     now: u64,
     events: Vec<Event>,
-    dice: Dice,
+    rng: Rng,
     /// Scheduled conversation ends.
     ends: BinaryHeap<Reverse<(u64, ContactId, OfferToken)>>,
     /// Each call's wait in seconds, in answer order.
@@ -79,7 +79,7 @@ impl Simulation {
             index: 0,
             now: 0,
             events: Vec::new(),
-            dice: Dice(3),
+            rng: Rng(3),
             ends: BinaryHeap::new(),
             waits: Vec::new(),
         };
@@ -87,7 +87,7 @@ impl Simulation {
         let label = |text: &str| Label::new(text).expect("a label");
         let root = slug(PrincipalId::new, "root");
         let cluster = label("pooling");
-        s.must(
+        s.must_apply(
             "root",
             ClusterCommand::Init {
                 cluster,
@@ -100,7 +100,10 @@ impl Simulation {
         let roles = Roles::of(&[Role::Gateway, Role::Ingress]);
         let principal = slug(PrincipalId::new, "edge");
         let at = Some(site.clone());
-        s.must("root", ConfigCommand::PutPrincipal { principal, roles, site: at, expected: None });
+        s.must_apply(
+            "root",
+            ConfigCommand::PutPrincipal { principal, roles, site: at, expected: None },
+        );
         for queue in 0..queues {
             let id = slug(QueueId::new, &format!("q{queue}"));
             let config = QueueConfig {
@@ -108,7 +111,7 @@ impl Simulation {
                 wrap_up: Millis::ZERO,
                 ..QueueConfig::new(id.clone(), label("queue"))
             };
-            s.must("root", ConfigCommand::PutQueue { config, expected: None });
+            s.must_apply("root", ConfigCommand::PutQueue { config, expected: None });
             for number in 0..agents {
                 let agent = slug(AgentId::new, &format!("a{queue}-{number}"));
                 let grade = Grade::new(1).expect("a grade");
@@ -120,16 +123,18 @@ impl Simulation {
                     queues: vec![Assignment { queue: id.clone(), grade }],
                     capacity: Capacity { max: [0, 0, 0, 1], ..Capacity::default() },
                 };
-                s.must("root", ConfigCommand::PutAgent { config, expected: None });
+                s.must_apply("root", ConfigCommand::PutAgent { config, expected: None });
                 let log_in = AgentCommand::LogIn { agent: agent.clone(), node: NodeId(1) };
-                let Reply::LoggedIn { epoch, .. } = s.must("edge", log_in) else { unreachable!() };
-                s.must("edge", AgentCommand::Ready { agent, epoch });
+                let Reply::LoggedIn { epoch, .. } = s.must_apply("edge", log_in) else {
+                    unreachable!()
+                };
+                s.must_apply("edge", AgentCommand::Ready { agent, epoch });
             }
         }
         s
     }
 
-    fn must(&mut self, who: &str, command: impl Into<Command>) -> Reply {
+    fn must_apply(&mut self, who: &str, command: impl Into<Command>) -> Reply {
         self.index += 1;
         let submission = Submission::new(slug(PrincipalId::new, who), command.into());
         let stamp = LogTime(self.now);
@@ -138,11 +143,11 @@ impl Simulation {
             let Event::Contact { contact, what } = event else { continue };
             match what {
                 ContactEvent::Offered { token, .. } => {
-                    self.must("edge", WorkCommand::Accept { contact, token });
+                    self.must_apply("edge", WorkCommand::Accept { contact, token });
                 }
                 ContactEvent::Connected { token, waited, .. } => {
                     self.waits.push(waited.0 as f64 / 1_000.0);
-                    let end = self.now + self.dice.exponential_ms(HANDLING_S);
+                    let end = self.now + self.rng.exponential_ms(HANDLING_S);
                     self.ends.push(Reverse((end, contact, token)));
                 }
                 _ => {}
@@ -151,23 +156,26 @@ impl Simulation {
         reply.expect("the command is applied")
     }
 
-    fn end_until(&mut self, time: u64) {
+    fn complete_until(&mut self, time: u64) {
         while self.ends.peek().is_some_and(|Reverse((end, ..))| *end <= time) {
             let Some(Reverse((end, contact, token))) = self.ends.pop() else { break };
             self.now = end;
             let (disposition, resolved) = (None, None);
-            self.must("edge", WorkCommand::Complete { contact, token, disposition, resolved });
+            self.must_apply(
+                "edge",
+                WorkCommand::Complete { contact, token, disposition, resolved },
+            );
         }
         self.now = time;
     }
 
     /// Sends calls to random queues. Returns the service level and the mean wait.
     fn run(mut self, queues: usize) -> (f64, f64) {
-        let between_s = HANDLING_S / (LOAD * CITIES as f64);
+        let between_s = HANDLING_S / (LOAD * SITES as f64);
         for number in 0..CALLS {
-            let next = self.now + self.dice.exponential_ms(between_s);
-            self.end_until(next);
-            let queue = (self.dice.exponential_ms(1e6) as usize) % queues;
+            let next = self.now + self.rng.exponential_ms(between_s);
+            self.complete_until(next);
+            let queue = (self.rng.exponential_ms(1e6) as usize) % queues;
             let enqueue = Enqueue {
                 contact: ContactId::new(&format!("c{number}")).expect("a valid ID"),
                 queue: slug(QueueId::new, &format!("q{queue}")),
@@ -181,7 +189,7 @@ impl Simulation {
                 attributes: Attributes::default(),
                 asked_for: None,
             };
-            self.must("edge", ContactCommand::Enqueue(enqueue));
+            self.must_apply("edge", ContactCommand::Enqueue(enqueue));
         }
         let waits = &self.waits[WARM_UP..];
         let in_time = waits.iter().filter(|wait| **wait <= TARGET_S).count();
@@ -202,8 +210,7 @@ fn erlang_c_matches_published_values() {
 fn pooled_and_separate_queues_match_erlang_c() {
     for (queues, agents) in [(3, 12), (1, 36)] {
         let (level, asa) = Simulation::new(queues, agents).run(queues);
-        let (expected, expected_asa) =
-            erlang_c(agents as u32, LOAD * CITIES as f64 / queues as f64);
+        let (expected, expected_asa) = erlang_c(agents as u32, LOAD * SITES as f64 / queues as f64);
         println!(
             "{queues} queues: {level:.4} (theory {expected:.4}), {asa:.1} s ({expected_asa:.1} s)"
         );

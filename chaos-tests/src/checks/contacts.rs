@@ -12,37 +12,38 @@ use acd::reply::Reply;
 
 use super::ledger::{self, Ledger};
 use super::{Findings, Verdict, records};
-use crate::history::{AppliedEntry, ContactPlace, Contacts, History, Log, Outcome};
+use crate::history::{AgreedLog, AppliedEntry, ContactPlace, Contacts, History, Outcome};
 
 /// Checks I1.
-pub(super) fn each_in_one_place(history: &History, log: &Log) -> Verdict {
+pub(super) fn check_one_place(history: &History, log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
-    let ledger = ledger::walk(log, |ledger, entry, event| {
+    let ledger = ledger::replay(log, |ledger, entry, event| {
         if let Some(Event::Contact { contact, what }) = event {
-            life(&mut findings, ledger, entry, contact, what);
+            check_lifecycle(&mut findings, ledger, entry, contact, what);
         }
     });
     for operation in &history.operations {
         let Outcome::Committed { index, reply } = &operation.outcome else { continue };
-        let Some(contact) = put_in(&operation.submission, reply) else { continue };
+        let Some(contact) = enqueued_contact(&operation.submission, reply) else { continue };
         if !ledger.contacts.contains_key(contact) && !ledger.closed.contains_key(contact) {
-            findings.at_index(*index, || format!("{contact} was acknowledged and is nowhere"));
+            findings
+                .report_at_index(*index, || format!("{contact} was acknowledged and is nowhere"));
         }
     }
-    for node in history.ending.iter().flat_map(|ending| &ending.nodes) {
-        if node.applied >= log.last()
-            && let Err(why) = same_contacts(&ledger, &node.contacts)
+    for node in history.final_state.iter().flat_map(|ending| &ending.nodes) {
+        if node.applied >= log.last_index()
+            && let Err(why) = check_same_contacts(&ledger, &node.contacts)
         {
             findings.at(|| why, || format!("node {} in the end", node.node));
         }
     }
-    not_put_in(history, log, &mut findings);
-    records::each_once(history, log, &mut findings);
+    check_unavailable_not_logged(history, log, &mut findings);
+    records::check_recorded_once(history, log, &mut findings);
     findings.verdict()
 }
 
 /// Checks that events refer only to contacts that exist.
-fn life(
+fn check_lifecycle(
     findings: &mut Findings,
     ledger: &Ledger,
     entry: &AppliedEntry,
@@ -62,34 +63,41 @@ fn life(
         | ContactEvent::ResolvedSet { .. } => {}
         ContactEvent::Enqueued { .. } => {
             if live {
-                findings.at_index(index, || format!("{id} came in twice"));
+                findings.report_at_index(index, || format!("{id} came in twice"));
             }
             let now = ledger.clocks.now;
             let closed = ledger.closed.get(id).map(|record| now.since(record.closed));
             if closed.is_some_and(|ago| ago <= limits::REMEMBERED_FOR) {
-                findings.at_index(index, || format!("{id} came in again after it was closed"));
+                findings
+                    .report_at_index(index, || format!("{id} came in again after it was closed"));
             }
             let mut answers = entry.submissions.iter().zip(&entry.answers);
-            let asked = answers.any(|(submission, answer)| {
-                answer.as_ref().is_ok_and(|reply| put_in(submission, reply) == Some(id))
+            let requested = answers.any(|(submission, answer)| {
+                answer.as_ref().is_ok_and(|reply| enqueued_contact(submission, reply) == Some(id))
             });
-            if !asked {
-                findings.at_index(index, || format!("nobody put {id} in"));
+            if !requested {
+                findings.report_at_index(index, || format!("nobody put {id} in"));
             }
         }
         _ if !live => {
-            findings.at_index(index, || format!("{what:?} happened to {id}, which is not there"));
+            findings.report_at_index(index, || {
+                format!("{what:?} happened to {id}, which is not there")
+            });
         }
         ContactEvent::Closed(record) if record.contact != *id => {
             let other = &record.contact;
-            findings.at_index(index, || format!("{id} was closed with the record of {other}"));
+            findings
+                .report_at_index(index, || format!("{id} was closed with the record of {other}"));
         }
         _ => {}
     }
 }
 
 /// Returns the contact that `submission` enqueued, according to its reply.
-pub(super) fn put_in<'a>(submission: &'a Submission, reply: &Reply) -> Option<&'a ContactId> {
+pub(super) fn enqueued_contact<'a>(
+    submission: &'a Submission,
+    reply: &Reply,
+) -> Option<&'a ContactId> {
     if !matches!(reply, Reply::Enqueued { .. } | Reply::TurnedAway { .. }) {
         return None;
     }
@@ -103,7 +111,7 @@ pub(super) fn put_in<'a>(submission: &'a Submission, reply: &Reply) -> Option<&'
 }
 
 /// Checks that the log contains no submission that was reported to its client only as unavailable.
-fn not_put_in(history: &History, log: &Log, findings: &mut Findings) {
+fn check_unavailable_not_logged(history: &History, log: &AgreedLog, findings: &mut Findings) {
     let mut possible: BTreeMap<Vec<u8>, bool> = BTreeMap::new();
     for operation in &history.operations {
         let bytes = codec::encode_submission(&operation.submission);
@@ -113,7 +121,7 @@ fn not_put_in(history: &History, log: &Log, findings: &mut Findings) {
         for submission in &entry.submissions {
             if possible.get(&codec::encode_submission(submission)) == Some(&false) {
                 let command = &submission.command;
-                findings.at_index(entry.index, || {
+                findings.report_at_index(entry.index, || {
                     format!("{command:?} is in the log although its client was told otherwise")
                 });
             }
@@ -122,15 +130,15 @@ fn not_put_in(history: &History, log: &Log, findings: &mut Findings) {
 }
 
 /// Checks that a replica has exactly the contacts of the ledger, in the same places.
-pub(super) fn same_contacts(ledger: &Ledger, contacts: &Contacts) -> Result<(), String> {
+pub(super) fn check_same_contacts(ledger: &Ledger, contacts: &Contacts) -> Result<(), String> {
     for (id, contact) in &ledger.contacts {
-        let is = match contact.stage.with() {
+        let is = match contact.stage.offer() {
             Some(with) => ContactPlace::WithAgent {
                 agent: with.agent.clone(),
                 token: with.token,
-                stage: contact.stage.word(),
+                stage: contact.stage.name(),
             },
-            None => match contact.stage.word() {
+            None => match contact.stage.name() {
                 "scheduled" => ContactPlace::Scheduled,
                 "stranded" => ContactPlace::Stranded,
                 _ => ContactPlace::Queued,
@@ -151,23 +159,24 @@ pub(super) fn same_contacts(ledger: &Ledger, contacts: &Contacts) -> Result<(), 
 }
 
 /// Checks I2.
-pub(super) fn one_engagement(log: &Log) -> Verdict {
+pub(super) fn check_one_engagement(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     let mut last_token = 0;
-    ledger::walk(log, |ledger, entry, event| {
+    ledger::replay(log, |ledger, entry, event| {
         let Some(Event::Contact { contact: id, what }) = event else { return };
         let stage = ledger.contacts.get(id).map(|contact| &contact.stage);
-        let with = stage.and_then(|stage| stage.with());
+        let with = stage.and_then(|stage| stage.offer());
         match what {
             ContactEvent::Offered { token, agent, .. } => {
                 if let Some(with) = with {
                     let other = &with.agent;
-                    findings.at_index(entry.index, || {
+                    findings.report_at_index(entry.index, || {
                         format!("{id} was offered to {agent} while with {other}")
                     });
                 }
                 if token.0 <= last_token {
-                    findings.at_index(entry.index, || format!("{token:?} was given out before"));
+                    findings
+                        .report_at_index(entry.index, || format!("{token:?} was given out before"));
                 }
                 last_token = last_token.max(token.0);
             }
@@ -176,7 +185,7 @@ pub(super) fn one_engagement(log: &Log) -> Verdict {
             | ContactEvent::Connected { token, agent, .. }
                 if with.is_none_or(|with| with.token != *token || with.agent != *agent) =>
             {
-                findings.at_index(entry.index, || {
+                findings.report_at_index(entry.index, || {
                     format!("{what:?} happened to {id}, which was with {with:?}")
                 });
             }

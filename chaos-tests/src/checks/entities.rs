@@ -8,7 +8,7 @@ use acd::time::LogTime;
 
 /// The offer that assigns a contact to an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct With {
+pub(crate) struct AgentOffer {
     pub(crate) token: OfferToken,
     pub(crate) agent: AgentId,
 }
@@ -19,15 +19,15 @@ pub(crate) enum Stage {
     Scheduled { until: LogTime },
     Queued,
     Stranded,
-    Offered(With),
-    Accepted(With),
-    Connected(With),
-    Held(With),
-    WrapUp(With),
+    Offered(AgentOffer),
+    Accepted(AgentOffer),
+    Connected(AgentOffer),
+    Held(AgentOffer),
+    WrapUp(AgentOffer),
 }
 
 impl Stage {
-    pub(crate) fn with(&self) -> Option<&With> {
+    pub(crate) fn offer(&self) -> Option<&AgentOffer> {
         match self {
             Self::Scheduled { .. } | Self::Queued | Self::Stranded => None,
             Self::Offered(with)
@@ -38,7 +38,7 @@ impl Stage {
         }
     }
 
-    pub(crate) fn word(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Scheduled { .. } => "scheduled",
             Self::Queued => "queued",
@@ -54,22 +54,22 @@ impl Stage {
 
 /// An ended offer of a live contact.
 #[derive(Clone, Debug)]
-pub(crate) struct Past {
-    pub(crate) with: With,
+pub(crate) struct PastOffer {
+    pub(crate) offer: AgentOffer,
     pub(crate) end: OfferEnd,
     pub(crate) excluded_until: LogTime,
 }
 
 /// Wrap-up of a contact that its agent has transferred.
 #[derive(Clone, Debug)]
-pub(crate) struct PassedOn {
+pub(crate) struct TransferWrapUp {
     pub(crate) contact: ContactId,
     pub(crate) agent: AgentId,
     pub(crate) medium: Medium,
     /// Deadline, in attended time.
     pub(crate) due: u64,
     /// Index of the entry that ended the wrap-up.
-    pub(crate) over: Option<u64>,
+    pub(crate) ended_index: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
@@ -78,7 +78,7 @@ pub(crate) struct Contact {
     pub(crate) seq: u64,
     pub(crate) queue: QueueId,
     /// The queue from which the contact was last transferred.
-    pub(crate) left: Option<QueueId>,
+    pub(crate) previous_queue: Option<QueueId>,
     pub(crate) channel: Channel,
     pub(crate) effective: i64,
     pub(crate) site: SiteId,
@@ -91,17 +91,17 @@ pub(crate) struct Contact {
     pub(crate) due: u64,
     /// Earliest time at which the wait in the current queue may time out.
     pub(crate) wait_due: u64,
-    pub(crate) past: Vec<Past>,
+    pub(crate) past_offers: Vec<PastOffer>,
 }
 
 impl Contact {
     /// Returns the sort key among contacts with the same demand.
-    pub(crate) fn place(&self) -> (i64, u64) {
+    pub(crate) fn sort_key(&self) -> (i64, u64) {
         (self.effective, self.seq)
     }
 
     pub(crate) fn excludes(&self, agent: &AgentId, now: LogTime) -> bool {
-        self.past.iter().any(|past| now < past.excluded_until && past.with.agent == *agent)
+        self.past_offers.iter().any(|past| now < past.excluded_until && past.offer.agent == *agent)
     }
 }
 
@@ -122,11 +122,11 @@ pub(crate) struct Session {
 #[derive(Clone, Debug)]
 pub(crate) struct Agent {
     pub(crate) config: AgentConfig,
-    pub(crate) moved: Option<Vec<Assignment>>,
+    pub(crate) queue_override: Option<Vec<Assignment>>,
     pub(crate) session: Option<Session>,
     pub(crate) presence: Presence,
     /// Whether the agent becomes not ready when the current work ends.
-    pub(crate) pending: bool,
+    pub(crate) break_pending: bool,
     pub(crate) closed_media: Media,
     pub(crate) load: [u8; Medium::COUNT],
     /// Earliest time at which an unreachable agent may go offline.
@@ -135,16 +135,16 @@ pub(crate) struct Agent {
 
 impl Agent {
     pub(crate) fn queues(&self) -> &[Assignment] {
-        self.moved.as_deref().unwrap_or(&self.config.queues)
+        self.queue_override.as_deref().unwrap_or(&self.config.queues)
     }
 
     pub(super) fn new(config: AgentConfig) -> Self {
         Self {
             config,
-            moved: None,
+            queue_override: None,
             session: None,
             presence: Presence::Offline,
-            pending: false,
+            break_pending: false,
             closed_media: Media::NONE,
             load: [0; Medium::COUNT],
             due: 0,

@@ -1,5 +1,5 @@
 //! J2 to J4 and J6: a partitioned site serves its own callers and later merges everything back
-//! ([`acd::island`]).
+//! ([`acd::record_island_entry`]).
 //!
 //! The entries of the cluster and of every island are checked together.
 
@@ -16,128 +16,139 @@ use acd::ids::{AgentId, ContactId, OfferToken, SiteId};
 use acd::island::Island;
 use acd::limits::INTERVAL;
 use acd::record::{self, ContactRecord, Record};
-use acd::report::{Report, Scale, Subject};
+use acd::report::{Report, ReportSpec, Subject};
 use acd::time::LogTime;
 use bytes::Bytes;
 use prost::Message;
 use proto::stored::v1;
 use v1::snapshot_item::Item;
 
-use super::{Bounds, Findings, Invariant, Verdict, answers, contacts, fences, offers};
-use crate::history::{AppliedEntry, Before, History, Log};
+use super::{Bounds, Findings, Invariant, Verdict, contacts, fencing, idempotency, offers};
+use crate::history::{AgreedLog, AppliedEntry, History, InitialState};
 
 /// Agent time, in milliseconds, that both sides may count: a site loss is not recorded immediately
 /// while there is no leader.
-const COUNTED_TWICE_MAX: u64 = 5_000;
+const DOUBLE_COUNT_MS_MAX: u64 = 5_000;
 
 /// Observations of all sides of a partitioned cluster.
 #[derive(Default)]
-pub struct Sides {
+pub struct PartitionSides {
     /// The cluster's log entries.
     cluster: Vec<Arc<AppliedEntry>>,
     /// The cluster's records.
     records: Vec<Record>,
     /// Islands, by epoch.
-    islands: BTreeMap<u64, Seen>,
+    islands: BTreeMap<u64, ObservedIsland>,
     /// Violations in calls that moved between the cluster and an island.
-    calls: Findings,
+    call_findings: Findings,
     /// Changes that a merge made to state outside its island.
-    others: Findings,
+    isolation_findings: Findings,
     /// Entries that were applied differently after a restart.
-    restarts: Findings,
+    restart_findings: Findings,
 }
 
 /// Observations of one island.
-struct Seen {
+struct ObservedIsland {
     site: SiteId,
     /// Index of the island's first entry.
-    first: u64,
+    first_index: u64,
     /// State after the first entry.
-    before: Before,
+    initial: InitialState,
     entries: BTreeMap<u64, Arc<AppliedEntry>>,
     /// The island's calls when it ended, or `None` while it is serving.
-    ended: Option<BTreeMap<ContactId, Place>>,
+    final_calls: Option<BTreeMap<ContactId, CallPosition>>,
 }
 
 /// The properties of a call that must be preserved when it changes sides.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Place {
+struct CallPosition {
     arrived: LogTime,
     entered: LogTime,
     effective: i64,
     /// The assigned agent and offer token.
-    with: Option<(AgentId, OfferToken)>,
+    offer: Option<(AgentId, OfferToken)>,
 }
 
-impl Place {
+impl CallPosition {
     fn of(centre: &Centre, contact: &Contact) -> Self {
         let name = |agent| centre.tables().agent(agent).id().clone();
-        let with = contact.stage.engagement().map(|with| (name(with.agent), with.token));
+        let offer = contact.stage.engagement().map(|offer| (name(offer.agent), offer.token));
         let Contact { arrived, entered_queue: entered, effective, .. } = *contact;
-        Self { arrived, entered, effective, with }
+        Self { arrived, entered, effective, offer }
     }
 
     /// Returns whether `later` is a valid successor of `self`. A waiting call may have been offered
     /// in between.
     fn may_become(&self, later: &Self) -> bool {
-        let with = self.with.is_none() || self.with == later.with;
-        with && Self { with: None, ..self.clone() } == Self { with: None, ..later.clone() }
+        let with = self.offer.is_none() || self.offer == later.offer;
+        with && Self { offer: None, ..self.clone() } == Self { offer: None, ..later.clone() }
     }
 }
 
-impl Sides {
+impl PartitionSides {
     /// Records an entry applied by the cluster, with the states `before` and `after` it. Merges are
     /// checked only if `before` is given.
-    pub fn cluster(&mut self, before: Option<&Centre>, entry: Arc<AppliedEntry>, after: &Centre) {
+    pub fn record_cluster_entry(
+        &mut self,
+        before: Option<&Centre>,
+        entry: Arc<AppliedEntry>,
+        after: &Centre,
+    ) {
         self.records.extend(record::of_entry(after, &entry.events));
         if let Some(before) = before
-            && entry.submissions.iter().any(|submission| returned(submission).is_some())
+            && entry.submissions.iter().any(|submission| merge_part(submission).is_some())
         {
-            self.compare_calls(before, &entry, after);
-            self.compare_others(before, &entry, after);
+            self.check_merged_calls(before, &entry, after);
+            self.check_merge_isolation(before, &entry, after);
         }
         self.cluster.push(entry);
     }
 
     /// Records an entry applied by an island, with the state `after` it. Entries are repeated after
     /// a restart. For the first entry, `before` is the state from which the island started.
-    pub fn island(&mut self, before: Option<&Centre>, entry: &Arc<AppliedEntry>, after: &Centre) {
+    pub fn record_island_entry(
+        &mut self,
+        initial: Option<&Centre>,
+        entry: &Arc<AppliedEntry>,
+        after: &Centre,
+    ) {
         let Some(own) = after.island() else { return };
         let (epoch, index) = (own.island.epoch, entry.index);
         let Some(seen) = self.islands.get_mut(&epoch) else {
             let site = own.island.site.clone();
-            if let Some(before) = before {
-                compare_beginning(&mut self.calls, &site, (before, after), entry);
+            if let Some(initial) = initial {
+                check_island_start(&mut self.call_findings, &site, (initial, after), entry);
             }
-            let before = Before { centre: after.clone(), closed: self.closed() };
+            let initial = InitialState { centre: after.clone(), closed: self.closed() };
             let entries = BTreeMap::new();
-            let seen = Seen { site, first: index, before, entries, ended: None };
+            let seen =
+                ObservedIsland { site, first_index: index, initial, entries, final_calls: None };
             self.islands.insert(epoch, seen);
             return;
         };
         match seen.entries.get(&index) {
-            Some(known) if known != entry => {
+            Some(existing) if existing != entry => {
                 let why = || "an island that was started again has done something else".to_owned();
-                self.restarts.at_index(index, why);
+                self.restart_findings.report_at_index(index, why);
             }
-            None if index > seen.first => {
+            None if index > seen.first_index => {
                 seen.entries.insert(index, entry.clone());
             }
             _ => {}
         }
-        if own.over.is_some() && seen.ended.is_none() {
+        if own.over.is_some() && seen.final_calls.is_none() {
             let calls = after.tables().contacts();
-            let places = calls.map(|call| (call.id.clone(), Place::of(after, call)));
-            seen.ended = Some(places.collect());
+            let places = calls.map(|call| (call.id.clone(), CallPosition::of(after, call)));
+            seen.final_calls = Some(places.collect());
         }
     }
 
     /// Records that a connector disconnected a customer from an agent on the verdict of its side.
     /// This is a violation unless the agent has transferred the contact.
-    pub fn parted(&mut self, held: &HeldContact, why: impl Debug, at: LogTime) {
-        if !self.entries().any(|entry| passes_on(entry, held)) {
+    pub fn record_disconnect(&mut self, held: &HeldContact, why: impl Debug, at: LogTime) {
+        if !self.entries().any(|entry| has_transfer(entry, held)) {
             let why = || format!("{} talked with an agent; its side says {why:?}", held.contact);
-            self.calls.at(why, || format!("log time {at}"));
+            self.call_findings.at(why, || format!("log time {at}"));
         }
     }
 
@@ -160,22 +171,23 @@ impl Sides {
     }
 
     /// J3: checks that live calls are merged into the cluster as they were when the island ended.
-    fn compare_calls(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
+    fn check_merged_calls(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
         for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
-            let Some((island, part, items)) = returned(submission) else { continue };
-            let next = before.given_back_by(island.epoch).map_or(0, |known| known.next);
-            let ended = self.islands.get(&island.epoch).and_then(|seen| seen.ended.as_ref());
+            let Some((island, part, items)) = merge_part(submission) else { continue };
+            let next = before.merge_of(island.epoch).map_or(0, |existing| existing.next);
+            let ended = self.islands.get(&island.epoch).and_then(|seen| seen.final_calls.as_ref());
             let Some(ended) = ended.filter(|_| answer.is_ok() && part == next) else { continue };
-            for id in live_in(items) {
-                let (was, there) = (before.contact(&id), ended.get(&id));
-                let here = after.contact(&id).map(|call| Place::of(after, call));
-                let goes_on =
-                    there.zip(here.as_ref()).is_some_and(|(there, here)| there.may_become(here));
+            for id in live_contacts(items) {
+                let (was, original) = (before.contact(&id), ended.get(&id));
+                let merged = after.contact(&id).map(|call| CallPosition::of(after, call));
+                let is_preserved = original
+                    .zip(merged.as_ref())
+                    .is_some_and(|(original, merged)| original.may_become(merged));
                 // Alternatively, the cluster has already closed the contact.
                 let is_over = was.is_none() && before.closed_contact(&id).is_some();
-                if !is_over && !goes_on {
-                    let why = || format!("{id} was {there:?} on its island, and is {here:?}");
-                    self.calls.at_index(entry.index, why);
+                if !is_over && !is_preserved {
+                    let why = || format!("{id} was {original:?} on its island, and is {merged:?}");
+                    self.call_findings.report_at_index(entry.index, why);
                 }
             }
         }
@@ -183,13 +195,13 @@ impl Sides {
 
     /// J4: checks that applying the entry without its merge commands gives the same state outside
     /// the island.
-    fn compare_others(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
-        let islands = entry.submissions.iter().filter_map(returned);
-        let cities: BTreeSet<&SiteId> = islands.map(|(island, ..)| &island.site).collect();
+    fn check_merge_isolation(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
+        let islands = entry.submissions.iter().filter_map(merge_part);
+        let sites: BTreeSet<&SiteId> = islands.map(|(island, ..)| &island.site).collect();
         let (mut without, mut events) = (before.clone(), Vec::new());
         without.begin(entry.index, entry.stamp);
         for submission in &entry.submissions {
-            let instead = match returned(submission) {
+            let instead = match merge_part(submission) {
                 Some(_) => {
                     Submission::new(submission.principal.clone(), ClusterCommand::Tick.into())
                 }
@@ -199,47 +211,61 @@ impl Sides {
             let _ = without.execute(instead, &mut events);
         }
         without.end(&mut events);
-        let (items, calls) = others(&without, &cities);
-        let (items_now, calls_now) = others(after, &cities);
+        let (items, calls) = state_outside_islands(&without, &sites);
+        let (items_now, calls_now) = state_outside_islands(after, &sites);
         if let Some((was, is)) = items.iter().zip(&items_now).find(|(was, is)| was != is) {
             let why = || format!("an island that came back changed {was:?} to {is:?}");
-            self.others.at_index(entry.index, why);
+            self.isolation_findings.report_at_index(entry.index, why);
         }
         let changed = calls.iter().find(|(id, place)| calls_now.get(*id) != Some(*place));
         if let Some((id, was)) = changed {
             let is = calls_now.get(id);
             let why = || format!("{id} is none of its calls, and was {was:?}, not {is:?}");
-            self.others.at_index(entry.index, why);
+            self.isolation_findings.report_at_index(entry.index, why);
         }
         if items.len() != items_now.len() || calls.len() != calls_now.len() {
             let why =
                 || "an island that came back added to what others have, or took it".to_owned();
-            self.others.at_index(entry.index, why);
+            self.isolation_findings.report_at_index(entry.index, why);
         }
     }
 
     /// Returns the verdicts. `end` is the cluster's state after its last entry.
-    pub fn judge(self, end: &Centre) -> BTreeMap<Invariant, Verdict> {
-        let Self { cluster, records, islands, mut calls, others, restarts } = self;
+    pub fn verdicts(self, end: &Centre) -> BTreeMap<Invariant, Verdict> {
+        let Self {
+            cluster,
+            records,
+            islands,
+            mut call_findings,
+            isolation_findings,
+            restart_findings,
+        } = self;
         let mut once = Findings::default();
-        all_came_back(&mut once, &islands, end);
-        each_once(&mut once, &cluster, &islands, end);
-        counted_once(&mut once, &cluster, records, end);
-        no_number_twice(&mut calls, &cluster, &islands);
+        check_all_merged(&mut once, &islands, end);
+        check_closed_once(&mut once, &cluster, &islands, end);
+        check_counted_once(&mut once, &cluster, records, end);
+        check_unique_tokens(&mut call_findings, &cluster, &islands);
         BTreeMap::from([
             (Invariant::J2, once.verdict()),
-            (Invariant::J3, calls.verdict()),
-            (Invariant::J4, others.verdict()),
-            (Invariant::J6, as_in_a_cluster(islands).unwrap_or_else(|| restarts.verdict())),
+            (Invariant::J3, call_findings.verdict()),
+            (Invariant::J4, isolation_findings.verdict()),
+            (
+                Invariant::J6,
+                check_island_logs(islands).unwrap_or_else(|| restart_findings.verdict()),
+            ),
         ])
     }
 }
 
 // -- J2 -----------------------------------------------------------------------------------------------
 
-fn all_came_back(findings: &mut Findings, islands: &BTreeMap<u64, Seen>, end: &Centre) {
+fn check_all_merged(
+    findings: &mut Findings,
+    islands: &BTreeMap<u64, ObservedIsland>,
+    end: &Centre,
+) {
     for (epoch, seen) in islands {
-        if !end.given_back_by(*epoch).is_some_and(|known| known.whole) {
+        if !end.merge_of(*epoch).is_some_and(|existing| existing.whole) {
             let why = || format!("the cluster never got all that {} did alone", seen.site);
             findings.at(why, || format!("island {epoch:016x}"));
         }
@@ -247,10 +273,10 @@ fn all_came_back(findings: &mut Findings, islands: &BTreeMap<u64, Seen>, end: &C
 }
 
 /// Checks that every contact acknowledged by any side is either live or was closed exactly once.
-fn each_once(
+fn check_closed_once(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
-    islands: &BTreeMap<u64, Seen>,
+    islands: &BTreeMap<u64, ObservedIsland>,
     end: &Centre,
 ) {
     let mut closed = BTreeSet::new();
@@ -259,7 +285,7 @@ fn each_once(
             if let Event::Contact { contact, what: ContactEvent::Closed(_) } = event
                 && !closed.insert(contact)
             {
-                findings.at_index(entry.index, || format!("{contact} was closed once more"));
+                findings.report_at_index(entry.index, || format!("{contact} was closed once more"));
             }
         }
     }
@@ -267,12 +293,14 @@ fn each_once(
     for entry in cluster.iter().chain(of_islands) {
         for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
             let reply = answer.as_ref().ok();
-            let Some(id) = reply.and_then(|reply| contacts::put_in(submission, reply)) else {
+            let Some(id) = reply.and_then(|reply| contacts::enqueued_contact(submission, reply))
+            else {
                 continue;
             };
             if closed.contains(id) == end.contact(id).is_some() {
                 let is = if closed.contains(id) { "closed, and live" } else { "nowhere" };
-                findings.at_index(entry.index, || format!("{id} was acknowledged, and is {is}"));
+                findings
+                    .report_at_index(entry.index, || format!("{id} was acknowledged, and is {is}"));
             }
         }
     }
@@ -280,18 +308,20 @@ fn each_once(
 
 /// Checks that the interval statistics match the contact records, and that no agent is credited
 /// with more time than has elapsed.
-fn counted_once(
+fn check_counted_once(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
     records: Vec<Record>,
     end: &Centre,
 ) {
-    let is_tally = |record: &Record| matches!(record, Record::Tally(_));
-    let (mut tallies, told): (Vec<_>, Vec<_>) = records.into_iter().partition(is_tally);
-    tallies.push(Record::Tally(Box::new((**end.tally()).clone())));
-    let (counted, told) = (ends_of_waiting(&tallies), ends_of_waiting(&told));
-    if counted != told {
-        let why = || format!("reports count {counted:?}, and there are records of {told:?}");
+    let is_stats = |record: &Record| matches!(record, Record::Tally(_));
+    let (mut tallies, from_records): (Vec<_>, Vec<_>) = records.into_iter().partition(is_stats);
+    tallies.push(Record::Tally(Box::new((**end.interval_stats()).clone())));
+    let (counted, from_records) =
+        (wait_outcome_counts(&tallies), wait_outcome_counts(&from_records));
+    if counted != from_records {
+        let why =
+            || format!("reports count {counted:?}, and there are records of {from_records:?}");
         findings.at(why, || "in the end".into());
     }
 
@@ -305,23 +335,24 @@ fn counted_once(
     }
     let mut spent: BTreeMap<&AgentId, u64> = BTreeMap::new();
     for record in &tallies {
-        let Record::Tally(tally) = record else { continue };
-        for ((_, agent), time) in tally.times.iter() {
+        let Record::Tally(stats) = record else { continue };
+        for ((_, agent), time) in stats.times.iter() {
             *spent.entry(agent).or_default() += time.handling.0 + time.available.0;
         }
     }
     for (agent, spent) in spent {
-        let there = since.get(agent).map_or(0, |since| end.now().since(*since).0);
-        if spent > there + COUNTED_TWICE_MAX {
-            let why = || format!("{agent} was there for {there} ms, of which {spent} are counted");
+        let original = since.get(agent).map_or(0, |since| end.now().since(*since).0);
+        if spent > original + DOUBLE_COUNT_MS_MAX {
+            let why =
+                || format!("{agent} was there for {original} ms, of which {spent} are counted");
             findings.at(why, || "in the end".into());
         }
     }
 }
 
 /// Counts offered, answered and abandoned contacts per 15-minute interval and queue.
-fn ends_of_waiting(records: &[Record]) -> BTreeMap<(LogTime, String), [u32; 3]> {
-    let scale = Scale { every: Some(INTERVAL), ..Scale::default() };
+fn wait_outcome_counts(records: &[Record]) -> BTreeMap<(LogTime, String), [u32; 3]> {
+    let scale = ReportSpec { every: Some(INTERVAL), ..ReportSpec::default() };
     let mut report = Report::new(Subject::Queue, LogTime(0)..LogTime(u64::MAX), scale);
     records.iter().for_each(|record| report.add(record));
     let rows = report.into_rows().into_iter().map(|(key, row)| {
@@ -338,9 +369,9 @@ fn in_conversation(call: &Contact) -> bool {
 
 /// Checks that callers keep their queue positions when an island starts, and that conversations
 /// with local agents continue.
-fn compare_beginning(
+fn check_island_start(
     findings: &mut Findings,
-    city: &SiteId,
+    site: &SiteId,
     (before, after): (&Centre, &Centre),
     entry: &AppliedEntry,
 ) {
@@ -352,30 +383,30 @@ fn compare_beginning(
         })
     };
     for call in tables.contacts() {
-        let is_its_own = before.site_of_connector(&call.ingress) == Some(city)
+        let is_its_own = before.site_of_connector(&call.ingress) == Some(site)
             && call.channel.medium() == Medium::Voice
             && call.waits_as() != Channel::Callback;
         let with = call.stage.engagement();
         // Calls with a remote agent return to the queue.
-        let is_here = with.is_none_or(|with| tables.site(with.site).id() == city);
+        let is_here = with.is_none_or(|with| tables.site(with.site).id() == site);
         if !is_its_own || !is_here || is_closed(&call.id) {
             continue;
         }
-        let mut was = Place::of(before, call);
+        let mut was = CallPosition::of(before, call);
         if !in_conversation(call) {
-            was.with = None; // An offer may be withdrawn, and a wrap-up may end.
+            was.offer = None; // An offer may be withdrawn, and a wrap-up may end.
         }
-        let is = after.contact(&call.id).map(|there| Place::of(after, there));
+        let is = after.contact(&call.id).map(|original| CallPosition::of(after, original));
         if !is.as_ref().is_some_and(|is| was.may_become(is)) {
             let id = &call.id;
             let why = || format!("{id} was {was:?} in the cluster, and is {is:?} on its island");
-            findings.at_index(entry.index, why);
+            findings.report_at_index(entry.index, why);
         }
     }
 }
 
 /// Returns whether `entry` contains a successful transfer of `held` by its agent.
-fn passes_on(entry: &AppliedEntry, held: &HeldContact) -> bool {
+fn has_transfer(entry: &AppliedEntry, held: &HeldContact) -> bool {
     let mut answered = entry.submissions.iter().zip(&entry.answers);
     answered.any(|(submission, answer)| match &submission.command {
         Command::Work(WorkCommand::Transfer { contact, token, .. }) => {
@@ -386,10 +417,10 @@ fn passes_on(entry: &AppliedEntry, held: &HeldContact) -> bool {
 }
 
 /// Checks that offer tokens and session epochs are unique across all sides.
-fn no_number_twice(
+fn check_unique_tokens(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
-    islands: &BTreeMap<u64, Seen>,
+    islands: &BTreeMap<u64, ObservedIsland>,
 ) {
     let mut drawn = BTreeSet::new();
     let of_islands = islands.values().flat_map(|seen| seen.entries.values());
@@ -401,14 +432,15 @@ fn no_number_twice(
                 _ => continue,
             };
             if !drawn.insert(number) {
-                findings.at_index(entry.index, || format!("{number} was drawn on two sides"));
+                findings
+                    .report_at_index(entry.index, || format!("{number} was drawn on two sides"));
             }
         }
     }
 }
 
 /// Returns the island, part number and items of a merge command.
-fn returned(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
+fn merge_part(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
     match &submission.command {
         Command::Cluster(ClusterCommand::Adopt { island, part, items, .. }) => {
             Some((island, *part, items.as_slice()))
@@ -418,7 +450,7 @@ fn returned(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
 }
 
 /// Returns the live contacts in a merge part.
-fn live_in(items: &[Bytes]) -> impl Iterator<Item = ContactId> {
+fn live_contacts(items: &[Bytes]) -> impl Iterator<Item = ContactId> {
     let items = items.iter().filter_map(|item| v1::IslandItem::decode(item.clone()).ok()?.item);
     items.filter_map(|item| match item {
         v1::island_item::Item::Contact(contact) => ContactId::new(&contact.id).ok(),
@@ -430,7 +462,10 @@ fn live_in(items: &[Bytes]) -> impl Iterator<Item = ContactId> {
 
 /// Returns the state that islands of these sites must not change: the configuration and the calls
 /// of other sites. Waiting calls may be offered to agents that a merge has freed.
-fn others(centre: &Centre, cities: &BTreeSet<&SiteId>) -> (Vec<Item>, BTreeMap<ContactId, Place>) {
+fn state_outside_islands(
+    centre: &Centre,
+    sites: &BTreeSet<&SiteId>,
+) -> (Vec<Item>, BTreeMap<ContactId, CallPosition>) {
     let mut bytes = Vec::new();
     centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
     let (mut rest, mut items) = (&bytes[..], Vec::new());
@@ -474,12 +509,12 @@ fn others(centre: &Centre, cities: &BTreeSet<&SiteId>) -> (Vec<Item>, BTreeMap<C
         });
     }
     let calls = centre.tables().contacts().filter(|call| {
-        centre.site_of_connector(&call.ingress).is_none_or(|site| !cities.contains(site))
+        centre.site_of_connector(&call.ingress).is_none_or(|site| !sites.contains(site))
     });
     let places = calls.map(|call| {
-        let place = Place::of(centre, call);
-        let with = place.with.filter(|_| call.stage.is_live());
-        (call.id.clone(), Place { with, ..place })
+        let place = CallPosition::of(centre, call);
+        let offer = place.offer.filter(|_| call.stage.is_live());
+        (call.id.clone(), CallPosition { offer, ..place })
     });
     (items, places.collect())
 }
@@ -488,15 +523,22 @@ fn others(centre: &Centre, cities: &BTreeSet<&SiteId>) -> (Vec<Item>, BTreeMap<C
 
 /// Checks the cluster invariants on each island's log. Returns the first violation, or `None` if
 /// there is none.
-fn as_in_a_cluster(islands: BTreeMap<u64, Seen>) -> Option<Verdict> {
+fn check_island_logs(islands: BTreeMap<u64, ObservedIsland>) -> Option<Verdict> {
     islands.into_iter().find_map(|(epoch, seen)| {
-        let log = Log { before: Some(seen.before), entries: seen.entries, ..Log::default() };
+        let log = AgreedLog {
+            initial: Some(seen.initial),
+            entries: seen.entries,
+            ..AgreedLog::default()
+        };
         let verdicts = [
-            (Invariant::I2, contacts::one_engagement(&log)),
-            (Invariant::I3, offers::within_capacity(&log)),
-            (Invariant::I6, answers::same_answer(&log)),
-            (Invariant::I8, fences::stale_changes_nothing(&log)),
-            (Invariant::I11, offers::allowed(&History::default(), &log, Bounds::default())),
+            (Invariant::I2, contacts::check_one_engagement(&log)),
+            (Invariant::I3, offers::check_capacity(&log)),
+            (Invariant::I6, idempotency::check_idempotency(&log)),
+            (Invariant::I8, fencing::check_fencing(&log)),
+            (
+                Invariant::I11,
+                offers::check_routing_rules(&History::default(), &log, Bounds::default()),
+            ),
         ];
         verdicts.into_iter().find_map(|(which, verdict)| match verdict {
             Verdict::False { why, at } => Some(Verdict::False {

@@ -17,34 +17,36 @@ use acd::record::ContactRecord;
 use acd::reply::Reply;
 use acd::time::{Clocks, LogTime, Millis};
 
-use super::configured;
-use super::entities::{Agent, Contact, PassedOn, Past, Presence, Session, Stage, With};
-use crate::history::{AppliedEntry, Log};
+use super::config_changes;
+use super::entities::{
+    Agent, AgentOffer, Contact, PastOffer, Presence, Session, Stage, TransferWrapUp,
+};
+use crate::history::{AgreedLog, AppliedEntry};
 
 #[derive(Default)]
 pub(crate) struct Ledger {
     pub(crate) clocks: Clocks,
     /// Log time of the previous entry.
-    pub(crate) previous: LogTime,
+    pub(crate) previous_time: LogTime,
     /// Index of the current entry.
     index: u64,
     pub(crate) contacts: BTreeMap<ContactId, Contact>,
     pub(crate) closed: BTreeMap<ContactId, Box<ContactRecord>>,
     pub(crate) agents: BTreeMap<AgentId, Agent>,
     pub(crate) queues: BTreeMap<QueueId, QueueConfig>,
-    shut: BTreeSet<QueueId>,
+    closed_queues: BTreeSet<QueueId>,
     pub(crate) sites: BTreeMap<SiteId, SiteState>,
     pub(crate) settings: Settings,
     /// Agents that were requested by name, by contact.
-    pub(crate) wishes: BTreeMap<ContactId, BTreeSet<AgentId>>,
+    pub(crate) preferred_agents: BTreeMap<ContactId, BTreeSet<AgentId>>,
     /// The customer's contact of each consultation.
     pub(crate) consults: BTreeMap<ContactId, ContactId>,
     /// Consultations with an external number, which the agent dials.
-    outside: BTreeSet<ContactId>,
+    external_consults: BTreeSet<ContactId>,
     /// Consultations that became conferences.
     pub(crate) conferences: BTreeSet<ContactId>,
     /// Post-transfer wrap-ups, keyed by the transferring agent's offer token.
-    pub(crate) passed_on: BTreeMap<OfferToken, PassedOn>,
+    pub(crate) transfer_wrap_ups: BTreeMap<OfferToken, TransferWrapUp>,
     /// Sequence numbers and requirements of the contacts that arrive in the current entry.
     arriving: BTreeMap<ContactId, (u64, Requirements)>,
 }
@@ -52,16 +54,16 @@ pub(crate) struct Ledger {
 /// Replays a log and returns the final ledger.
 ///
 /// `look` is called with `None` at the start of each entry, and then before each event is applied.
-pub(crate) fn walk(
-    log: &Log,
-    mut look: impl FnMut(&Ledger, &AppliedEntry, Option<&Event>),
+pub(crate) fn replay(
+    log: &AgreedLog,
+    mut visit: impl FnMut(&Ledger, &AppliedEntry, Option<&Event>),
 ) -> Ledger {
-    let mut ledger = log.before.as_ref().map_or_else(Ledger::default, Ledger::of);
+    let mut ledger = log.initial.as_ref().map_or_else(Ledger::default, Ledger::of);
     for entry in log.entries.values() {
-        ledger.begin(entry);
-        look(&ledger, entry, None);
+        ledger.begin_entry(entry);
+        visit(&ledger, entry, None);
         for event in &entry.events {
-            look(&ledger, entry, Some(event));
+            visit(&ledger, entry, Some(event));
             ledger.fold(event);
         }
     }
@@ -77,9 +79,9 @@ impl Ledger {
         self.clocks.attended().plus(duration).0
     }
 
-    fn begin(&mut self, entry: &AppliedEntry) {
+    fn begin_entry(&mut self, entry: &AppliedEntry) {
         let previous = self.clocks.now;
-        (self.previous, self.index) = (previous, entry.index);
+        (self.previous_time, self.index) = (previous, entry.index);
         self.clocks.now = previous.max(entry.stamp);
         for event in &entry.events {
             match event {
@@ -97,7 +99,7 @@ impl Ledger {
         self.arriving.clear();
         for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
             if let Ok(reply) = answer {
-                self.note_arrival(submission, reply);
+                self.record_arrival(submission, reply);
             }
         }
     }
@@ -112,24 +114,24 @@ impl Ledger {
             })
             .collect();
         let attended = self.attended();
-        for (token, passed_on) in &mut self.passed_on {
-            let ends = passed_on.due <= attended || completed.contains(token);
-            if passed_on.over.is_none() && ends {
-                passed_on.over = Some(entry.index);
-                load(&mut self.agents, &passed_on.agent, passed_on.medium, false);
+        for (token, wrap_up) in &mut self.transfer_wrap_ups {
+            let ends = wrap_up.due <= attended || completed.contains(token);
+            if wrap_up.ended_index.is_none() && ends {
+                wrap_up.ended_index = Some(entry.index);
+                adjust_load(&mut self.agents, &wrap_up.agent, wrap_up.medium, false);
             }
         }
     }
 
     /// Returns whether this entry completes a transfer to the consulted colleague: the consultation
     /// closes, and the colleague gets the customer without an offer.
-    pub(crate) fn is_taken_over(
+    pub(crate) fn completes_transfer(
         &self,
         entry: &AppliedEntry,
         customer: &ContactId,
         colleague: &AgentId,
     ) -> bool {
-        is_passed_on(entry, customer)
+        is_transferred(entry, customer)
             && entry.events.iter().any(|event| match event {
                 Event::Contact { contact, what: ContactEvent::Closed(record) } => {
                     self.consults.get(contact) == Some(customer)
@@ -139,33 +141,33 @@ impl Ledger {
             })
     }
 
-    fn note_arrival(&mut self, submission: &Submission, reply: &Reply) {
-        let (contact, requirements, wish) = match &submission.command {
+    fn record_arrival(&mut self, submission: &Submission, reply: &Reply) {
+        let (contact, requirements, preferred) = match &submission.command {
             Command::Contact(ContactCommand::Enqueue(e)) => {
                 (&e.contact, e.requirements.clone(), e.preferred.as_ref())
             }
             Command::Work(WorkCommand::Consult { consult, to, .. }) => {
-                (consult, Requirements::default(), named(to))
+                (consult, Requirements::default(), target_agent(to))
             }
             Command::Work(WorkCommand::CallBackAt { contact, callback, .. }) => {
                 let customer = self.contacts.get(contact);
                 let requirements = customer.map(|customer| customer.requirements.clone());
-                let with = customer.and_then(|customer| customer.stage.with());
+                let with = customer.and_then(|customer| customer.stage.offer());
                 (callback, requirements.unwrap_or_default(), with.map(|with| &with.agent))
             }
             Command::Agent(AgentCommand::Call { contact, .. }) => {
                 (contact, Requirements::default(), None)
             }
             Command::Work(WorkCommand::Transfer { contact, to, .. }) => {
-                if let Some(agent) = named(to) {
-                    self.wishes.entry(contact.clone()).or_default().insert(agent.clone());
+                if let Some(agent) = target_agent(to) {
+                    self.preferred_agents.entry(contact.clone()).or_default().insert(agent.clone());
                 }
                 return;
             }
             _ => return,
         };
-        if let Some(agent) = wish {
-            self.wishes.entry(contact.clone()).or_default().insert(agent.clone());
+        if let Some(agent) = preferred {
+            self.preferred_agents.entry(contact.clone()).or_default().insert(agent.clone());
         }
         let seq = if let Reply::Enqueued { seq, .. } = reply { seq.0 } else { u64::MAX };
         self.arriving.entry(contact.clone()).or_insert((seq, requirements));
@@ -179,17 +181,17 @@ impl Ledger {
                 self.sites.insert(site.clone(), *state);
             }
             Event::QueueClosed { queue, .. } => {
-                self.shut.insert(queue.clone());
+                self.closed_queues.insert(queue.clone());
             }
             Event::QueueReopened { queue } => {
-                self.shut.remove(queue);
+                self.closed_queues.remove(queue);
             }
             // A site may be created along with its first node.
             Event::NodeAdded { site, .. } => {
                 self.sites.entry(site.clone()).or_insert(SiteState::Active);
             }
             Event::Audit(record) if record.refused.is_none() => {
-                configured::note(self, &record.command);
+                config_changes::apply_command(self, &record.command);
             }
             _ => {}
         }
@@ -197,22 +199,22 @@ impl Ledger {
 
     /// Returns whether the contact is a consultation with an external number, which uses none of
     /// the agent's capacity.
-    pub(crate) fn asks_outside(&self, id: &ContactId) -> bool {
-        self.outside.contains(id)
+    pub(crate) fn is_external_consult(&self, id: &ContactId) -> bool {
+        self.external_consults.contains(id)
     }
 
-    fn enqueued(&mut self, id: &ContactId, what: &ContactEvent) {
+    fn on_enqueued(&mut self, id: &ContactId, what: &ContactEvent) {
         let ContactEvent::Enqueued { queue, channel, effective, site, .. } = what else {
             return;
         };
         if *channel == Channel::Outgoing && self.consults.contains_key(id) {
-            self.outside.insert(id.clone());
+            self.external_consults.insert(id.clone());
         }
         let (seq, requirements) = self.arriving.get(id).cloned().unwrap_or_default();
         let contact = Contact {
             seq,
             queue: queue.clone(),
-            left: None,
+            previous_queue: None,
             channel: *channel,
             effective: *effective,
             site: site.clone(),
@@ -223,7 +225,7 @@ impl Ledger {
             stage: Stage::Queued,
             due: 0,
             wait_due: self.wait_due(queue, *channel),
-            past: Vec::new(),
+            past_offers: Vec::new(),
         };
         self.contacts.insert(id.clone(), contact);
     }
@@ -237,23 +239,23 @@ impl Ledger {
 
     /// Like [`wait_due`](Self::wait_due), for a contact that waits for a specific agent while the
     /// queue is closed.
-    fn wait_due_if_shut(&self, queue: &QueueId) -> u64 {
-        let config = self.queues.get(queue).filter(|_| self.shut.contains(queue));
+    fn wait_due_if_closed(&self, queue: &QueueId) -> u64 {
+        let config = self.queues.get(queue).filter(|_| self.closed_queues.contains(queue));
         let longest = config.map(|config| config.preferred_wait.0 + config.offer_timeout.0);
         longest.map_or(u64::MAX, |longest| self.due_in(Millis(longest)))
     }
 
     fn fold_contact(&mut self, id: &ContactId, what: &ContactEvent) {
         if let ContactEvent::Enqueued { .. } = what {
-            return self.enqueued(id, what);
+            return self.on_enqueued(id, what);
         }
         let Some(mut contact) = self.contacts.remove(id) else { return };
         let now = self.clocks.now;
-        let with = contact.stage.with().cloned();
+        let offer = contact.stage.offer().cloned();
         match what {
             ContactEvent::Queued { .. } | ContactEvent::Stranded { .. } => {
                 if let Stage::Scheduled { .. } = contact.stage {
-                    self.enter(&mut contact);
+                    self.restart_routing(&mut contact);
                 }
                 contact.stage = Stage::Queued;
                 if let ContactEvent::Stranded { .. } = what {
@@ -273,29 +275,31 @@ impl Ledger {
             ContactEvent::Offered { token, agent, queue, .. } => {
                 let timeout = self.queues.get(queue).map_or(Millis::ZERO, |q| q.offer_timeout);
                 contact.due = self.due_in(timeout);
-                contact.stage = Stage::Offered(With { token: *token, agent: agent.clone() });
-                load(&mut self.agents, agent, contact.channel.medium(), true);
+                contact.stage = Stage::Offered(AgentOffer { token: *token, agent: agent.clone() });
+                adjust_load(&mut self.agents, agent, contact.channel.medium(), true);
             }
             ContactEvent::OfferEnded { token, agent, end } => {
                 let cool_down = self.queues.get(&contact.queue).map(|q| q.cool_down);
-                let excludes = excludes(*end).then_some(now.plus(cool_down.unwrap_or_default()));
-                let with = With { token: *token, agent: agent.clone() };
-                if contact.past.len() == limits::PAST_OFFERS_MAX {
-                    contact.past.remove(0);
+                let excludes =
+                    excludes_agent(*end).then_some(now.plus(cool_down.unwrap_or_default()));
+                let offer = AgentOffer { token: *token, agent: agent.clone() };
+                if contact.past_offers.len() == limits::PAST_OFFERS_MAX {
+                    contact.past_offers.remove(0);
                 }
                 let excluded_until = excludes.unwrap_or(LogTime(0));
                 let has_wrap_up = matches!(contact.stage, Stage::WrapUp(_));
-                contact.past.push(Past { with, end: *end, excluded_until });
+                contact.past_offers.push(PastOffer { offer, end: *end, excluded_until });
                 contact.stage = Stage::Queued;
                 let medium = contact.channel.medium();
                 if has_wrap_up && *end == OfferEnd::Transferred {
-                    let from = contact.left.as_ref().and_then(|left| self.queues.get(left));
+                    let from =
+                        contact.previous_queue.as_ref().and_then(|left| self.queues.get(left));
                     let due = self.due_in(from.map_or(Millis::ZERO, |queue| queue.wrap_up));
                     let (contact, agent) = (id.clone(), agent.clone());
-                    let passed_on = PassedOn { contact, agent, medium, due, over: None };
-                    self.passed_on.insert(*token, passed_on);
+                    let wrap_up = TransferWrapUp { contact, agent, medium, due, ended_index: None };
+                    self.transfer_wrap_ups.insert(*token, wrap_up);
                 } else {
-                    load(&mut self.agents, agent, medium, false);
+                    adjust_load(&mut self.agents, agent, medium, false);
                 }
             }
             ContactEvent::Accepted { token, agent } => {
@@ -305,12 +309,13 @@ impl Ledger {
                     Channel::Outgoing => limits::CALLING_FOR,
                     _ => queue.map_or(Millis::ZERO, |q| q.connect_timeout),
                 });
-                contact.stage = Stage::Accepted(With { token: *token, agent: agent.clone() });
+                contact.stage = Stage::Accepted(AgentOffer { token: *token, agent: agent.clone() });
             }
             ContactEvent::Connected { token, agent, .. } => {
                 let queue = self.queues.get(&contact.queue);
                 contact.due = self.due_in(queue.map_or(Millis::ZERO, |q| q.handle_max));
-                contact.stage = Stage::Connected(With { token: *token, agent: agent.clone() });
+                contact.stage =
+                    Stage::Connected(AgentOffer { token: *token, agent: agent.clone() });
                 // Once reached, the customer is treated as an inbound caller.
                 if let Channel::Callback | Channel::Outgoing = contact.channel {
                     contact.channel = Channel::Voice;
@@ -324,21 +329,21 @@ impl Ledger {
                 contact.due = self.due_in(queue.map_or(Millis::ZERO, |q| q.handle_max));
             }
             ContactEvent::Held => {
-                contact.stage = with.map_or(contact.stage, Stage::Held);
+                contact.stage = offer.map_or(contact.stage, Stage::Held);
             }
             ContactEvent::Retrieved => {
-                contact.stage = with.map_or(contact.stage, Stage::Connected);
+                contact.stage = offer.map_or(contact.stage, Stage::Connected);
             }
             ContactEvent::WrapUpStarted { .. } => {
                 let queue = self.queues.get(&contact.queue);
                 contact.due = self.due_in(queue.map_or(Millis::ZERO, |q| q.wrap_up));
-                contact.stage = with.map_or(contact.stage, Stage::WrapUp);
+                contact.stage = offer.map_or(contact.stage, Stage::WrapUp);
             }
             ContactEvent::Transferred { to, .. } | ContactEvent::Overflowed { to, .. } => {
-                contact.left = Some(std::mem::replace(&mut contact.queue, to.clone()));
-                self.enter(&mut contact);
+                contact.previous_queue = Some(std::mem::replace(&mut contact.queue, to.clone()));
+                self.restart_routing(&mut contact);
                 if let ContactEvent::Transferred { .. } = what {
-                    contact.wait_due = contact.wait_due.min(self.wait_due_if_shut(to));
+                    contact.wait_due = contact.wait_due.min(self.wait_due_if_closed(to));
                 }
             }
             ContactEvent::BecameCallback { .. } => {
@@ -346,8 +351,8 @@ impl Ledger {
                 contact.wait_due = self.wait_due(&contact.queue, Channel::Callback);
             }
             ContactEvent::Closed(record) => {
-                if let Some(with) = with {
-                    load(&mut self.agents, &with.agent, contact.channel.medium(), false);
+                if let Some(offer) = offer {
+                    adjust_load(&mut self.agents, &offer.agent, contact.channel.medium(), false);
                 }
                 self.closed.insert(id.clone(), record.clone());
                 return;
@@ -379,7 +384,7 @@ impl Ledger {
     }
 
     /// Resets the routing step and wait timer, keeping the queue position.
-    fn enter(&self, contact: &mut Contact) {
+    fn restart_routing(&self, contact: &mut Contact) {
         contact.entered = self.clocks.now;
         (contact.step, contact.spilled) = (0, false);
         contact.wait_due = self.wait_due(&contact.queue, contact.channel);
@@ -403,17 +408,17 @@ impl Ledger {
             }
             AgentEvent::LoggedOut | AgentEvent::Offline => {
                 agent.presence = Presence::Offline;
-                (agent.session, agent.pending) = (None, false);
+                (agent.session, agent.break_pending) = (None, false);
             }
             AgentEvent::Unreachable => {
                 agent.presence = Presence::Unreachable;
-                (agent.pending, agent.due) = (false, unreachable_due);
+                (agent.break_pending, agent.due) = (false, unreachable_due);
             }
-            AgentEvent::Ready => (agent.presence, agent.pending) = (Presence::Ready, false),
+            AgentEvent::Ready => (agent.presence, agent.break_pending) = (Presence::Ready, false),
             AgentEvent::NotReady { .. } => {
-                (agent.presence, agent.pending) = (Presence::NotReady, false);
+                (agent.presence, agent.break_pending) = (Presence::NotReady, false);
             }
-            AgentEvent::NotReadyWhenFree { .. } => agent.pending = true,
+            AgentEvent::NotReadyWhenFree { .. } => agent.break_pending = true,
             AgentEvent::MediumClosed { medium } => {
                 agent.closed_media = agent.closed_media.with(*medium);
             }
@@ -422,18 +427,18 @@ impl Ledger {
             }
             // Emitted in the same entry as the transfer.
             AgentEvent::WrapUpEnded { contact } => {
-                let is_it = |passed_on: &&mut PassedOn| {
-                    passed_on.over.is_none()
-                        && passed_on.agent == *id
-                        && passed_on.contact == *contact
+                let is_match = |wrap_up: &&mut TransferWrapUp| {
+                    wrap_up.ended_index.is_none()
+                        && wrap_up.agent == *id
+                        && wrap_up.contact == *contact
                 };
-                if let Some(passed_on) = self.passed_on.values_mut().find(is_it) {
-                    passed_on.over = Some(self.index);
-                    load(&mut self.agents, id, passed_on.medium, false);
+                if let Some(wrap_up) = self.transfer_wrap_ups.values_mut().find(is_match) {
+                    wrap_up.ended_index = Some(self.index);
+                    adjust_load(&mut self.agents, id, wrap_up.medium, false);
                 }
             }
             AgentEvent::Moved { .. } | AgentEvent::StateEnded(_) => {}
-            AgentEvent::MoveEnded => agent.moved = None,
+            AgentEvent::MoveEnded => agent.queue_override = None,
         }
     }
 
@@ -447,7 +452,7 @@ impl Ledger {
     }
 }
 
-fn load(agents: &mut BTreeMap<AgentId, Agent>, agent: &AgentId, medium: Medium, more: bool) {
+fn adjust_load(agents: &mut BTreeMap<AgentId, Agent>, agent: &AgentId, medium: Medium, more: bool) {
     if let Some(agent) = agents.get_mut(agent) {
         let load = &mut agent.load[medium.index()];
         *load = if more { load.saturating_add(1) } else { load.saturating_sub(1) };
@@ -456,9 +461,9 @@ fn load(agents: &mut BTreeMap<AgentId, Agent>, agent: &AgentId, medium: Medium, 
 
 /// Returns whether, in this entry, the contact's agent transfers it, leaves it to a colleague in a
 /// conference, or loses it after a long absence.
-pub(super) fn is_passed_on(entry: &AppliedEntry, id: &ContactId) -> bool {
+pub(super) fn is_transferred(entry: &AppliedEntry, id: &ContactId) -> bool {
     let mut answered = entry.submissions.iter().zip(&entry.answers);
-    has_happened(entry, id, |what| matches!(what, ContactEvent::Transferred { .. }))
+    has_event(entry, id, |what| matches!(what, ContactEvent::Transferred { .. }))
         || answered.any(|(submission, answer)| match &submission.command {
             Command::Work(WorkCommand::Transfer { contact, .. }) => contact == id && answer.is_ok(),
             _ => false,
@@ -466,7 +471,7 @@ pub(super) fn is_passed_on(entry: &AppliedEntry, id: &ContactId) -> bool {
 }
 
 /// Returns whether `entry` has an event for contact `id` that matches `is`.
-pub(super) fn has_happened(
+pub(super) fn has_event(
     entry: &AppliedEntry,
     id: &ContactId,
     is: impl Fn(&ContactEvent) -> bool,
@@ -477,7 +482,7 @@ pub(super) fn has_happened(
     })
 }
 
-fn named(to: &TransferTarget) -> Option<&AgentId> {
+fn target_agent(to: &TransferTarget) -> Option<&AgentId> {
     match to {
         TransferTarget::Agent(agent) => Some(agent),
         TransferTarget::Queue(_) | TransferTarget::Number(_) => None,
@@ -485,7 +490,7 @@ fn named(to: &TransferTarget) -> Option<&AgentId> {
 }
 
 /// Returns whether this offer outcome temporarily excludes the agent from the contact.
-fn excludes(end: OfferEnd) -> bool {
+fn excludes_agent(end: OfferEnd) -> bool {
     matches!(
         end,
         OfferEnd::Declined

@@ -10,7 +10,7 @@ use acd::ids::SiteId;
 use super::{Findings, Verdict};
 
 /// The longest time that a probe call may wait without a change of the network or a node restart, in ms.
-pub const SERVED_WITHIN_MS: u64 = 15_000;
+pub const PROBE_WAIT_MS_MAX: u64 = 15_000;
 
 /// The observations by which J7 is judged. Times are virtual, in ms.
 #[derive(Debug, Default)]
@@ -31,7 +31,7 @@ impl Liveness {
     }
 
     /// Judges J7.
-    pub fn judge(mut self) -> Verdict {
+    pub fn verdict(mut self) -> Verdict {
         if self.waits.is_empty() {
             return Verdict::Unknown { why: "no probe call was placed".into() };
         }
@@ -41,7 +41,7 @@ impl Liveness {
             let changes = self.changes.iter().copied().filter(|at| wait.contains(at));
             let mut from = wait.start;
             for until in changes.chain([wait.end]) {
-                if until - from > SERVED_WITHIN_MS {
+                if until - from > PROBE_WAIT_MS_MAX {
                     let why = || format!("a caller at {site} waited beside an available agent");
                     findings.at(why, || format!("virtual time {from} to {until} ms"));
                 }
@@ -62,12 +62,12 @@ mod tests {
             let mut liveness = Liveness::default();
             liveness.record_wait(&SiteId::new("kyiv").unwrap(), 1_000..31_000);
             changes.iter().for_each(|at| liveness.record_change(*at));
-            liveness.judge().word()
+            liveness.verdict().label()
         };
         assert_eq!(verdict(&[16_000]), "true");
         assert_eq!(verdict(&[0, 40_000]), "false");
         assert_eq!(verdict(&[15_999]), "false", "too long after the last change");
         assert_eq!(verdict(&[16_001]), "false", "too long before the next change");
-        assert_eq!(Liveness::default().judge().word(), "unknown");
+        assert_eq!(Liveness::default().verdict().label(), "unknown");
     }
 }

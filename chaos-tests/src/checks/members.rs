@@ -10,17 +10,19 @@ use acd::event::Event;
 use acd::ids::SiteId;
 
 use super::{Findings, Verdict};
-use crate::history::{AppliedEntry, History, Log, Members, Membership, ReplicaAct};
+use crate::history::{
+    AgreedLog, AppliedEntry, History, Membership, MembershipHistory, ReplicaAction,
+};
 
 const VOTERS_MAX: usize = 5;
 /// Minimum number of voters that can survive the loss of any one site.
 const VOTERS_MIN: usize = 3;
 /// Maximum lag, in entries, of a learner at promotion. The leader promotes at a lag of 64, but has
 /// advanced by a few batches by then.
-const LACKS_MAX: u64 = 64 + 64;
+const PROMOTION_LAG_MAX: u64 = 64 + 64;
 
 /// The intended state of a node.
-struct Wish {
+struct NodeIntent {
     site: SiteId,
     votes: bool,
     leaving: bool,
@@ -28,23 +30,23 @@ struct Wish {
 
 /// Membership state up to a log position.
 #[derive(Default)]
-struct Account {
-    wishes: BTreeMap<u64, Wish>,
+struct MembershipModel {
+    intents: BTreeMap<u64, NodeIntent>,
     /// Highest node ID assigned so far.
-    given: u64,
+    highest_id: u64,
     removed: BTreeSet<u64>,
     incarnations: BTreeMap<u64, u128>,
     membership: Membership,
     /// Minimum intended number of voters since the last voter change. The leader may have decided
     /// at any point in that period.
-    fewest_meant: Option<usize>,
+    min_intended_voters: Option<usize>,
 }
 
 /// Checks I12. Returns `None` if the run has no planned membership changes.
-pub(super) fn come_and_go(history: &History, log: &Log) -> Option<Verdict> {
+pub(super) fn check_membership(history: &History, log: &AgreedLog) -> Option<Verdict> {
     let members = history.members.as_ref()?;
-    let (account, mut findings) = follow_changes(members, log);
-    account.end(history, members, &mut findings);
+    let (account, mut findings) = check_changes(members, log);
+    account.check_final(history, members, &mut findings);
     let nothing = account.removed.is_empty() || members.applied.len() < 2;
     Some(match findings.verdict() {
         Verdict::True if nothing => Verdict::Unknown { why: "nobody came and went".into() },
@@ -53,33 +55,33 @@ pub(super) fn come_and_go(history: &History, log: &Log) -> Option<Verdict> {
 }
 
 /// Checks I12 for an unfinished run: the changes so far, but not the final membership.
-pub(super) fn come_and_go_so_far(history: &History, log: &Log) -> Option<Verdict> {
-    let (_, findings) = follow_changes(history.members.as_ref()?, log);
+pub(super) fn check_membership_so_far(history: &History, log: &AgreedLog) -> Option<Verdict> {
+    let (_, findings) = check_changes(history.members.as_ref()?, log);
     Some(findings.verdict())
 }
 
 /// Checks each membership change.
-fn follow_changes(members: &Members, log: &Log) -> (Account, Findings) {
+fn check_changes(members: &MembershipHistory, log: &AgreedLog) -> (MembershipModel, Findings) {
     let mut findings = Findings::default();
     for index in &members.conflicts {
-        findings.at_index(*index, || "replicas applied two memberships".into());
+        findings.report_at_index(*index, || "replicas applied two memberships".into());
     }
-    let mut account = Account::default();
+    let mut account = MembershipModel::default();
     let mut changes = members.applied.iter().peekable();
     for entry in log.entries.values() {
         while let Some((index, membership)) = changes.next_if(|(index, _)| **index < entry.index) {
-            account.change(*index, membership, &mut findings);
+            account.apply_membership(*index, membership, &mut findings);
         }
-        account.follow(entry, &mut findings);
+        account.apply_entry(entry, &mut findings);
     }
     for (index, membership) in changes {
-        account.change(*index, membership, &mut findings);
+        account.apply_membership(*index, membership, &mut findings);
     }
     (account, findings)
 }
 
-impl Account {
-    fn follow(&mut self, entry: &AppliedEntry, findings: &mut Findings) {
+impl MembershipModel {
+    fn apply_entry(&mut self, entry: &AppliedEntry, findings: &mut Findings) {
         let index = entry.index;
         for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
             let number = submission.principal.as_str().strip_prefix("node-");
@@ -89,108 +91,114 @@ impl Account {
             {
                 let command = &submission.command;
                 let why = || format!("node {node} was removed, and is heard: {command:?}");
-                findings.at_index(index, why);
+                findings.report_at_index(index, why);
             }
         }
         for event in &entry.events {
             match event {
                 Event::NodeAdded { node, site, role } => {
-                    if node.0 <= self.given {
+                    if node.0 <= self.highest_id {
                         let why = || format!("number {} is given twice", node.0);
-                        findings.at_index(index, why);
+                        findings.report_at_index(index, why);
                     }
-                    self.given = self.given.max(node.0);
-                    let wish = Wish { site: site.clone(), votes: role.votes(), leaving: false };
-                    self.wishes.insert(node.0, wish);
+                    self.highest_id = self.highest_id.max(node.0);
+                    let intent =
+                        NodeIntent { site: site.clone(), votes: role.votes(), leaving: false };
+                    self.intents.insert(node.0, intent);
                 }
                 Event::NodeRoleChanged { node, role } => {
-                    if let Some(wish) = self.wishes.get_mut(&node.0) {
-                        wish.votes = role.votes();
+                    if let Some(intent) = self.intents.get_mut(&node.0) {
+                        intent.votes = role.votes();
                     }
                 }
                 Event::NodeLeaving { node } => {
-                    if let Some(wish) = self.wishes.get_mut(&node.0) {
-                        wish.leaving = true;
+                    if let Some(intent) = self.intents.get_mut(&node.0) {
+                        intent.leaving = true;
                     }
                 }
                 Event::NodeRemoved { node } => {
-                    self.wishes.remove(&node.0);
+                    self.intents.remove(&node.0);
                     self.removed.insert(node.0);
                     if self.membership.incarnations.contains_key(&node.0) {
                         let why = || format!("node {} is removed while Raft has it", node.0);
-                        findings.at_index(index, why);
+                        findings.report_at_index(index, why);
                     }
                 }
                 Event::TermStarted { leader, .. } if self.removed.contains(&leader.0) => {
-                    findings.at_index(index, || format!("node {} leads, removed", leader.0));
+                    findings.report_at_index(index, || format!("node {} leads, removed", leader.0));
                 }
                 _ => continue,
             }
-            let meant = self.meant();
-            self.fewest_meant = self.fewest_meant.into_iter().chain(meant).min();
+            let intended = self.intended_voters();
+            self.min_intended_voters = self.min_intended_voters.into_iter().chain(intended).min();
         }
     }
 
     /// Returns the largest voter count at which no single site holds a quorum, or `None` if there
     /// is no such count.
-    fn meant(&self) -> Option<usize> {
-        let mut cities: BTreeMap<&SiteId, usize> = BTreeMap::new();
-        for wish in self.wishes.values().filter(|wish| wish.votes && !wish.leaving) {
-            *cities.entry(&wish.site).or_default() += 1;
+    fn intended_voters(&self) -> Option<usize> {
+        let mut sites: BTreeMap<&SiteId, usize> = BTreeMap::new();
+        for intent in self.intents.values().filter(|intent| intent.votes && !intent.leaving) {
+            *sites.entry(&intent.site).or_default() += 1;
         }
         let fits = |count: &usize| {
-            let seats = cities.values().map(|here| (*here).min((count - 1) / 2));
-            seats.sum::<usize>() >= *count
+            let usable_voters = sites.values().map(|at_site| (*at_site).min((count - 1) / 2));
+            usable_voters.sum::<usize>() >= *count
         };
         [VOTERS_MAX, VOTERS_MIN].into_iter().find(fits)
     }
 
     /// Returns the site that holds a quorum of `voters`, if any.
-    fn majority_at(&self, voters: &BTreeSet<u64>) -> Option<&SiteId> {
-        let mut cities: BTreeMap<&SiteId, usize> = BTreeMap::new();
-        for site in voters.iter().filter_map(|node| self.wishes.get(node)).map(|wish| &wish.site) {
-            *cities.entry(site).or_default() += 1;
+    fn site_with_quorum(&self, voters: &BTreeSet<u64>) -> Option<&SiteId> {
+        let mut sites: BTreeMap<&SiteId, usize> = BTreeMap::new();
+        for site in
+            voters.iter().filter_map(|node| self.intents.get(node)).map(|intent| &intent.site)
+        {
+            *sites.entry(site).or_default() += 1;
         }
-        cities.into_iter().find(|(_, here)| 2 * here > voters.len()).map(|(site, _)| site)
+        sites.into_iter().find(|(_, at_site)| 2 * at_site > voters.len()).map(|(site, _)| site)
     }
 
-    fn change(&mut self, index: u64, to: &Membership, findings: &mut Findings) {
+    fn apply_membership(&mut self, index: u64, to: &Membership, findings: &mut Findings) {
         let before = std::mem::replace(&mut self.membership, to.clone());
         let is_first = before.configs.is_empty();
-        if !is_first && !follows(&before.configs, &to.configs) {
+        if !is_first && !is_valid_transition(&before.configs, &to.configs) {
             let (from, to) = (&before.configs, &to.configs);
-            findings.at_index(index, || format!("{from:?} becomes {to:?} in one change"));
+            findings.report_at_index(index, || format!("{from:?} becomes {to:?} in one change"));
         }
         if !is_first && before.configs != to.configs && before.incarnations != to.incarnations {
             // A voter change may demote a voter to learner, but must not add or remove members.
-            findings.at_index(index, || "members and voters change at once".into());
+            findings.report_at_index(index, || "members and voters change at once".into());
         }
         for (node, incarnation) in &to.incarnations {
             if self.removed.contains(node) {
-                findings.at_index(index, || format!("node {node} was removed, and is a member"));
+                findings
+                    .report_at_index(index, || format!("node {node} was removed, and is a member"));
             }
             if *self.incarnations.entry(*node).or_insert(*incarnation) != *incarnation {
-                findings.at_index(index, || format!("node {node} is a member with another disk"));
+                findings.report_at_index(index, || {
+                    format!("node {node} is a member with another disk")
+                });
             }
         }
         match to.configs.as_slice() {
             [from, voters] => {
                 for node in voters.difference(from) {
-                    let reached = to.reached.get(node).copied().unwrap_or_default();
-                    let lacks = index.saturating_sub(reached);
-                    if lacks > LACKS_MAX {
-                        let why = || format!("node {node} gets its vote and lacks {lacks} entries");
-                        findings.at_index(index, why);
+                    let reached = to.last_indexes.get(node).copied().unwrap_or_default();
+                    let lag = index.saturating_sub(reached);
+                    if lag > PROMOTION_LAG_MAX {
+                        let why = || format!("node {node} gets its vote and lacks {lag} entries");
+                        findings.report_at_index(index, why);
                     }
                 }
             }
-            [voters] if !is_first => self.vote(index, voters, &before.configs, findings),
+            [voters] if !is_first => self.apply_voters(index, voters, &before.configs, findings),
             _ => {}
         }
     }
 
     /// Checks and records a new voter set.
-    fn vote(
+    fn apply_voters(
         &mut self,
         index: u64,
         voters: &BTreeSet<u64>,
@@ -198,44 +206,45 @@ impl Account {
         findings: &mut Findings,
     ) {
         let from = before.first().unwrap_or(voters);
-        let can_be_spread = self.meant().is_some();
+        let can_be_spread = self.intended_voters().is_some();
         if can_be_spread
-            && self.majority_at(from).is_none()
-            && let Some(site) = self.majority_at(voters)
+            && self.site_with_quorum(from).is_none()
+            && let Some(site) = self.site_with_quorum(voters)
         {
-            findings.at_index(index, || format!("{site} has a majority of {voters:?}"));
+            findings.report_at_index(index, || format!("{site} has a majority of {voters:?}"));
         }
-        let keeps = |node: &u64| self.wishes.get(node).is_some_and(|w| w.votes && !w.leaving);
+        let keeps = |node: &u64| self.intents.get(node).is_some_and(|w| w.votes && !w.leaving);
         if voters.len() < from.len() {
             let why = || format!("{from:?} becomes {voters:?}, and nobody said so");
             if from.iter().all(keeps) {
-                findings.at_index(index, why);
-            } else if self.fewest_meant.is_none_or(|meant| voters.len() < meant) {
-                findings.at_index(index, || format!("too few are left: {voters:?} of {from:?}"));
+                findings.report_at_index(index, why);
+            } else if self.min_intended_voters.is_none_or(|intended| voters.len() < intended) {
+                findings
+                    .report_at_index(index, || format!("too few are left: {voters:?} of {from:?}"));
             }
         }
         if before.len() > 1 {
-            self.fewest_meant = self.meant();
+            self.min_intended_voters = self.intended_voters();
         }
     }
 
     /// Checks the final membership.
-    fn end(&self, history: &History, members: &Members, findings: &mut Findings) {
+    fn check_final(&self, history: &History, members: &MembershipHistory, findings: &mut Findings) {
         let at_end = || "the end".to_owned();
-        let meant: BTreeSet<_> = self.wishes.keys().collect();
+        let intended: BTreeSet<_> = self.intents.keys().collect();
         let are: BTreeSet<_> = self.membership.incarnations.keys().collect();
-        if meant != are || self.wishes.values().any(|wish| wish.leaving) {
-            findings.at(|| format!("{meant:?} are meant to be members, {are:?} are"), at_end);
+        if intended != are || self.intents.values().any(|intent| intent.leaving) {
+            findings.at(|| format!("{intended:?} are meant to be members, {are:?} are"), at_end);
         }
-        let keeps = |node: &u64| self.wishes.get(node).is_some_and(|wish| wish.votes);
+        let keeps = |node: &u64| self.intents.get(node).is_some_and(|intent| intent.votes);
         match self.membership.configs.as_slice() {
             [voters] => {
-                let is_as_meant = Some(voters.len()) == self.meant()
+                let is_as_meant = Some(voters.len()) == self.intended_voters()
                     && voters.iter().all(keeps)
-                    && self.majority_at(voters).is_none();
+                    && self.site_with_quorum(voters).is_none();
                 if !is_as_meant {
-                    let meant = self.meant();
-                    findings.at(|| format!("{voters:?} vote, {meant:?} should"), at_end);
+                    let intended = self.intended_voters();
+                    findings.at(|| format!("{voters:?} vote, {intended:?} should"), at_end);
                 }
             }
             configs => findings.at(|| format!("a change is not over: {configs:?}"), at_end),
@@ -254,8 +263,9 @@ impl Account {
         }
         for (node, at) in &members.wiped {
             let later = history.runs.iter().filter(|run| run.node == *node && run.started >= *at);
-            let acts = later.flat_map(|run| &run.acts);
-            let knows = acts.filter(|act| !matches!(act, ReplicaAct::Restored { index: 0, .. }));
+            let actions = later.flat_map(|run| &run.actions);
+            let knows = actions
+                .filter(|action| !matches!(action, ReplicaAction::Restored { index: 0, .. }));
             if knows.count() > 0 {
                 let why = || format!("node {node} lost its disk, and took part as if it had not");
                 findings.at(why, || format!("{at} ms"));
@@ -266,7 +276,7 @@ impl Account {
 
 /// Returns whether a single entry may make this voter change: entering or leaving a joint
 /// configuration.
-fn follows(from: &[BTreeSet<u64>], to: &[BTreeSet<u64>]) -> bool {
+fn is_valid_transition(from: &[BTreeSet<u64>], to: &[BTreeSet<u64>]) -> bool {
     match (from, to) {
         ([a], [b]) => a == b,
         ([a], [b, _]) => a == b,
@@ -282,23 +292,27 @@ mod tests {
 
     use super::*;
 
-    const CITIES: [&str; 4] = ["kyiv", "lviv", "dnipro", "odesa"];
+    const SITES: [&str; 4] = ["kyiv", "lviv", "dnipro", "odesa"];
 
     /// Returns four nodes at four sites, three of them voters.
-    fn account() -> Account {
-        let mut account = Account::default();
-        let events = (1..).zip(CITIES).map(|(node, site)| Event::NodeAdded {
+    fn model() -> MembershipModel {
+        let mut account = MembershipModel::default();
+        let events = (1..).zip(SITES).map(|(node, site)| Event::NodeAdded {
             node: acd::ids::NodeId(node),
             site: SiteId::new(site).unwrap(),
             role: NodeRole::Voter,
         });
-        let findings = happens(&mut account, 1, events.collect());
+        let findings = apply_events(&mut account, 1, events.collect());
         assert_eq!(findings, None);
-        assert_eq!(changes(&mut account, 2, &[&[1, 2, 3]], &[1, 2, 3, 4]), None);
+        assert_eq!(change_membership(&mut account, 2, &[&[1, 2, 3]], &[1, 2, 3, 4]), None);
         account
     }
 
-    fn happens(account: &mut Account, index: u64, events: Vec<Event>) -> Option<String> {
+    fn apply_events(
+        account: &mut MembershipModel,
+        index: u64,
+        events: Vec<Event>,
+    ) -> Option<String> {
         let mut findings = Findings::default();
         let entry = AppliedEntry {
             index,
@@ -308,64 +322,74 @@ mod tests {
             events,
             hash: None,
         };
-        account.follow(&entry, &mut findings);
+        account.apply_entry(&entry, &mut findings);
         findings.0.map(|(why, _)| why)
     }
 
-    fn changes(account: &mut Account, at: u64, configs: &[&[u64]], of: &[u64]) -> Option<String> {
+    fn change_membership(
+        account: &mut MembershipModel,
+        at: u64,
+        configs: &[&[u64]],
+        of: &[u64],
+    ) -> Option<String> {
         let mut findings = Findings::default();
         let configs = configs.iter().map(|config| config.iter().copied().collect()).collect();
         let incarnations = of.iter().map(|node| (*node, u128::from(*node))).collect();
-        let reached = of.iter().map(|node| (*node, at - 1)).collect();
-        let membership = Membership { configs, incarnations, reached };
-        account.change(at, &membership, &mut findings);
+        let last_indexes = of.iter().map(|node| (*node, at - 1)).collect();
+        let membership = Membership { configs, incarnations, last_indexes };
+        account.apply_membership(at, &membership, &mut findings);
         findings.0.map(|(why, _)| why)
     }
 
-    fn retire(account: &mut Account, node: u64) {
+    fn retire(account: &mut MembershipModel, node: u64) {
         let leaving = Event::NodeLeaving { node: acd::ids::NodeId(node) };
-        assert_eq!(happens(account, 5, vec![leaving]), None);
+        assert_eq!(apply_events(account, 5, vec![leaving]), None);
     }
 
     #[test]
     fn replacing_retired_voter_is_accepted() {
-        let mut account = account();
+        let mut account = model();
         retire(&mut account, 2);
         let all = [1, 2, 3, 4];
-        assert_eq!(changes(&mut account, 6, &[&[1, 2, 3], &[1, 3, 4]], &all), None);
-        assert_eq!(changes(&mut account, 7, &[&[1, 3, 4]], &all), None);
-        assert_eq!(changes(&mut account, 8, &[&[1, 3, 4]], &[1, 3, 4]), None);
+        assert_eq!(change_membership(&mut account, 6, &[&[1, 2, 3], &[1, 3, 4]], &all), None);
+        assert_eq!(change_membership(&mut account, 7, &[&[1, 3, 4]], &all), None);
+        assert_eq!(change_membership(&mut account, 8, &[&[1, 3, 4]], &[1, 3, 4]), None);
         let removed = || vec![Event::NodeRemoved { node: acd::ids::NodeId(2) }];
-        assert_eq!(happens(&mut account, 9, removed()), None);
-        let back = changes(&mut account, 10, &[&[1, 3, 4]], &all).unwrap();
+        assert_eq!(apply_events(&mut account, 9, removed()), None);
+        let back = change_membership(&mut account, 10, &[&[1, 3, 4]], &all).unwrap();
         assert!(back.contains("node 2 was removed, and is a member"), "{back}");
     }
 
     #[test]
     fn detects_two_changes_at_once() {
         let all = [1, 2, 3, 4];
-        let found = changes(&mut account(), 6, &[&[1, 3, 4]], &all).unwrap();
+        let found = change_membership(&mut model(), 6, &[&[1, 3, 4]], &all).unwrap();
         assert!(found.contains("in one change"), "{found}");
     }
 
     #[test]
     fn detects_unrequested_loss_of_voters() {
-        let mut account = account();
+        let mut account = model();
         let all = [1, 2, 3, 4];
-        assert_eq!(changes(&mut account, 6, &[&[1, 2, 3], &[1]], &all), None);
-        let found = changes(&mut account, 7, &[&[1]], &all).unwrap();
+        assert_eq!(change_membership(&mut account, 6, &[&[1, 2, 3], &[1]], &all), None);
+        let found = change_membership(&mut account, 7, &[&[1]], &all).unwrap();
         assert!(found.contains("kyiv has a majority"), "{found}");
     }
 
     #[test]
     fn detects_promotion_of_lagging_learner() {
-        let mut account = account();
+        let mut account = model();
         let mut findings = Findings::default();
         let all = [1, 2, 3, 4];
-        let reached = all.iter().map(|node| (*node, if *node == 4 { 7 } else { 899 })).collect();
+        let last_indexes =
+            all.iter().map(|node| (*node, if *node == 4 { 7 } else { 899 })).collect();
         let configs = [[1, 2, 3], [1, 2, 4]].map(BTreeSet::from).to_vec();
         let incarnations = all.iter().map(|node| (*node, u128::from(*node))).collect();
-        account.change(900, &Membership { configs, incarnations, reached }, &mut findings);
+        account.apply_membership(
+            900,
+            &Membership { configs, incarnations, last_indexes },
+            &mut findings,
+        );
         let (why, _) = findings.0.unwrap();
         assert!(why.contains("node 4 gets its vote and lacks 893"), "{why}");
     }
@@ -377,7 +401,7 @@ mod tests {
             site: SiteId::new("kyiv").unwrap(),
             role: NodeRole::Voter,
         };
-        let found = happens(&mut account(), 6, vec![again]).unwrap();
+        let found = apply_events(&mut model(), 6, vec![again]).unwrap();
         assert!(found.contains("given twice"), "{found}");
     }
 }

@@ -30,15 +30,15 @@
 //! (`ledger`), built from events alone. Time comes from entry stamps; attended time excludes the
 //! announced gaps.
 
-mod answers;
-mod configured;
+mod config_changes;
 mod contacts;
-mod durable;
+mod durability;
 mod entities;
-mod erased;
-mod fences;
-mod going_on;
+mod erasures;
+mod fencing;
 mod healing;
+mod idempotency;
+mod initial_state;
 mod islands;
 mod ledger;
 mod liveness;
@@ -51,9 +51,9 @@ mod watches;
 use std::collections::BTreeMap;
 use std::fmt;
 
-pub use self::islands::Sides;
+pub use self::islands::PartitionSides;
 pub use self::liveness::Liveness;
-use crate::history::{History, Log};
+use crate::history::{AgreedLog, History};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Invariant {
@@ -115,7 +115,7 @@ impl Invariant {
     ];
 
     /// The invariants checked for runs with island mode.
-    pub const OF_ISLANDS: [Self; 5] = [Self::J2, Self::J3, Self::J4, Self::J6, Self::J7];
+    pub const ISLANDS: [Self; 5] = [Self::J2, Self::J3, Self::J4, Self::J6, Self::J7];
 }
 
 impl fmt::Display for Invariant {
@@ -144,7 +144,7 @@ impl Verdict {
     }
 
     /// Returns "true", "false" or "unknown".
-    pub fn word(&self) -> &'static str {
+    pub fn label(&self) -> &'static str {
         match self {
             Self::True => "true",
             Self::False { .. } => "false",
@@ -159,7 +159,7 @@ struct Findings(Option<(String, String)>);
 
 impl Findings {
     /// Records a violation at a log index.
-    fn at_index(&mut self, index: u64, why: impl FnOnce() -> String) {
+    fn report_at_index(&mut self, index: u64, why: impl FnOnce() -> String) {
         self.at(why, || format!("index {index}"));
     }
 
@@ -186,51 +186,51 @@ pub struct Bounds {
     /// Limit from healing until all contacts are served and all nodes are at the same index.
     pub drained: u64,
     /// Longest leaderless period that the log need not announce as a gap.
-    pub silence: u64,
+    pub leaderless: u64,
 }
 
 impl Default for Bounds {
     fn default() -> Self {
-        Self { fresh_write: 10_000, drained: DRAINED_MS_MAX, silence: 1_000 }
+        Self { fresh_write: 10_000, drained: DRAINED_MS_MAX, leaderless: 1_000 }
     }
 }
 
-pub fn judge(history: &History, bounds: Bounds) -> BTreeMap<Invariant, Verdict> {
-    let log = Log::of(history);
+pub fn check_all(history: &History, bounds: Bounds) -> BTreeMap<Invariant, Verdict> {
+    let log = AgreedLog::of(history);
     let further = history.members.is_some().then_some(Invariant::I12);
     let all = Invariant::ALL.into_iter().chain(further);
     all.map(|invariant| (invariant, verdict(invariant, history, &log, bounds))).collect()
 }
 
 /// Evaluates one invariant for an unfinished run.
-pub fn judge_so_far(invariant: Invariant, history: &History, bounds: Bounds) -> Verdict {
-    let log = Log::of(history);
+pub fn check_so_far(invariant: Invariant, history: &History, bounds: Bounds) -> Verdict {
+    let log = AgreedLog::of(history);
     let changes = match invariant {
-        Invariant::I12 => members::come_and_go_so_far(history, &log),
+        Invariant::I12 => members::check_membership_so_far(history, &log),
         _ => None,
     };
     changes.unwrap_or_else(|| verdict(invariant, history, &log, bounds))
 }
 
-fn verdict(invariant: Invariant, history: &History, log: &Log, bounds: Bounds) -> Verdict {
+fn verdict(invariant: Invariant, history: &History, log: &AgreedLog, bounds: Bounds) -> Verdict {
     if history.acknowledged() == 0 || log.entries.is_empty() {
         return Verdict::Unknown { why: "nothing was acknowledged and applied".into() };
     }
     match invariant {
-        Invariant::I1 => contacts::each_in_one_place(history, log),
-        Invariant::I2 => contacts::one_engagement(log),
-        Invariant::I3 => offers::within_capacity(log),
+        Invariant::I1 => contacts::check_one_place(history, log),
+        Invariant::I2 => contacts::check_one_engagement(log),
+        Invariant::I3 => offers::check_capacity(log),
         Invariant::I4 => order::in_order(log),
-        Invariant::I5 => durable::survives(history, log),
-        Invariant::I6 => answers::same_answer(log),
-        Invariant::I7 => watches::complete(history, log),
-        Invariant::I8 => fences::stale_changes_nothing(log),
-        Invariant::I9 => durable::replicas_agree(history, log),
-        Invariant::I10 => healing::recovers(history, log, bounds),
-        Invariant::I11 => offers::allowed(history, log, bounds),
+        Invariant::I5 => durability::check_durability(history, log),
+        Invariant::I6 => idempotency::check_idempotency(log),
+        Invariant::I7 => watches::check_delivery(history, log),
+        Invariant::I8 => fencing::check_fencing(log),
+        Invariant::I9 => durability::check_replicas_agree(history, log),
+        Invariant::I10 => healing::check_recovery(history, log, bounds),
+        Invariant::I11 => offers::check_routing_rules(history, log, bounds),
         Invariant::I12 => {
-            let nobody = || Verdict::Unknown { why: "nobody was to come or go".into() };
-            members::come_and_go(history, log).unwrap_or_else(nobody)
+            let not_applicable = || Verdict::Unknown { why: "nobody was to come or go".into() };
+            members::check_membership(history, log).unwrap_or_else(not_applicable)
         }
         Invariant::J2 | Invariant::J3 | Invariant::J4 | Invariant::J6 | Invariant::J7 => {
             Verdict::Unknown { why: "it takes both sides of a cut".into() }

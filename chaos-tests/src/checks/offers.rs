@@ -9,28 +9,30 @@ use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 use acd::record::Outcome;
 
 use super::entities::{Agent, Contact, Presence, Stage};
-use super::fences::rang_in_vain;
+use super::fencing::is_no_answer_report;
 use super::ledger::{self, Ledger};
 use super::{Bounds, Findings, Verdict};
-use crate::history::{AppliedEntry, History, Log};
+use crate::history::{AgreedLog, AppliedEntry, History};
 
 /// Checks I3.
-pub(super) fn within_capacity(log: &Log) -> Verdict {
+pub(super) fn check_capacity(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
-    ledger::walk(log, |ledger, entry, event| {
+    ledger::replay(log, |ledger, entry, event| {
         let Some(Event::Contact { contact: id, what: ContactEvent::Offered { agent, .. } }) = event
         else {
             return;
         };
         let (Some(contact), Some(free)) = (ledger.contacts.get(id), ledger.agents.get(agent))
         else {
-            findings.at_index(entry.index, || format!("{id} was offered to nobody: {agent}"));
+            findings
+                .report_at_index(entry.index, || format!("{id} was offered to nobody: {agent}"));
             return;
         };
         let (medium, load) = (contact.channel.medium(), free.load);
-        let is_chosen = !ledger.asks_outside(id) && !ledger.is_taken_over(entry, id, agent);
-        if is_chosen && !has_room(&free.config.capacity, medium, load) {
-            findings.at_index(entry.index, || {
+        let is_chosen =
+            !ledger.is_external_consult(id) && !ledger.completes_transfer(entry, id, agent);
+        if is_chosen && !has_capacity(&free.config.capacity, medium, load) {
+            findings.report_at_index(entry.index, || {
                 format!("{id} ({medium:?}) was offered to {agent}, who had {load:?} already")
             });
         }
@@ -38,7 +40,7 @@ pub(super) fn within_capacity(log: &Log) -> Verdict {
     findings.verdict()
 }
 
-fn has_room(capacity: &Capacity, medium: Medium, load: [u8; Medium::COUNT]) -> bool {
+fn has_capacity(capacity: &Capacity, medium: Medium, load: [u8; Medium::COUNT]) -> bool {
     let others = Medium::ALL.into_iter().filter(|other| *other != medium);
     let mut busy = others.filter(|other| load[other.index()] > 0);
     load[medium.index()] < capacity.max[medium.index()]
@@ -46,20 +48,20 @@ fn has_room(capacity: &Capacity, medium: Medium, load: [u8; Medium::COUNT]) -> b
 }
 
 /// Checks I11.
-pub(super) fn allowed(history: &History, log: &Log, bounds: Bounds) -> Verdict {
+pub(super) fn check_routing_rules(history: &History, log: &AgreedLog, bounds: Bounds) -> Verdict {
     let mut findings = Findings::default();
     let mut before = None;
-    ledger::walk(log, |ledger, entry, event| {
+    ledger::replay(log, |ledger, entry, event| {
         let now = ledger.clocks;
         let Some(event) = event else {
             if let Some((index, earlier)) = before.replace((entry.index, now)) {
                 let counted = now.gaps.0 - earlier.gaps.0;
                 let passed = now.now.since(earlier.now).0;
-                let silent = silence(history, (index, entry.index), passed);
-                if silent > counted + bounds.silence {
-                    findings.at_index(entry.index, || {
+                let leaderless = leaderless_time(history, (index, entry.index), passed);
+                if leaderless > counted + bounds.leaderless {
+                    findings.report_at_index(entry.index, || {
                         format!(
-                            "nobody could be heard for {silent} ms, and {counted} ms were taken off"
+                            "nobody could be heard for {leaderless} ms, and {counted} ms were taken off"
                         )
                     });
                 }
@@ -68,14 +70,14 @@ pub(super) fn allowed(history: &History, log: &Log, bounds: Bounds) -> Verdict {
         };
         let verdict = match event {
             Event::Contact { contact, what: ContactEvent::Offered { .. } } => {
-                offered(ledger, entry, contact, event)
+                check_offer(ledger, entry, contact, event)
             }
-            Event::Contact { contact, what } => ended(ledger, entry, contact, what),
-            Event::Agent { agent, what: AgentEvent::Offline } => offline(ledger, agent),
+            Event::Contact { contact, what } => check_timeout(ledger, entry, contact, what),
+            Event::Agent { agent, what: AgentEvent::Offline } => check_offline(ledger, agent),
             _ => Ok(()),
         };
         if let Err(why) = verdict {
-            findings.at_index(entry.index, || why);
+            findings.report_at_index(entry.index, || why);
         }
     });
     findings.verdict()
@@ -88,16 +90,16 @@ pub(super) fn allowed(history: &History, log: &Log, bounds: Bounds) -> Verdict {
 /// when or where they commit. Log time may run slower than real time (a slow clock) or stop (the
 /// whole cluster is down), so the result is scaled to the log time that passed. Log time never runs
 /// faster for long: a jump means that it was set, and counts as a gap.
-fn silence(history: &History, (before, after): (u64, u64), passed: u64) -> u64 {
+fn leaderless_time(history: &History, (before, after): (u64, u64), passed: u64) -> u64 {
     let written = |index| history.written_at.get(&index).copied();
-    let (Some(began), Some(ended)) = (written(before), written(after)) else { return 0 };
-    let within = |(from, to): &(u64, u64)| (*to).min(ended).saturating_sub((*from).max(began));
-    let silent: u64 = history.leaderless.iter().map(within).sum();
-    let all = ended.saturating_sub(began);
-    if passed >= all { silent } else { silent * passed / all }
+    let (Some(start), Some(ended)) = (written(before), written(after)) else { return 0 };
+    let within = |(from, to): &(u64, u64)| (*to).min(ended).saturating_sub((*from).max(start));
+    let leaderless: u64 = history.leaderless.iter().map(within).sum();
+    let all = ended.saturating_sub(start);
+    if passed >= all { leaderless } else { leaderless * passed / all }
 }
 
-fn offered(
+fn check_offer(
     ledger: &Ledger,
     entry: &AppliedEntry,
     id: &ContactId,
@@ -113,20 +115,23 @@ fn offered(
     };
     let refuse = |why: &str| Err(format!("{id} was offered to {agent_id}: {why}"));
     if contact.stage != Stage::Queued {
-        return refuse(&format!("the contact is {}", contact.stage.word()));
+        return refuse(&format!("the contact is {}", contact.stage.name()));
     }
     if contact.queue != *queue {
         return refuse(&format!("it waits in {}, not {queue}", contact.queue));
     }
-    if ledger.is_taken_over(entry, id, agent_id) {
+    if ledger.completes_transfer(entry, id, agent_id) {
         return Ok(());
     }
     if contact.channel == Channel::Outgoing {
-        let is_there = matches!(agent.presence, Presence::Ready | Presence::NotReady);
-        return if is_there { Ok(()) } else { refuse("the agent who calls is not there") };
+        let is_present = matches!(agent.presence, Presence::Ready | Presence::NotReady);
+        return if is_present { Ok(()) } else { refuse("the agent who calls is not there") };
     }
-    if agent.presence != Presence::Ready || agent.pending {
-        return refuse(&format!("the agent is {:?}, pending: {}", agent.presence, agent.pending));
+    if agent.presence != Presence::Ready || agent.break_pending {
+        return refuse(&format!(
+            "the agent is {:?}, pending: {}",
+            agent.presence, agent.break_pending
+        ));
     }
     if agent.session.as_ref().is_none_or(|session| session.site != *site) {
         return refuse("the agent's session is not at that site");
@@ -149,14 +154,19 @@ fn offered(
         return refuse(&format!("{deadline:?} is not {timeout:?} from {}", ledger.attended()));
     }
     if reason.preferred {
-        let wished = ledger.wishes.get(id).is_some_and(|wishes| wishes.contains(agent_id));
+        let wished =
+            ledger.preferred_agents.get(id).is_some_and(|preferred| preferred.contains(agent_id));
         return if wished { Ok(()) } else { refuse("nobody asked for this agent") };
     }
-    if fits(ledger, contact, agent, site, reason) { Ok(()) } else { refuse("they do not fit") }
+    if is_eligible(ledger, contact, agent, site, reason) {
+        Ok(())
+    } else {
+        refuse("they do not fit")
+    }
 }
 
 /// Returns whether the agent is eligible for the contact at the routing step that the offer names.
-fn fits(
+fn is_eligible(
     ledger: &Ledger,
     contact: &Contact,
     agent: &Agent,
@@ -166,7 +176,7 @@ fn fits(
     let Some(config) = ledger.queues.get(&contact.queue) else { return false };
     let Some(step) = config.steps.get(usize::from(reason.step)) else { return false };
     let serves = |queue: &QueueId| agent.queues().iter().any(|a: &Assignment| a.queue == *queue);
-    let has = |needed: &Requirements| {
+    let meets = |needed: &Requirements| {
         needed.iter().all(|r| {
             agent.config.skills.iter().any(|(id, level)| *id == r.skill && *level >= r.level)
         })
@@ -175,13 +185,13 @@ fn fits(
     reason.step <= contact.step
         && (serves(&contact.queue) || step.extra_queues.iter().any(serves))
         && (step.sites.is_empty() || step.sites.contains(site))
-        && has(&step.skills)
-        && has(&contact.requirements)
+        && meets(&step.skills)
+        && meets(&contact.requirements)
         && (!local || contact.spilled || contact.site == *site)
 }
 
 /// Checks that a timeout did not fire early.
-fn ended(
+fn check_timeout(
     ledger: &Ledger,
     entry: &AppliedEntry,
     id: &ContactId,
@@ -190,7 +200,7 @@ fn ended(
     let Some(contact) = ledger.contacts.get(id) else { return Ok(()) };
     let is_reported = |token| {
         let mut answered = entry.submissions.iter().zip(&entry.answers).filter(|(_, a)| a.is_ok());
-        answered.any(|(submission, _)| rang_in_vain(&submission.command, id, token))
+        answered.any(|(submission, _)| is_no_answer_report(&submission.command, id, token))
     };
     let due = match what {
         ContactEvent::OfferEnded { token, end: OfferEnd::Rona, .. } if is_reported(*token) => {
@@ -206,7 +216,7 @@ fn ended(
             contact.wait_due
         }
         ContactEvent::Closed(record) => match record.outcome {
-            Outcome::Orphaned if is_said_to_talk(contact, entry, id) => return Ok(()),
+            Outcome::Orphaned if is_claimed_connected(contact, entry, id) => return Ok(()),
             Outcome::LostIngress | Outcome::Orphaned => contact.due,
             Outcome::WaitedTooLong => contact.wait_due,
             _ => return Ok(()),
@@ -225,22 +235,22 @@ fn ended(
 
 /// Returns whether an ingress claims that the customer is in a conversation although the offer
 /// ended before the bridge was reported. Such a contact must not be offered again.
-fn is_said_to_talk(contact: &Contact, entry: &AppliedEntry, id: &ContactId) -> bool {
+fn is_claimed_connected(contact: &Contact, entry: &AppliedEntry, id: &ContactId) -> bool {
     use OfferEnd::{AgentLost, BridgeTimeout, IngressLost};
     let claims = entry.submissions.iter().filter_map(|submission| match &submission.command {
         Command::Contact(ContactCommand::Reattach { contacts }) => Some(contacts),
         _ => None,
     });
-    let mut said = claims.flatten().filter(|held| held.contact == *id);
-    said.any(|held| {
-        contact.past.iter().any(|past| {
-            Some(past.with.token) == held.token
+    let mut matching = claims.flatten().filter(|held| held.contact == *id);
+    matching.any(|held| {
+        contact.past_offers.iter().any(|past| {
+            Some(past.offer.token) == held.token
                 && matches!(past.end, AgentLost | BridgeTimeout | IngressLost)
         })
     })
 }
 
-fn offline(ledger: &Ledger, agent: &AgentId) -> Result<(), String> {
+fn check_offline(ledger: &Ledger, agent: &AgentId) -> Result<(), String> {
     let due = ledger.agents.get(agent).map_or(0, |agent| agent.due);
     if ledger.attended() < due {
         return Err(format!("{agent} counts as offline before there was time to come back"));

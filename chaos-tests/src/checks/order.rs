@@ -10,23 +10,25 @@ use acd::time::Millis;
 use super::entities::{Contact, Presence, Stage};
 use super::ledger::{self, Ledger};
 use super::{Findings, Verdict};
-use crate::history::{AppliedEntry, Log};
+use crate::history::{AgreedLog, AppliedEntry};
 
 /// Checks I4.
-pub(super) fn in_order(log: &Log) -> Verdict {
+pub(super) fn in_order(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
-    ledger::walk(log, |ledger, entry, event| {
+    ledger::replay(log, |ledger, entry, event| {
         let Some(Event::Contact { contact: id, what }) = event else { return };
         let verdict = match what {
             ContactEvent::Offered { agent, reason, .. } if !reason.preferred => {
-                is_first(ledger, id, agent)
+                check_first_in_queue(ledger, id, agent)
             }
-            ContactEvent::Enqueued { .. } => placed(ledger, entry, id, what),
-            ContactEvent::PlaceChanged { from, to, step } => moved(ledger, id, *from, *to, *step),
+            ContactEvent::Enqueued { .. } => check_initial_position(ledger, entry, id, what),
+            ContactEvent::PlaceChanged { from, to, step } => {
+                check_step_head_start(ledger, id, *from, *to, *step)
+            }
             _ => Ok(()),
         };
         if let Err(why) = verdict {
-            findings.at_index(entry.index, || why);
+            findings.report_at_index(entry.index, || why);
         }
     });
     findings.verdict()
@@ -38,20 +40,20 @@ pub(super) fn in_order(log: &Log) -> Verdict {
 /// and those for which an available agent is in cool-down. Such an agent may trigger matching for a
 /// later contact, which then goes to its best agent. A cool-down that ends within the entry still
 /// counts, because deadlines fire in time order.
-fn is_first(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), String> {
+fn check_first_in_queue(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), String> {
     let Some(contact) = ledger.contacts.get(id) else { return Ok(()) };
     let Some(config) = ledger.queues.get(&contact.queue) else { return Ok(()) };
     for (other_id, other) in &ledger.contacts {
         if other_id != id
             && other.stage == Stage::Queued
-            && other.place() < contact.place()
+            && other.sort_key() < contact.sort_key()
             && same_demand(config, contact, other)
             && (contact.site == other.site || !is_at_local_only_site(ledger, contact))
-            && !other.excludes(agent, ledger.previous)
-            && !is_shunned_by_somebody_free(ledger, other)
-            && !ledger.wishes.contains_key(other_id)
+            && !other.excludes(agent, ledger.previous_time)
+            && !has_agent_in_cool_down(ledger, other)
+            && !ledger.preferred_agents.contains_key(other_id)
         {
-            let (place, earlier) = (contact.place(), other.place());
+            let (place, earlier) = (contact.sort_key(), other.sort_key());
             return Err(format!(
                 "{id} at {place:?} was offered to {agent} before {other_id} at {earlier:?}"
             ));
@@ -67,9 +69,10 @@ fn is_at_local_only_site(ledger: &Ledger, contact: &Contact) -> bool {
 }
 
 /// Returns whether an agent with spare capacity is in cool-down for this contact.
-fn is_shunned_by_somebody_free(ledger: &Ledger, contact: &Contact) -> bool {
-    let excluded = contact.past.iter().filter(|past| ledger.previous < past.excluded_until);
-    let mut agents = excluded.filter_map(|past| ledger.agents.get(&past.with.agent));
+fn has_agent_in_cool_down(ledger: &Ledger, contact: &Contact) -> bool {
+    let excluded =
+        contact.past_offers.iter().filter(|past| ledger.previous_time < past.excluded_until);
+    let mut agents = excluded.filter_map(|past| ledger.agents.get(&past.offer.agent));
     let medium = contact.channel.medium();
     agents.any(|agent| {
         let load = agent.load[medium.index()];
@@ -88,7 +91,7 @@ fn same_demand(config: &QueueConfig, a: &Contact, b: &Contact) -> bool {
 
 /// Checks a new contact's queue position: its arrival time minus its head start. A consultation
 /// inherits its customer's position.
-fn placed(
+fn check_initial_position(
     ledger: &Ledger,
     entry: &AppliedEntry,
     id: &ContactId,
@@ -114,7 +117,13 @@ fn placed(
 }
 
 /// Checks that a routing step advances a contact by exactly that step's head start.
-fn moved(ledger: &Ledger, id: &ContactId, from: i64, to: i64, step: u8) -> Result<(), String> {
+fn check_step_head_start(
+    ledger: &Ledger,
+    id: &ContactId,
+    from: i64,
+    to: i64,
+    step: u8,
+) -> Result<(), String> {
     let Some(contact) = ledger.contacts.get(id) else { return Ok(()) };
     if contact.effective != from {
         return Err(format!("{id} moved from {from}, but was placed at {}", contact.effective));

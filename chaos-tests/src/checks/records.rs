@@ -11,9 +11,9 @@ use acd::record::{Amended, Amendment, Record};
 use acd::time::LogTime;
 use node::storage::records::LoggedRecord;
 
-use super::erased::Erased;
+use super::erasures::Erasures;
 use super::{Findings, Verdict, ledger};
-use crate::history::{FinalNode, FinalRecords, History, Log};
+use crate::history::{AgreedLog, FinalNode, FinalRecords, History};
 
 /// Index of the entry that produced a record, and the record's ordinal within it.
 pub(super) type Position = (u64, u32);
@@ -23,30 +23,31 @@ type Records = BTreeMap<Position, (LogTime, Vec<u8>)>;
 
 /// I1: up to the end of a node's segments, each closed contact and each audited action has exactly
 /// one record, and there are no others. Erased customers have none.
-pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
-    let (made, whom) = made(log);
-    let erased = whom.records();
+pub(super) fn check_recorded_once(history: &History, log: &AgreedLog, findings: &mut Findings) {
+    let (made, erasures) = expected_records(log);
+    let erased = erasures.records();
     let mut others = Records::new();
-    for (node, kept) in kept(history) {
-        let covered_to = kept.covered_to.unwrap_or(0);
+    for (node, stored) in stored_records(history) {
+        let covered_to = stored.covered_to.unwrap_or(0);
         let place = || format!("the records of node {} in the end", node.node);
         let mut seen = BTreeMap::new();
-        for LoggedRecord { index, ordinal, stamp, record } in &kept.records {
+        for LoggedRecord { index, ordinal, timestamp, record } in &stored.records {
             let key = (*index, *ordinal);
             if seen.insert(key, ()).is_some() {
                 findings.at(|| format!("record {ordinal} of entry {index} is there twice"), place);
             }
             // Interval statistics and history chunks have no event of their own, so compare them
             // across nodes.
-            let passage_of = record.passage().map(|(contact, _)| contact);
-            if passage_of.is_some() || matches!(record, Record::Tally(_)) {
-                let this = (*stamp, encode_record(record));
+            let chunk_contact = record.history_chunk().map(|(contact, _)| contact);
+            if chunk_contact.is_some() || matches!(record, Record::Tally(_)) {
+                let this = (*timestamp, encode_record(record));
                 if *others.entry(key).or_insert_with(|| this.clone()) != this {
                     let why = || format!("record {ordinal} of entry {index} differs: {record:?}");
                     findings.at(why, place);
                 }
-                let must_go = passage_of.and_then(|contact| whom.takes(key, *stamp, contact));
-                if kept.has_erased && must_go == Some(true) {
+                let must_go = chunk_contact
+                    .and_then(|contact| erasures.must_delete(key, *timestamp, contact));
+                if stored.has_erased && must_go == Some(true) {
                     let why =
                         || format!("record {ordinal} of entry {index} is an erased customer's");
                     findings.at(why, place);
@@ -57,14 +58,14 @@ pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
                 None => {
                     findings.at(|| format!("entry {index} never made record {ordinal}"), place);
                 }
-                Some((made_at, made)) if made_at != stamp || made != &encode_record(record) => {
+                Some((made_at, made)) if made_at != timestamp || made != &encode_record(record) => {
                     let why = || {
                         let made = decode_record(made.clone().into());
                         format!("record {ordinal} of entry {index} is {record:?}, not {made:?}")
                     };
                     findings.at(why, place);
                 }
-                Some(_) if kept.has_erased && erased.get(&key) == Some(&true) => {
+                Some(_) if stored.has_erased && erased.get(&key) == Some(&true) => {
                     let why =
                         || format!("record {ordinal} of entry {index} is an erased customer's");
                     findings.at(why, place);
@@ -74,11 +75,11 @@ pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
         }
         // I5 covers missing and damaged segments.
         let is_readable = |index: u64| {
-            kept.damaged.is_none() && !kept.missing.iter().any(|range| range.contains(&index))
+            stored.damaged.is_none() && !stored.missing.iter().any(|range| range.contains(&index))
         };
         let expected = made.range(..=(covered_to, u32::MAX)).map(|(key, _)| *key);
-        let is_there = |key: &Position| seen.contains_key(key) || erased.contains_key(key);
-        let lost = expected.into_iter().find(|key| is_readable(key.0) && !is_there(key));
+        let is_present = |key: &Position| seen.contains_key(key) || erased.contains_key(key);
+        let lost = expected.into_iter().find(|key| is_readable(key.0) && !is_present(key));
         if let Some((index, ordinal)) = lost {
             findings.at(|| format!("record {ordinal} of entry {index} is not there"), place);
         }
@@ -86,41 +87,41 @@ pub(super) fn each_once(history: &History, log: &Log, findings: &mut Findings) {
 }
 
 /// I5: a node's segments are readable, have no gaps, and cover everything purged from its log.
-pub(super) fn cover_what_is_purged(history: &History, findings: &mut Findings) {
-    for (node, kept) in kept(history) {
+pub(super) fn check_purged_coverage(history: &History, findings: &mut Findings) {
+    for (node, stored) in stored_records(history) {
         let place = || format!("the records of node {} in the end", node.node);
-        if let Some(why) = &kept.damaged {
+        if let Some(why) = &stored.damaged {
             findings.at(|| why.clone(), place);
         }
-        if let Some(missing) = kept.missing.first() {
+        if let Some(missing) = stored.missing.first() {
             findings.at(|| format!("those of entries {missing:?} are missing"), place);
         }
-        if node.purged > kept.covered_to {
-            let (purged, to) = (node.purged, kept.covered_to);
+        if node.purged > stored.covered_to {
+            let (purged, to) = (node.purged, stored.covered_to);
             findings.at(|| format!("the log is purged up to {purged:?}, they go to {to:?}"), place);
         }
     }
 }
 
 /// Returns an unknown verdict if nodes keep records but none were written.
-pub(super) fn are_unknown(history: &History) -> Option<Verdict> {
-    let mut all = kept(history).map(|(_, kept)| kept).peekable();
+pub(super) fn unknown_if_unwritten(history: &History) -> Option<Verdict> {
+    let mut all = stored_records(history).map(|(_, stored)| stored).peekable();
     let some = all.peek().is_some();
-    let none_written = all.all(|kept| kept.covered_to.is_none());
+    let none_written = all.all(|stored| stored.covered_to.is_none());
     (some && none_written).then(|| Verdict::Unknown { why: "no node wrote any records".into() })
 }
 
-fn kept(history: &History) -> impl Iterator<Item = (&FinalNode, &FinalRecords)> {
-    let nodes = history.ending.iter().flat_map(|ending| &ending.nodes);
+fn stored_records(history: &History) -> impl Iterator<Item = (&FinalNode, &FinalRecords)> {
+    let nodes = history.final_state.iter().flat_map(|ending| &ending.nodes);
     nodes.filter_map(|node| Some((node, node.records.as_ref()?)))
 }
 
 /// Returns the records that the log's events should produce, and the log's customer erasures.
-fn made(log: &Log) -> (Records, Erased) {
-    let mut made = Records::new();
-    let mut erased = Erased::in_log(log);
+fn expected_records(log: &AgreedLog) -> (Records, Erasures) {
+    let mut expected = Records::new();
+    let mut erased = Erasures::collect_from(log);
     let mut ordinal = 0;
-    ledger::walk(log, |ledger, entry, event| {
+    ledger::replay(log, |ledger, entry, event| {
         let record = match event {
             None => {
                 ordinal = 0;
@@ -175,9 +176,9 @@ fn made(log: &Log) -> (Records, Erased) {
             Some(_) => return,
         };
         let at = (entry.index, ordinal);
-        erased.note(at, ledger.clocks.now, &record);
-        made.insert(at, (ledger.clocks.now, encode_record(&record)));
+        erased.add_record(at, ledger.clocks.now, &record);
+        expected.insert(at, (ledger.clocks.now, encode_record(&record)));
         ordinal += 1;
     });
-    (made, erased)
+    (expected, erased)
 }

@@ -5,20 +5,20 @@ use std::collections::BTreeMap;
 
 use super::ledger::{self, Ledger};
 use super::{Findings, Verdict, contacts};
-use crate::history::{Contacts, History, Log, ResumeToken, Told, Watched};
+use crate::history::{AgreedLog, Contacts, History, ResumeToken, WatchHistory, WatchMessage};
 
 /// Time limit for a healthy cluster to commit an entry and deliver it to all watches, in
 /// milliseconds.
-const TELLING_MS_MAX: u64 = 1_000;
+const DELIVERY_MS_MAX: u64 = 1_000;
 
 /// Checks I7.
-pub(super) fn complete(history: &History, log: &Log) -> Verdict {
+pub(super) fn check_delivery(history: &History, log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
-    let mut told_anything = false;
-    let due = due_in_the_end(history, log);
+    let mut received_any = false;
+    let due = last_due_index(history, log);
     for (name, watched) in &history.watches {
-        let followed = follow(name, watched, log, &mut findings);
-        told_anything |= followed.told_anything;
+        let followed = replay_watch(name, watched, log, &mut findings);
+        received_any |= followed.received_any;
         if let (Some(due), false) = (due, followed.is_closed)
             && !matches!(followed.cursor, Cursor::At(at) if at.index >= due)
         {
@@ -26,9 +26,9 @@ pub(super) fn complete(history: &History, log: &Log) -> Verdict {
             findings.at(why, || format!("watch {name} in the end"));
         }
     }
-    lists(history, log, &mut findings);
+    check_lists(history, log, &mut findings);
     let verdict = findings.verdict();
-    if verdict.holds() && !told_anything {
+    if verdict.holds() && !received_any {
         return Verdict::Unknown { why: "no watch was told of any entry".into() };
     }
     verdict
@@ -37,49 +37,57 @@ pub(super) fn complete(history: &History, log: &Log) -> Verdict {
 /// The position of a watch.
 enum Cursor {
     /// The watch must list before it can receive entries.
-    Nowhere,
+    NeedsList,
     /// The watch has received everything up to this token.
     At(ResumeToken),
 }
 
 /// The final state of a watch.
-struct Followed {
+struct WatchState {
     cursor: Cursor,
-    told_anything: bool,
+    received_any: bool,
     /// Whether the client closed the watch.
     is_closed: bool,
 }
 
 /// Returns the index of the last entry with events that every watch had time to deliver.
-fn due_in_the_end(history: &History, log: &Log) -> Option<u64> {
-    let noted = history.ending.as_ref()?.noted;
+fn last_due_index(history: &History, log: &AgreedLog) -> Option<u64> {
+    let recorded_at = history.final_state.as_ref()?.recorded_at;
     let in_time = |index: &u64| {
-        history.written_at.get(index).is_some_and(|written| written + TELLING_MS_MAX <= noted)
+        history
+            .written_at
+            .get(index)
+            .is_some_and(|written| written + DELIVERY_MS_MAX <= recorded_at)
     };
     let mut with_events = log.entries.iter().rev().filter(|(_, entry)| !entry.events.is_empty());
     with_events.find(|(index, _)| in_time(index)).map(|(index, _)| *index)
 }
 
-fn follow(name: &str, watched: &Watched, log: &Log, findings: &mut Findings) -> Followed {
-    let mut cursor = Cursor::Nowhere;
-    let mut told_anything = false;
+fn replay_watch(
+    name: &str,
+    watched: &WatchHistory,
+    log: &AgreedLog,
+    findings: &mut Findings,
+) -> WatchState {
+    let mut cursor = Cursor::NeedsList;
+    let mut received_any = false;
     let mut is_closed = false;
-    for (time, told) in watched {
+    for (time, message) in watched {
         let place = || format!("watch {name} at {time} ms");
-        is_closed = matches!(told, Told::Closed);
-        match told {
-            Told::Asked { from, .. } => {
-                cursor = from.map_or(Cursor::Nowhere, Cursor::At);
+        is_closed = matches!(message, WatchMessage::Closed);
+        match message {
+            WatchMessage::Subscribed { from, .. } => {
+                cursor = from.map_or(Cursor::NeedsList, Cursor::At);
             }
-            Told::Listed { token, .. } => {
+            WatchMessage::Listed { token, .. } => {
                 if let Cursor::At(at) = cursor {
                     let why = || format!("listed anew from {at:?} without a word");
                     findings.at(why, place);
                 }
                 cursor = Cursor::At(*token);
             }
-            Told::Entry { token, events } => {
-                told_anything = true;
+            WatchMessage::Entry { token, events } => {
+                received_any = true;
                 let Cursor::At(at) = cursor else {
                     findings.at(|| "told of an entry before the list".into(), place);
                     continue;
@@ -105,19 +113,19 @@ fn follow(name: &str, watched: &Watched, log: &Log, findings: &mut Findings) -> 
                     findings.at(|| format!("told something else of {}", token.index), place);
                 }
             }
-            Told::Compacted => cursor = Cursor::Nowhere,
-            Told::Ended | Told::Closed => {}
+            WatchMessage::Compacted => cursor = Cursor::NeedsList,
+            WatchMessage::Ended | WatchMessage::Closed => {}
         }
     }
-    Followed { cursor, told_anything, is_closed }
+    WatchState { cursor, received_any, is_closed }
 }
 
 /// Checks that each list matches the state at its index.
-fn lists(history: &History, log: &Log, findings: &mut Findings) {
+fn check_lists(history: &History, log: &AgreedLog, findings: &mut Findings) {
     let mut lists: BTreeMap<u64, Vec<(&str, &Contacts)>> = BTreeMap::new();
     for (name, watched) in &history.watches {
-        for (_, told) in watched {
-            if let Told::Listed { token, contacts } = told {
+        for (_, message) in watched {
+            if let WatchMessage::Listed { token, contacts } = message {
                 lists.entry(token.index).or_default().push((name, contacts));
             }
         }
@@ -126,13 +134,13 @@ fn lists(history: &History, log: &Log, findings: &mut Findings) {
         while let Some(first) = lists.first_entry().filter(|first| *first.key() < before) {
             let (index, at): (u64, Vec<(&str, &Contacts)>) = first.remove_entry();
             for (name, listed) in at {
-                if let Err(why) = contacts::same_contacts(ledger, listed) {
+                if let Err(why) = contacts::check_same_contacts(ledger, listed) {
                     findings.at(|| why, || format!("the list of watch {name} at index {index}"));
                 }
             }
         }
     };
-    let ledger = ledger::walk(log, |ledger, entry, event| {
+    let ledger = ledger::replay(log, |ledger, entry, event| {
         if event.is_none() {
             compare(ledger, entry.index, &mut lists);
         }

@@ -7,33 +7,33 @@ use std::sync::Arc;
 use acd::codec;
 use xxhash_rust::xxh3::Xxh3;
 
-use super::{History, ReplicaAct, Told};
+use super::{History, ReplicaAction, WatchMessage};
 
 /// A hasher that accepts formatted text.
 #[derive(Default)]
-struct Hasher {
+struct HistoryHasher {
     state: Xxh3,
     /// Cached hashes of values shared by replicas or watches, keyed by address, so that each is
     /// hashed only once.
     shared: BTreeMap<usize, u128>,
 }
 
-impl Write for Hasher {
+impl Write for HistoryHasher {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         self.state.update(text.as_bytes());
         Ok(())
     }
 }
 
-impl Hasher {
+impl HistoryHasher {
     /// Hashes an item's `Debug` output and a separator. The output is deterministic: it contains no
     /// addresses, and maps are ordered by key.
-    fn item(&mut self, what: &dyn fmt::Debug) {
+    fn write_item(&mut self, what: &dyn fmt::Debug) {
         // Writing to a hasher cannot fail.
         let _ = write!(self, "{what:?}\0");
     }
 
-    fn submission(&mut self, submission: &acd::command::Submission) {
+    fn write_submission(&mut self, submission: &acd::command::Submission) {
         // Hash the encoded form, because `Debug` omits attributes.
         let bytes = codec::encode_submission(submission);
         self.state.update(&(bytes.len() as u64).to_le_bytes());
@@ -41,7 +41,7 @@ impl Hasher {
     }
 
     /// Hashes a shared value, reusing the cached hash if there is one.
-    fn once<T>(&mut self, what: &Arc<T>, write: impl FnOnce(&mut Self, &T)) {
+    fn write_shared<T>(&mut self, what: &Arc<T>, write: impl FnOnce(&mut Self, &T)) {
         let hash = self.shared.entry(Arc::as_ptr(what) as usize).or_insert_with(|| {
             let mut own = Self::default();
             write(&mut own, what);
@@ -53,7 +53,7 @@ impl Hasher {
 
 pub(super) fn of(history: &History) -> u128 {
     let History {
-        began,
+        start_time,
         operations,
         runs,
         watches,
@@ -61,44 +61,49 @@ pub(super) fn of(history: &History) -> u128 {
         slow_disks,
         written_at,
         members,
-        ending,
+        final_state,
     } = history;
-    let mut out = Hasher::default();
-    out.item(&(began, operations.len(), runs.len(), watches.len()));
-    out.item(&(leaderless, slow_disks, written_at));
+    let mut out = HistoryHasher::default();
+    out.write_item(&(start_time, operations.len(), runs.len(), watches.len()));
+    out.write_item(&(leaderless, slow_disks, written_at));
     for operation in operations {
-        let super::Operation { client, node, called, returned, submission, outcome } = operation;
-        out.item(&(client, node, called, returned, outcome));
-        out.submission(submission);
+        let super::Operation { client, node, invoked, returned, submission, outcome } = operation;
+        out.write_item(&(client, node, invoked, returned, outcome));
+        out.write_submission(submission);
     }
-    for super::Run { node, run, started, acts } in runs {
-        out.item(&(node, run, started, acts.len()));
-        for act in acts {
-            match act {
-                ReplicaAct::Restored { .. } => out.item(act),
-                ReplicaAct::Applied(entry) => out.once(entry, |out, entry| {
-                    out.item(&(entry.index, entry.stamp, entry.submissions.len(), entry.hash));
-                    entry.submissions.iter().for_each(|s| out.submission(s));
-                    out.item(&(&entry.answers, &entry.events));
+    for super::ReplicaRun { node, run, started, actions } in runs {
+        out.write_item(&(node, run, started, actions.len()));
+        for action in actions {
+            match action {
+                ReplicaAction::Restored { .. } => out.write_item(action),
+                ReplicaAction::Applied(entry) => out.write_shared(entry, |out, entry| {
+                    out.write_item(&(
+                        entry.index,
+                        entry.stamp,
+                        entry.submissions.len(),
+                        entry.hash,
+                    ));
+                    entry.submissions.iter().for_each(|s| out.write_submission(s));
+                    out.write_item(&(&entry.answers, &entry.events));
                 }),
             }
         }
     }
     for (name, all) in watches {
-        out.item(&(name, all.len()));
-        for (at, told) in all {
-            match told {
-                Told::Entry { token, events } => {
-                    out.item(&(at, token));
-                    out.once(events, |out, events| out.item(events));
+        out.write_item(&(name, all.len()));
+        for (at, message) in all {
+            match message {
+                WatchMessage::Entry { token, events } => {
+                    out.write_item(&(at, token));
+                    out.write_shared(events, |out, events| out.write_item(events));
                 }
-                other => out.item(&(at, other)),
+                other => out.write_item(&(at, other)),
             }
         }
     }
     if let Some(members) = members {
-        out.item(members);
+        out.write_item(members);
     }
-    out.item(ending);
+    out.write_item(final_state);
     out.state.digest128()
 }

@@ -8,7 +8,7 @@ use acd::Centre;
 use acd::ids::ContactId;
 use acd::record::ContactRecord;
 
-use super::{AppliedEntry, History, ReplicaAct};
+use super::{AppliedEntry, History, ReplicaAction};
 
 /// A conflict between two replicas, or between two runs of the same replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub enum Conflict {
     /// A restored snapshot differs from other replicas' state at its index.
     Restore { index: u64, node: u64 },
     /// A replica applied entries out of order.
-    Disorder {
+    OutOfOrder {
         /// The index that was applied late.
         index: u64,
         node: u64,
@@ -41,20 +41,20 @@ pub enum Conflict {
 
 impl Conflict {
     /// Returns whether the logs themselves differ, rather than only their results.
-    pub fn is_of_log(&self) -> bool {
-        matches!(self, Self::Content { .. } | Self::Skipped { .. } | Self::Disorder { .. })
+    pub fn is_log_divergence(&self) -> bool {
+        matches!(self, Self::Content { .. } | Self::Skipped { .. } | Self::OutOfOrder { .. })
     }
 }
 
 /// The initial state of a log.
 #[derive(Clone)]
-pub struct Before {
+pub struct InitialState {
     pub centre: Centre,
     /// Contacts that were already closed. The state remembers their IDs but not their records.
     pub closed: BTreeMap<ContactId, Box<ContactRecord>>,
 }
 
-impl fmt::Debug for Before {
+impl fmt::Debug for InitialState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Before").field("hash", &self.centre.state_hash()).finish_non_exhaustive()
     }
@@ -62,27 +62,27 @@ impl fmt::Debug for Before {
 
 /// The log that replicas agree on, and their conflicts.
 #[derive(Clone, Debug, Default)]
-pub struct Log {
+pub struct AgreedLog {
     /// The initial state, or `None` if the log starts at bootstrap. An island's log starts from its
     /// cluster's state.
-    pub before: Option<Before>,
+    pub initial: Option<InitialState>,
     /// Entries by index. On conflict, the version that most replicas applied; ties go to the last
     /// one recorded.
     pub entries: BTreeMap<u64, Arc<AppliedEntry>>,
     pub conflicts: Vec<Conflict>,
 }
 
-impl Log {
+impl AgreedLog {
     pub fn of(history: &History) -> Self {
-        let mut log = Self { entries: chosen(history), ..Self::default() };
+        let mut log = Self { entries: agreed_entries(history), ..Self::default() };
         for run in &history.runs {
-            log.follow(run);
+            log.add_run(run);
         }
         log
     }
 
     /// Returns the index of the last entry.
-    pub fn last(&self) -> u64 {
+    pub fn last_index(&self) -> u64 {
         self.entries.last_key_value().map_or(0, |(index, _)| *index)
     }
 
@@ -91,21 +91,21 @@ impl Log {
         self.entries.range(..=index).next_back()?.1.hash
     }
 
-    fn follow(&mut self, run: &super::Run) {
+    fn add_run(&mut self, run: &super::ReplicaRun) {
         let node = run.node;
         let mut at = 0;
-        for act in &run.acts {
-            match act {
-                ReplicaAct::Restored { index, hash } => {
+        for action in &run.actions {
+            match action {
+                ReplicaAction::Restored { index, hash } => {
                     if self.hash_at(*index).is_some_and(|expected| expected != *hash) {
                         self.conflicts.push(Conflict::Restore { index: *index, node });
                     }
                     at = *index;
                 }
-                ReplicaAct::Applied(entry) => {
+                ReplicaAction::Applied(entry) => {
                     let index = entry.index;
                     if index <= at {
-                        self.conflicts.push(Conflict::Disorder { index, node });
+                        self.conflicts.push(Conflict::OutOfOrder { index, node });
                         continue;
                     }
                     for (skipped, _) in self.entries.range(at + 1..index) {
@@ -140,11 +140,11 @@ impl Log {
 }
 
 /// Returns the version of each entry that most replicas applied.
-fn chosen(history: &History) -> BTreeMap<u64, Arc<AppliedEntry>> {
+fn agreed_entries(history: &History) -> BTreeMap<u64, Arc<AppliedEntry>> {
     let mut votes: BTreeMap<u64, Vec<(usize, Arc<AppliedEntry>)>> = BTreeMap::new();
     for run in &history.runs {
-        for act in &run.acts {
-            let ReplicaAct::Applied(entry) = act else { continue };
+        for action in &run.actions {
+            let ReplicaAction::Applied(entry) = action else { continue };
             let at = votes.entry(entry.index).or_default();
             match at.iter_mut().find(|(_, e)| Arc::ptr_eq(e, entry) || **e == **entry) {
                 Some((count, _)) => *count += 1,

@@ -10,12 +10,12 @@ pub struct Membership {
     /// All members, including learners, each with the incarnation of its disk.
     pub incarnations: BTreeMap<u64, u128>,
     /// The last log index of each node when this membership first appeared in any log.
-    pub reached: BTreeMap<u64, u64>,
+    pub last_indexes: BTreeMap<u64, u64>,
 }
 
 /// Recorded membership changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Members {
+pub struct MembershipHistory {
     /// Memberships by the index of their entry, as replicas applied them.
     pub applied: BTreeMap<u64, Membership>,
     /// Indexes at which two replicas applied different memberships.

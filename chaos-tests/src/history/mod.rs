@@ -2,7 +2,7 @@
 //! the state after healing. It is the only input to the checks.
 //!
 //! Times are milliseconds of virtual time since the history began; the log time at that moment is
-//! [`History::began`].
+//! [`History::start_time`].
 //!
 //! ```text
 //! Recorder::on(began)            one per run; clones write to the same history
@@ -37,8 +37,8 @@ use acd::time::LogTime;
 use node::storage::records::LoggedRecord;
 use node::submit;
 
-pub use log::{Before, Conflict, Log};
-pub use members::{Members, Membership};
+pub use log::{AgreedLog, Conflict, InitialState};
+pub use members::{Membership, MembershipHistory};
 pub use recorder::Recorder;
 
 /// The outcome of an operation, as observed by the client.
@@ -51,7 +51,7 @@ pub enum Outcome {
         reply: Reply,
     },
     /// The command is in the log and was rejected.
-    Refused {
+    Rejected {
         /// Index of the command's entry.
         index: u64,
         code: String,
@@ -69,7 +69,7 @@ impl Outcome {
     pub fn of(index: u64, answer: &Answer) -> Self {
         match answer {
             Ok(reply) => Self::Committed { index, reply: reply.clone() },
-            Err(rejection) => Self::Refused {
+            Err(rejection) => Self::Rejected {
                 index,
                 code: rejection.code().into(),
                 message: rejection.to_string(),
@@ -78,13 +78,13 @@ impl Outcome {
     }
 
     /// Converts a node's response into an outcome.
-    pub fn told(answer: submit::Answer) -> Self {
+    pub fn of_response(answer: submit::Answer) -> Self {
         match answer {
             submit::Answer::Committed { index, reply } => Self::Committed { index, reply },
             // Rejected locally by the node.
-            submit::Answer::Refused { index: 0, .. } => Self::Unavailable,
-            submit::Answer::Refused { index, code, message, .. } => {
-                Self::Refused { index, code, message }
+            submit::Answer::Rejected { index: 0, .. } => Self::Unavailable,
+            submit::Answer::Rejected { index, code, message, .. } => {
+                Self::Rejected { index, code, message }
             }
             submit::Answer::Unavailable { .. } => Self::Unavailable,
             submit::Answer::Unknown { .. } => Self::Unknown,
@@ -94,7 +94,7 @@ impl Outcome {
     /// Returns the index of the command's entry, if the client learned it.
     pub fn index(&self) -> Option<u64> {
         match self {
-            Self::Committed { index, .. } | Self::Refused { index, .. } => Some(*index),
+            Self::Committed { index, .. } | Self::Rejected { index, .. } => Some(*index),
             Self::Unavailable | Self::Unknown => None,
         }
     }
@@ -107,7 +107,7 @@ pub struct Operation {
     /// The node to which the operation was sent.
     pub node: u64,
     /// Invocation time.
-    pub called: u64,
+    pub invoked: u64,
     /// Completion time, or `None` if the operation never returned.
     pub returned: Option<u64>,
     pub submission: Submission,
@@ -141,7 +141,7 @@ pub struct AppliedEntry {
 }
 
 #[derive(Clone, Debug)]
-pub enum ReplicaAct {
+pub enum ReplicaAction {
     Restored {
         /// Index of the snapshot.
         index: u64,
@@ -153,12 +153,12 @@ pub enum ReplicaAct {
 
 /// What a replica did between two starts. The first action may be a restore.
 #[derive(Clone, Debug)]
-pub struct Run {
+pub struct ReplicaRun {
     pub node: u64,
     /// Ordinal of this start, from 0.
     pub run: u32,
     pub started: u64,
-    pub acts: Vec<ReplicaAct>,
+    pub actions: Vec<ReplicaAction>,
 }
 
 /// The position from which a watch resumes.
@@ -211,9 +211,9 @@ pub fn contacts_of(centre: &Centre) -> Contacts {
 
 /// A message received, or a request made, by a watch.
 #[derive(Clone, Debug)]
-pub enum Told {
+pub enum WatchMessage {
     /// The watch subscribed at a node.
-    Asked {
+    Subscribed {
         node: u64,
         /// The position to resume from, or `None` to request a list.
         from: Option<ResumeToken>,
@@ -239,7 +239,7 @@ pub enum Told {
 }
 
 /// All messages of one watch in order, with their times.
-pub type Watched = Vec<(u64, Told)>;
+pub type WatchHistory = Vec<(u64, WatchMessage)>;
 
 /// A node's state after healing.
 #[derive(Clone, Debug)]
@@ -274,11 +274,11 @@ pub struct FinalRecords {
 
 /// The state at the end of a run.
 #[derive(Clone, Debug, Default)]
-pub struct Ending {
+pub struct FinalState {
     /// Time at which the last fault ended.
     pub healed: u64,
     /// Time at which this was recorded.
-    pub noted: u64,
+    pub recorded_at: u64,
     /// All nodes that should be running.
     pub nodes: Vec<FinalNode>,
 }
@@ -287,13 +287,13 @@ pub struct Ending {
 #[derive(Clone, Debug, Default)]
 pub struct History {
     /// Approximate log time at virtual time 0.
-    pub began: LogTime,
+    pub start_time: LogTime,
     /// Client operations, in invocation order.
     pub operations: Vec<Operation>,
     /// Replica runs, in start order.
-    pub runs: Vec<Run>,
+    pub runs: Vec<ReplicaRun>,
     /// Watch messages, by watch name.
-    pub watches: BTreeMap<String, Watched>,
+    pub watches: BTreeMap<String, WatchHistory>,
     /// Intervals of virtual time in which faults prevented every node from leading.
     pub leaderless: Vec<(u64, u64)>,
     /// Intervals of virtual time in which slow disks were the only fault.
@@ -302,9 +302,9 @@ pub struct History {
     /// moment, however long the commit takes.
     pub written_at: BTreeMap<u64, u64>,
     /// Membership changes, or `None` if the membership was static.
-    pub members: Option<Members>,
+    pub members: Option<MembershipHistory>,
     /// The final state, or `None` if it was never recorded.
-    pub ending: Option<Ending>,
+    pub final_state: Option<FinalState>,
 }
 
 impl History {

@@ -10,8 +10,8 @@ use acd::time::{LogTime, Millis};
 use openraft_rt::{AsyncRuntime, Instant};
 
 use super::{
-    AppliedEntry, Contacts, Ending, FinalNode, History, Members, Membership, Operation, Outcome,
-    ReplicaAct, ResumeToken, Run, Told,
+    AppliedEntry, Contacts, FinalNode, FinalState, History, Membership, MembershipHistory,
+    Operation, Outcome, ReplicaAction, ReplicaRun, ResumeToken, WatchMessage,
 };
 
 /// Records a history during a run. Clones share the same history.
@@ -25,9 +25,9 @@ pub struct Recorder {
 struct Inner {
     history: History,
     /// Applied entries, interned so that agreeing replicas share one copy.
-    known: BTreeMap<u64, Arc<AppliedEntry>>,
+    entries: BTreeMap<u64, Arc<AppliedEntry>>,
     /// Watch events, interned so that agreeing watches share one copy.
-    told: BTreeMap<u64, Arc<Vec<Event>>>,
+    watch_events: BTreeMap<u64, Arc<Vec<Event>>>,
     healed: u64,
 }
 
@@ -40,17 +40,21 @@ impl fmt::Debug for Recorder {
 impl Recorder {
     /// Creates a recorder that uses the runtime's clock. `began` is the approximate current log
     /// time.
-    pub fn on<RT: AsyncRuntime>(began: LogTime) -> Self {
+    pub fn on<RT: AsyncRuntime>(start_time: LogTime) -> Self {
         let start = <RT::Instant as Instant>::now();
-        Self::with_clock(began, move || {
+        Self::with_clock(start_time, move || {
             let elapsed = <RT::Instant as Instant>::now() - start;
             u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX)
         })
     }
 
     /// Creates a recorder that uses `clock`, which returns milliseconds.
-    pub fn with_clock(began: LogTime, clock: impl Fn() -> u64 + Send + Sync + 'static) -> Self {
-        let inner = Inner { history: History { began, ..History::default() }, ..Inner::default() };
+    pub fn with_clock(
+        start_time: LogTime,
+        clock: impl Fn() -> u64 + Send + Sync + 'static,
+    ) -> Self {
+        let inner =
+            Inner { history: History { start_time, ..History::default() }, ..Inner::default() };
         Self { clock: Arc::new(clock), inner: Arc::new(Mutex::new(inner)) }
     }
 
@@ -66,24 +70,24 @@ impl Recorder {
 
     /// Returns the approximate current log time.
     pub fn log_time(&self) -> LogTime {
-        let began = self.inner().history.began;
-        began.plus(Millis(self.now()))
+        let start_time = self.inner().history.start_time;
+        start_time.plus(Millis(self.now()))
     }
 
     // -- Clients ----------------------------------------------------------------------------------
 
-    /// Records an invocation and returns its ID for [`Self::returned`]. Until then, its outcome is
+    /// Records an invocation and returns its ID for [`Self::record_return`]. Until then, its outcome is
     /// unknown.
-    pub fn called(&self, client: &str, node: u64, submission: Submission) -> usize {
-        let called = self.now();
+    pub fn record_invocation(&self, client: &str, node: u64, submission: Submission) -> usize {
+        let invoked = self.now();
         let (client, outcome) = (client.to_owned(), Outcome::Unknown);
-        let operation = Operation { client, node, called, returned: None, submission, outcome };
+        let operation = Operation { client, node, invoked, returned: None, submission, outcome };
         let mut inner = self.inner();
         inner.history.operations.push(operation);
         inner.history.operations.len() - 1
     }
 
-    pub fn returned(&self, operation: usize, outcome: Outcome) {
+    pub fn record_return(&self, operation: usize, outcome: Outcome) {
         let now = self.now();
         let mut inner = self.inner();
         let operation = &mut inner.history.operations[operation];
@@ -94,53 +98,53 @@ impl Recorder {
     // -- Replicas ---------------------------------------------------------------------------------
 
     /// Records that a replica started with empty state, and returns the ID of the run.
-    pub fn started(&self, node: u64) -> usize {
+    pub fn record_start(&self, node: u64) -> usize {
         let started = self.now();
         let mut inner = self.inner();
         let runs = &mut inner.history.runs;
         let before = runs.iter().filter(|run| run.node == node).count();
-        runs.push(Run { node, run: before as u32, started, acts: Vec::new() });
+        runs.push(ReplicaRun { node, run: before as u32, started, actions: Vec::new() });
         runs.len() - 1
     }
 
     /// Records that a replica restored a snapshot.
-    pub fn restored(&self, run: usize, index: u64, hash: u128) {
-        self.inner().history.runs[run].acts.push(ReplicaAct::Restored { index, hash });
+    pub fn record_restore(&self, run: usize, index: u64, hash: u128) {
+        self.inner().history.runs[run].actions.push(ReplicaAction::Restored { index, hash });
     }
 
     /// Records when an entry first appeared in any log. Defaults to the time at which it was first
     /// applied.
-    pub fn written(&self, index: u64, at: u64) {
+    pub fn record_write(&self, index: u64, at: u64) {
         self.inner().history.written_at.entry(index).or_insert(at);
     }
 
     /// Records that a replica applied an entry.
-    pub fn applied(&self, run: usize, entry: AppliedEntry) {
+    pub fn record_apply(&self, run: usize, entry: AppliedEntry) {
         let now = self.now();
         let mut inner = self.inner();
         let inner = &mut *inner;
         inner.history.written_at.entry(entry.index).or_insert(now);
-        let known = inner.known.entry(entry.index);
-        let entry = match known {
-            std::collections::btree_map::Entry::Occupied(known) if **known.get() == entry => {
-                known.get().clone()
+        let interned = inner.entries.entry(entry.index);
+        let entry = match interned {
+            std::collections::btree_map::Entry::Occupied(interned) if **interned.get() == entry => {
+                interned.get().clone()
             }
             std::collections::btree_map::Entry::Occupied(_) => Arc::new(entry),
             std::collections::btree_map::Entry::Vacant(vacant) => {
                 vacant.insert(Arc::new(entry)).clone()
             }
         };
-        inner.history.runs[run].acts.push(ReplicaAct::Applied(entry));
+        inner.history.runs[run].actions.push(ReplicaAction::Applied(entry));
     }
 
     // -- Members ----------------------------------------------------------------------------------
 
     /// Enables recording of membership changes.
-    pub fn members_change(&self) {
+    pub fn track_membership(&self) {
         self.inner().history.members.get_or_insert_default();
     }
 
-    fn members(&self, note: impl FnOnce(&mut Members, u64)) {
+    fn members(&self, note: impl FnOnce(&mut MembershipHistory, u64)) {
         let now = self.now();
         if let Some(members) = &mut self.inner().history.members {
             note(members, now);
@@ -148,103 +152,104 @@ impl Recorder {
     }
 
     /// Records that a replica applied a membership.
-    pub fn membership(&self, index: u64, membership: Membership) {
+    pub fn record_membership(&self, index: u64, membership: Membership) {
         self.members(|members, _| {
-            let known = members.applied.entry(index).or_insert_with(|| membership.clone());
-            if *known != membership {
+            let interned = members.applied.entry(index).or_insert_with(|| membership.clone());
+            if *interned != membership {
                 members.conflicts.push(index);
             }
         });
     }
 
     /// Records that a node exited after its peers reported its removal.
-    pub fn dismissed(&self, node: u64) {
+    pub fn record_dismissal(&self, node: u64) {
         self.members(|members, now| members.dismissed.push((node, now)));
     }
 
     /// Records that a node lost its disk and restarts with the same ID.
-    pub fn wiped(&self, node: u64) {
+    pub fn record_wipe(&self, node: u64) {
         self.members(|members, now| members.wiped.push((node, now)));
     }
 
     /// Records that the membership matches the intent.
-    pub fn settled(&self) {
+    pub fn record_settled(&self) {
         self.members(|members, now| members.settled = Some(now));
     }
 
     /// Records the nodes that are running at the end.
-    pub fn running(&self, nodes: impl IntoIterator<Item = u64>) {
+    pub fn record_running(&self, nodes: impl IntoIterator<Item = u64>) {
         self.members(|members, _| members.running = nodes.into_iter().collect());
     }
 
     // -- Watches ----------------------------------------------------------------------------------
 
-    fn told(&self, watch: &str, told: Told) {
+    fn record_watch_message(&self, watch: &str, message: WatchMessage) {
         let now = self.now();
         let mut inner = self.inner();
         let watches = &mut inner.history.watches;
-        watches.entry(watch.to_owned()).or_default().push((now, told));
+        watches.entry(watch.to_owned()).or_default().push((now, message));
     }
 
     /// Records that a watch subscribed at a node.
-    pub fn watch_asked(&self, watch: &str, node: u64, from: Option<ResumeToken>) {
-        self.told(watch, Told::Asked { node, from });
+    pub fn watch_subscribed(&self, watch: &str, node: u64, from: Option<ResumeToken>) {
+        self.record_watch_message(watch, WatchMessage::Subscribed { node, from });
     }
 
     /// Records a list that a watch received.
     pub fn watch_listed(&self, watch: &str, token: ResumeToken, contacts: Contacts) {
-        self.told(watch, Told::Listed { token, contacts });
+        self.record_watch_message(watch, WatchMessage::Listed { token, contacts });
     }
 
     /// Records the events of one entry that a watch received.
     pub fn watch_entry(&self, watch: &str, token: ResumeToken, events: &[Event]) {
         let events = {
             let mut inner = self.inner();
-            let known = inner.told.entry(token.index).or_insert_with(|| Arc::new(events.to_vec()));
-            if **known == *events { known.clone() } else { Arc::new(events.to_vec()) }
+            let interned =
+                inner.watch_events.entry(token.index).or_insert_with(|| Arc::new(events.to_vec()));
+            if **interned == *events { interned.clone() } else { Arc::new(events.to_vec()) }
         };
-        self.told(watch, Told::Entry { token, events });
+        self.record_watch_message(watch, WatchMessage::Entry { token, events });
     }
 
     /// Records that a watch's position was compacted, so it must list again.
     pub fn watch_compacted(&self, watch: &str) {
-        self.told(watch, Told::Compacted);
+        self.record_watch_message(watch, WatchMessage::Compacted);
     }
 
     /// Records that a watch lost its connection.
     pub fn watch_ended(&self, watch: &str) {
-        self.told(watch, Told::Ended);
+        self.record_watch_message(watch, WatchMessage::Ended);
     }
 
     /// Records that the client closed a watch.
     pub fn watch_closed(&self, watch: &str) {
-        self.told(watch, Told::Closed);
+        self.record_watch_message(watch, WatchMessage::Closed);
     }
 
     // -- Faults -----------------------------------------------------------------------------------
 
     /// Records an interval of virtual time in which faults prevented every node from leading.
-    pub fn leaderless(&self, from: u64, to: u64) {
+    pub fn record_leaderless(&self, from: u64, to: u64) {
         self.inner().history.leaderless.push((from, to));
     }
 
     /// Records an interval of virtual time in which slow disks were the only fault.
-    pub fn slow_disks(&self, from: u64, to: u64) {
+    pub fn record_slow_disks(&self, from: u64, to: u64) {
         self.inner().history.slow_disks.push((from, to));
     }
 
     /// Records the end of the last fault.
-    pub fn healed(&self) {
+    pub fn record_healed(&self) {
         let now = self.now();
         self.inner().healed = now;
     }
 
     /// Records the final state of all nodes.
-    pub fn ended(&self, nodes: Vec<FinalNode>) {
-        let noted = self.now();
+    pub fn record_final_state(&self, nodes: Vec<FinalNode>) {
+        let recorded_at = self.now();
         let mut inner = self.inner();
         let inner = &mut *inner;
-        inner.history.ending = Some(Ending { healed: inner.healed, noted, nodes });
+        inner.history.final_state = Some(FinalState { healed: inner.healed, recorded_at, nodes });
     }
 
     pub fn history(&self) -> History {

@@ -29,11 +29,11 @@ use proto::peer::v1::{AppendRequest, LogEntry};
 
 use super::simulation::wait_until;
 use crate::cluster::{ADMIN, Cluster};
-use crate::sim::faults::Subject;
+use crate::sim::faults::FaultTarget;
 use crate::sim::{Host, Network, NodeRuntime, World};
 
 /// Time limit for each step. Without faults, a step takes a second or two.
-const STEP: Duration = Duration::from_secs(20);
+const STEP_TIMEOUT: Duration = Duration::from_secs(20);
 /// Number of entries to overwrite, equal to the number that a new leader writes.
 const OVERWRITTEN: usize = 2;
 
@@ -41,14 +41,15 @@ const OVERWRITTEN: usize = 2;
 /// accepted it.
 ///
 /// Requires five nodes, so that the other three can elect a leader.
-pub(super) async fn is_heard_late(
+pub(super) async fn deliver_stale_append(
     world: &World,
     network: &Network,
     cluster: &Arc<Cluster>,
 ) -> bool {
     let nodes = cluster.nodes();
-    let follow = |leader| nodes.iter().all(|node| cluster.follows(*node) == leader);
-    wait_until(world, STEP, || cluster.leader().is_some() && follow(cluster.leader())).await;
+    let follow = |leader| nodes.iter().all(|node| cluster.leader_of(*node) == leader);
+    wait_until(world, STEP_TIMEOUT, || cluster.leader().is_some() && follow(cluster.leader()))
+        .await;
     let Some(former) = cluster.leader() else { return false };
     let late = nodes.iter().copied().find(|node| *node != former).expect("five nodes");
     let others = nodes.iter().filter(|node| ![former, late].contains(node));
@@ -62,24 +63,26 @@ pub(super) async fn is_heard_late(
             (cluster.node(former).expect("the node is the leader"), put_skill(number));
         // Do not wait for the reply.
         drop(world.spawn_on(at_former[0], async move { node.call(&put).await }));
-        wait_until(world, STEP, || after(cluster, former, previous).len() > number).await;
+        wait_until(world, STEP_TIMEOUT, || entries_after(cluster, former, previous).len() > number)
+            .await;
     }
     let vote = cluster.log(former).durable_vote().expect("the node was elected");
-    let entries = after(cluster, former, previous);
+    let entries = entries_after(cluster, former, previous);
     let end = entries.last().map(|entry| entry.log_id);
 
     let leads = || cluster.leaders().into_iter().find(|node| *node != former);
-    wait_until(world, STEP, || leads().is_some()).await;
+    wait_until(world, STEP_TIMEOUT, || leads().is_some()).await;
     network.heal_partition(&[&at_former, &others]);
-    wait_until(world, STEP, || leads().is_some() && cluster.follows(former) == leads()).await;
-    let until = world.now() + STEP;
+    wait_until(world, STEP_TIMEOUT, || leads().is_some() && cluster.leader_of(former) == leads())
+        .await;
+    let until = world.now() + STEP_TIMEOUT;
     while cluster.leader() != Some(former) && world.now() < until {
         cluster.transfer_leader(former).await;
         NodeRuntime::sleep(Duration::from_millis(500)).await;
     }
     let applied = || cluster.node(former).and_then(|node| node.state().view().applied());
     let has_committed = || applied().map(|id| id.index) > end.map(|id| id.index);
-    wait_until(world, STEP, has_committed).await;
+    wait_until(world, STEP_TIMEOUT, has_committed).await;
 
     let request = AppendRequest {
         has_quorum: Some(true),
@@ -94,16 +97,16 @@ pub(super) async fn is_heard_late(
         let answers = peers.urgent(late, &member).append(stream::iter([request])).await.ok()?;
         answers.into_inner().message().await.ok()??.result
     };
-    let answer = NodeRuntime::timeout(STEP, answer).await;
-    world.event(format_args!("node {late} hears node {former} late: {answer:?}"));
+    let answer = NodeRuntime::timeout(STEP_TIMEOUT, answer).await;
+    world.record_event(format_args!("node {late} hears node {former} late: {answer:?}"));
     network.heal_partition(&[&at_late, &at_former]);
     network.heal_partition(&[&at_late, &others]);
-    wait_until(world, STEP, || follow(Some(former))).await;
+    wait_until(world, STEP_TIMEOUT, || follow(Some(former))).await;
     matches!(answer, Ok(Some(Appended::Matched(_))))
 }
 
 /// Returns the entries in a node's log after `previous`.
-fn after(cluster: &Cluster, node: u64, previous: Option<LogId>) -> Vec<Entry> {
+fn entries_after(cluster: &Cluster, node: u64, previous: Option<LogId>) -> Vec<Entry> {
     let mut entries = cluster.log(node).entries();
     entries.retain(|entry| Some(entry.log_id) > previous);
     entries

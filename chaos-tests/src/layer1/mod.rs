@@ -9,10 +9,10 @@
 //!        all faults heal; all contacts are served; the nodes must agree
 //! ```
 //!
-//! With [`Mode::Members`], the membership also changes ([`crate::members`]). Island mode has a
+//! With [`Mode::DynamicMembership`], the membership also changes ([`crate::members`]). Island mode has a
 //! separate simulation ([`islands`]).
 
-mod ending;
+mod final_state;
 mod former_leader;
 pub mod islands;
 mod observer;
@@ -30,23 +30,23 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use openraft_rt::AsyncRuntime;
 
-pub use self::plan::planned;
+pub use self::plan::planned_fault_counts;
 use self::plan::profile;
-use self::simulation::{LOOKS_EVERY, simulate};
-use crate::checks::{Bounds, Invariant, Verdict, judge};
+use self::simulation::{POLL_INTERVAL, simulate};
+use crate::checks::{Bounds, Invariant, Verdict, check_all};
 use crate::history::{History, Recorder};
 use crate::mutation::Mutation;
 use crate::report::Report;
 use crate::sim::{Host, NodeRuntime, World, run};
 
 /// Interval between checks in a run that stops as soon as its bug is detected.
-const JUDGED_EVERY: Duration = Duration::from_secs(5);
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 /// A run's recorder, set when the run starts.
 type SharedRecorder = Arc<OnceLock<Recorder>>;
 
 /// The result of a seed.
-pub struct Outcome {
+pub struct SeedOutcome {
     /// The human- and machine-readable report.
     pub report: Report,
     pub verdicts: BTreeMap<Invariant, Verdict>,
@@ -59,9 +59,9 @@ pub struct Outcome {
 pub enum Mode {
     /// The membership stays as bootstrapped.
     #[default]
-    Founders,
+    StaticMembership,
     /// Nodes join, are promoted, demoted, retired, and lose their disks.
-    Members,
+    DynamicMembership,
 }
 
 impl Mode {
@@ -69,16 +69,16 @@ impl Mode {
     ///
     /// By then faults are being injected, all clients are active and nodes have joined; the rest of
     /// the run adds nothing new.
-    fn repeated(self) -> Duration {
+    fn repeat_duration(self) -> Duration {
         match self {
-            Self::Founders => Duration::from_secs(10),
-            Self::Members => Duration::from_secs(20),
+            Self::StaticMembership => Duration::from_secs(10),
+            Self::DynamicMembership => Duration::from_secs(20),
         }
     }
 }
 
-pub fn run_seed(seed: u64) -> Outcome {
-    run_mutated(seed, Mode::Founders, None)
+pub fn run_seed(seed: u64) -> SeedOutcome {
+    run_mutated(seed, Mode::StaticMembership, None)
 }
 
 /// Runs a seed, and repeats its beginning in parallel to check determinism.
@@ -86,19 +86,21 @@ pub fn run_seed(seed: u64) -> Outcome {
 /// # Panics
 ///
 /// Panics if the two histories differ.
-pub fn run_repeated(seed: u64, mode: Mode) -> Outcome {
+pub fn run_repeated(seed: u64, mode: Mode) -> SeedOutcome {
     let again = thread::spawn(move || {
         let (recorder, hash) = (SharedRecorder::default(), Arc::default());
-        let noted = note_hash(recorder.clone(), mode.repeated(), Arc::clone(&hash), true);
+        let stored_hash =
+            record_hash(recorder.clone(), mode.repeat_duration(), Arc::clone(&hash), true);
         // This run ends with a deliberate panic.
-        drop(simulated(seed, mode, None, &recorder, Some(noted.boxed())));
-        beginning(&recorder, &hash)
+        drop(run_simulation(seed, mode, None, &recorder, Some(stored_hash.boxed())));
+        prefix_hash(&recorder, &hash)
     });
     let (recorder, hash) = (SharedRecorder::default(), Arc::default());
-    let noted = note_hash(recorder.clone(), mode.repeated(), Arc::clone(&hash), false);
-    let outcome = play(seed, mode, None, &recorder, Some(noted.boxed()));
+    let stored_hash =
+        record_hash(recorder.clone(), mode.repeat_duration(), Arc::clone(&hash), false);
+    let outcome = run_and_check(seed, mode, None, &recorder, Some(stored_hash.boxed()));
     let again = again.join().expect("the panics of a run are caught");
-    assert_eq!(again, beginning(&recorder, &hash), "seed {seed} is not deterministic");
+    assert_eq!(again, prefix_hash(&recorder, &hash), "seed {seed} is not deterministic");
     outcome
 }
 
@@ -106,49 +108,49 @@ pub fn run_repeated(seed: u64, mode: Mode) -> Outcome {
 ///
 /// Any panic, including that of a node that fails to restart, ends and fails the run. The history
 /// up to that point is still checked.
-pub fn run_mutated(seed: u64, mode: Mode, mutation: Option<Mutation>) -> Outcome {
-    play(seed, mode, mutation, &SharedRecorder::default(), None)
+pub fn run_mutated(seed: u64, mode: Mode, mutation: Option<Mutation>) -> SeedOutcome {
+    run_and_check(seed, mode, mutation, &SharedRecorder::default(), None)
 }
 
 /// Like [`run_mutated`], but stops as soon as the history shows the bug.
-pub fn run_until_caught(seed: u64, mode: Mode, mutation: Mutation) -> Outcome {
+pub fn run_until_caught(seed: u64, mode: Mode, mutation: Mutation) -> SeedOutcome {
     let recorder = SharedRecorder::default();
     let watched = end_when_caught(recorder.clone(), mutation, bounds(seed));
-    play(seed, mode, Some(mutation), &recorder, Some(watched.boxed()))
+    run_and_check(seed, mode, Some(mutation), &recorder, Some(watched.boxed()))
 }
 
 /// Runs a seed and checks its history.
-fn play(
+fn run_and_check(
     seed: u64,
     mode: Mode,
     mutation: Option<Mutation>,
     recorder: &SharedRecorder,
-    beside: Option<BoxFuture<'static, ()>>,
-) -> Outcome {
-    let (faults, stopped) = match simulated(seed, mode, mutation, recorder, beside) {
+    side_task: Option<BoxFuture<'static, ()>>,
+) -> SeedOutcome {
+    let (faults, stopped) = match run_simulation(seed, mode, mutation, recorder, side_task) {
         Ok(faults) => (faults, None),
-        Err(payload) => (BTreeMap::new(), Some(words(payload.as_ref()))),
+        Err(payload) => (BTreeMap::new(), Some(panic_message(payload.as_ref()))),
     };
     let history = recorder.get().map(Recorder::history).unwrap_or_default();
-    let verdicts = judge(&history, bounds(seed));
+    let verdicts = check_all(&history, bounds(seed));
     let mut report = Report::new(seed, 1, faults, &history, &verdicts);
     report.stopped = stopped;
-    Outcome { report, verdicts, history }
+    SeedOutcome { report, verdicts, history }
 }
 
 /// Runs a seed, with the task `beside` running next to the cluster. Returns the fault counts by
 /// name, or the panic that ended the run.
-fn simulated(
+fn run_simulation(
     seed: u64,
     mode: Mode,
     mutation: Option<Mutation>,
     recorder: &SharedRecorder,
-    beside: Option<BoxFuture<'static, ()>>,
+    side_task: Option<BoxFuture<'static, ()>>,
 ) -> thread::Result<BTreeMap<String, u64>> {
     let recorder = recorder.clone();
     let test = move |world: World| async move {
-        if let Some(beside) = beside {
-            drop(world.spawn_on(Host::Outside, beside));
+        if let Some(side_task) = side_task {
+            drop(world.spawn_on(Host::Outside, side_task));
         }
         simulate(world, seed, mode, mutation, recorder).await
     };
@@ -158,7 +160,7 @@ fn simulated(
 }
 
 /// Stores the history's hash once `after` has elapsed, then ends the run if `ends` is set.
-async fn note_hash(
+async fn record_hash(
     recorder: SharedRecorder,
     after: Duration,
     hash: Arc<OnceLock<u128>>,
@@ -171,15 +173,15 @@ async fn note_hash(
 }
 
 /// Returns the stored hash, or that of the whole history if the run ended earlier.
-fn beginning(recorder: &SharedRecorder, noted: &OnceLock<u128>) -> u128 {
+fn prefix_hash(recorder: &SharedRecorder, stored_hash: &OnceLock<u128>) -> u128 {
     let whole = || recorder.get().map(Recorder::history).unwrap_or_default().hash();
-    noted.get().copied().unwrap_or_else(whole)
+    stored_hash.get().copied().unwrap_or_else(whole)
 }
 
 /// Ends the run with a panic once its history shows the bug.
 async fn end_when_caught(recorder: SharedRecorder, mutation: Mutation, bounds: Bounds) {
     loop {
-        NodeRuntime::sleep(JUDGED_EVERY).await;
+        NodeRuntime::sleep(CHECK_INTERVAL).await;
         let is_caught = recorder.get().is_some_and(|it| mutation.shows_in(&it.history(), bounds));
         assert!(!is_caught, "{mutation:?} is caught");
     }
@@ -194,14 +196,14 @@ async fn end_when_caught(recorder: SharedRecorder, mutation: Mutation, bounds: B
 /// and appending it.
 fn bounds(seed: u64) -> Bounds {
     let (_, election_max) = profile(seed).timing().election_ms;
-    let late = 2 * LOOKS_EVERY.as_millis() as u64;
-    Bounds { silence: election_max + late, ..Bounds::default() }
+    let late = 2 * POLL_INTERVAL.as_millis() as u64;
+    Bounds { leaderless: election_max + late, ..Bounds::default() }
 }
 
 /// Extracts the message from a panic payload.
-fn words(payload: &(dyn Any + Send)) -> String {
-    let said = payload.downcast_ref::<String>().map(String::as_str);
-    said.or(payload.downcast_ref::<&str>().copied()).unwrap_or("no words").to_owned()
+fn panic_message(payload: &(dyn Any + Send)) -> String {
+    let message = payload.downcast_ref::<String>().map(String::as_str);
+    message.or(payload.downcast_ref::<&str>().copied()).unwrap_or("no words").to_owned()
 }
 
 #[cfg(test)]
@@ -215,9 +217,9 @@ mod tests {
         let ended_after = |starts: u64| {
             let recorder = Recorder::with_clock(LogTime(0), || 0);
             for node in 1..=starts {
-                recorder.started(node);
+                recorder.record_start(node);
             }
-            beginning(&Arc::new(OnceLock::from(recorder)), &OnceLock::new())
+            prefix_hash(&Arc::new(OnceLock::from(recorder)), &OnceLock::new())
         };
         assert_eq!(ended_after(1), ended_after(1));
         assert_ne!(ended_after(1), ended_after(2));

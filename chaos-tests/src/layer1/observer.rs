@@ -2,7 +2,7 @@
 
 use acd::codec::decode_submission;
 use node::raft::{LogId, Membership};
-use node::replica::{Applied, Observer};
+use node::replica::{ObservedEntry, Observer};
 
 use crate::history::{self, AppliedEntry, Recorder};
 #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -11,7 +11,7 @@ use crate::sim::Host;
 use crate::sim::log::Appends;
 
 /// Records what a replica does during one run.
-pub(super) struct Records {
+pub(super) struct ReplicaObserver {
     pub(super) recorder: Recorder,
     pub(super) run: usize,
     pub(super) appends: Appends,
@@ -21,43 +21,43 @@ pub(super) struct Records {
 }
 
 #[cfg(any(debug_assertions, feature = "mutations"))]
-impl Records {
-    fn has(&self, bug: Mutation) -> bool {
+impl ReplicaObserver {
+    fn has_mutation(&self, bug: Mutation) -> bool {
         self.mutation.is_some_and(|(mutation, _)| mutation == bug)
     }
 }
 
-impl Observer for Records {
-    fn applied(&self, entry: Applied<'_>) {
+impl Observer for ReplicaObserver {
+    fn applied(&self, entry: ObservedEntry<'_>) {
         let decoded = entry.submissions.iter().map(|bytes| {
             decode_submission(bytes).expect("the simulated clients' submissions decode")
         });
         let index = entry.log_id.index;
-        if let Some(at) = self.appends.first(entry.log_id) {
-            self.recorder.written(index, at.as_millis() as u64);
+        if let Some(at) = self.appends.first_appended(entry.log_id) {
+            self.recorder.record_write(index, at.as_millis() as u64);
         }
-        self.recorder.applied(
+        self.recorder.record_apply(
             self.run,
             AppliedEntry {
                 index,
-                stamp: entry.stamp,
+                stamp: entry.timestamp,
                 submissions: decoded.collect(),
-                answers: entry.answers.0.clone(),
+                answers: entry.results.0.clone(),
                 events: entry.events.to_vec(),
                 hash: history::hash_after(index, entry.centre),
             },
         );
     }
 
-    fn restored(&self, at: Option<LogId>, hash: u128) {
+    fn on_restored(&self, at: Option<LogId>, hash: u128) {
         if let Some(LogId { index, .. }) = at {
-            self.recorder.restored(self.run, index, hash);
+            self.recorder.record_restore(self.run, index, hash);
         }
     }
 
-    fn members_changed(&self, at: LogId, membership: &Membership) {
+    fn on_membership_changed(&self, at: LogId, membership: &Membership) {
         let member = |(node, member): (&u64, &node::raft::Member)| (*node, member.incarnation);
-        let reached = self.appends.reached(at).into_iter();
+        let reached = self.appends.last_indexes_at(at).into_iter();
         let of_node = |(host, index)| match host {
             Host::Node(node) => Some((node, index)),
             _ => None,
@@ -65,28 +65,28 @@ impl Observer for Records {
         let membership = history::Membership {
             configs: membership.get_joint_config().clone(),
             incarnations: membership.nodes().map(member).collect(),
-            reached: reached.filter_map(of_node).collect(),
+            last_indexes: reached.filter_map(of_node).collect(),
         };
-        self.recorder.membership(at.index, membership);
+        self.recorder.record_membership(at.index, membership);
     }
 
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn mutation(&self) -> Option<acd::Mutation> {
-        self.mutation.and_then(|(mutation, node)| mutation.of_centre(node))
+        self.mutation.and_then(|(mutation, node)| mutation.centre_mutation(node))
     }
 
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn hides_gaps(&self) -> bool {
-        self.has(Mutation::GapNotAnnounced)
+        self.has_mutation(Mutation::GapNotAnnounced)
     }
 
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn takes_later_commits(&self) -> bool {
-        self.has(Mutation::LaterCommitTaken)
+        self.has_mutation(Mutation::LaterCommitTaken)
     }
 
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn wrong_voters(&self) -> Option<node::replica::VoterMutation> {
-        self.mutation.and_then(|(mutation, _)| mutation.of_voters())
+    fn voter_mutation(&self) -> Option<node::replica::VoterMutation> {
+        self.mutation.and_then(|(mutation, _)| mutation.voter_mutation())
     }
 }

@@ -8,55 +8,55 @@ use std::time::Duration;
 
 use acd::ids::{NodeId, PrincipalId, SiteId};
 use acd::time::LogTime;
-use node::replica::{Halt, Observer};
+use node::replica::{HaltReason, Observer};
 use openraft_rt::AsyncRuntime;
 
-use super::ending::{agree, look_at};
-use super::observer::Records;
-use super::plan::{FAULTS, faults, founders, profile};
+use super::final_state::{inspect_node, nodes_agree};
+use super::observer::ReplicaObserver;
+use super::plan::{FAULT_PHASE, faults, initial_sites, profile};
 use super::{Mode, former_leader};
 use crate::checks::DRAINED_MS_MAX;
 use crate::cluster::{ADMIN, Cluster};
 use crate::history::Recorder;
-use crate::members::{self, Story, is_as_meant};
+use crate::members::{self, MembershipScenario, has_converged};
 use crate::mutation::Mutation;
 use crate::sim::clock::START_MS;
 use crate::sim::disk::FSYNC;
-use crate::sim::faults::{Subject, inject, set_fsync};
+use crate::sim::faults::{FaultTarget, inject, set_fsync};
 use crate::sim::log::Appends;
 use crate::sim::{Host, Link, Network, NodeRuntime, Rate, World};
 use crate::transport::SimTransport;
-use crate::workload::{Floor, Plan};
+use crate::workload::{Plan, Workload};
 
 /// Time limit for bootstrap and configuration, without faults.
-const BEGIN: Duration = Duration::from_secs(20);
+const SETUP_TIMEOUT: Duration = Duration::from_secs(20);
 /// Time limit for serving all contacts after healing.
-const FINISH: Duration = Duration::from_secs(45);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(45);
 /// Additional time for the nodes to agree.
-const SETTLE: Duration = Duration::from_secs(10);
+const CONVERGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Time for a new leader to settle before all disks become slow.
-const SETTLED: Duration = Duration::from_secs(1);
+const LEADER_SETTLE_DELAY: Duration = Duration::from_secs(1);
 /// Time for in-flight commands to finish once the disks are slow. Those commands do not count as
 /// progress.
-const UNDER_WAY: Duration = Duration::from_secs(2);
+const IN_FLIGHT_GRACE: Duration = Duration::from_secs(2);
 /// Duration of an fsync on slow disks: longer than a heartbeat, shorter than any election timeout.
 ///
 /// Slower disks are tested for safety only. They cannot sustain a leader, because an election needs
 /// an fsync on each side.
-const FSYNC_OF_BUSY_DISKS: Range<Duration> = Duration::from_millis(40)..Duration::from_millis(90);
+const SLOW_FSYNC: Range<Duration> = Duration::from_millis(40)..Duration::from_millis(90);
 /// Duration of the measured slow-disk phase.
-const SLOW_DISKS: Duration = Duration::from_secs(8);
+const SLOW_DISK_PHASE: Duration = Duration::from_secs(8);
 
 /// Time limit after the faults for the membership to converge. A failed step is retried within a
 /// minute.
-const MEMBERS_SETTLE: Duration = Duration::from_secs(120);
+const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Interval at which the simulation checks for a leader.
-pub(super) const LOOKS_EVERY: Duration = Duration::from_millis(20);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 const _: () = assert!(
-    FINISH.as_millis() + SETTLE.as_millis() > DRAINED_MS_MAX as u128,
+    DRAIN_TIMEOUT.as_millis() + CONVERGE_TIMEOUT.as_millis() > DRAINED_MS_MAX as u128,
     "a run must last long enough to detect a slow drain"
 );
 
@@ -79,8 +79,8 @@ pub(super) async fn simulate(
     let observers = {
         let (recorder, appends) = (recorder.clone(), appends.clone());
         Arc::new(move |node| {
-            let run = recorder.started(node);
-            Arc::new(Records {
+            let run = recorder.record_start(node);
+            Arc::new(ReplicaObserver {
                 recorder: recorder.clone(),
                 run,
                 appends: appends.clone(),
@@ -90,71 +90,73 @@ pub(super) async fn simulate(
         })
     };
     let (sites, more) = match mode {
-        Mode::Members => (&members::SITES[..], members::JOIN),
-        Mode::Founders => (founders(seed), 0),
+        Mode::DynamicMembership => (&members::SITES[..], members::JOINING_NODES),
+        Mode::StaticMembership => (initial_sites(seed), 0),
     };
     let profile = profile(seed);
-    let cluster = Cluster::found_with_room(&world, &network, sites, more, profile, observers);
+    let cluster = Cluster::bootstrap_with_spares(&world, &network, sites, more, profile, observers);
     let cluster = Arc::new(cluster);
-    if mode == Mode::Members {
-        recorder.members_change();
+    if mode == Mode::DynamicMembership {
+        recorder.track_membership();
     }
     if let Some(mutation) = mutation {
         cluster.mutate(mutation);
-        if let Some(bytes_per_second) = mutation.slow_lines() {
-            slow_down(&network, bytes_per_second, sites.len() as u64, more);
+        if let Some(bytes_per_second) = mutation.joiner_bandwidth() {
+            throttle_joiners(&network, bytes_per_second, sites.len() as u64, more);
         }
     }
     for node in cluster.machines() {
-        cluster.log(node).note_appends(appends.clone());
+        cluster.log(node).record_appends(appends.clone());
     }
     for node in cluster.nodes() {
         cluster.start_node(node).await;
     }
-    wait_until(&world, BEGIN, || {
+    wait_until(&world, SETUP_TIMEOUT, || {
         let members = |node| cluster.read(node, |centre| centre.nodes().count());
         cluster.nodes().into_iter().all(|node| members(node) == Some(sites.len()))
     })
     .await;
 
-    let watched = end_with_a_halt(cluster.clone(), recorder.clone());
+    let watched = end_on_halt(cluster.clone(), recorder.clone());
     drop(world.spawn_on(Host::Outside, watched));
     let transport = Arc::new(SimTransport::new(&world, &network, &cluster));
     let site = |site: &&str| SiteId::new(site).expect("a valid site ID");
     let nodes = match mode {
-        Mode::Founders => {
+        Mode::StaticMembership => {
             cluster.nodes().into_iter().map(NodeId).zip(sites.iter().map(site)).collect()
         }
-        Mode::Members => Story::<SimTransport>::nodes(),
+        Mode::DynamicMembership => MembershipScenario::<SimTransport>::nodes(),
     };
     let admin = PrincipalId::new(ADMIN).expect("a valid principal");
-    let busy = mutation.and_then(Mutation::busy).unwrap_or(FAULTS);
-    let work = Plan { busy, ..Plan::new(seed, nodes, admin) };
-    let floor = Floor::open(work, transport, recorder.clone());
+    let busy_phase = mutation.and_then(Mutation::fault_phase).unwrap_or(FAULT_PHASE);
+    let work = Plan { busy_phase, ..Plan::new(seed, nodes, admin) };
+    let floor = Workload::open(work, transport, recorder.clone());
     floor.set_up::<NodeRuntime>().await.expect("without faults the centre can be configured");
 
-    let has_five = mode == Mode::Founders && sites.len() == 5;
-    let is_heard_late = has_five && former_leader::is_heard_late(&world, &network, &cluster).await;
+    let has_five = mode == Mode::StaticMembership && sites.len() == 5;
+    let accepted_stale_append =
+        has_five && former_leader::deliver_stale_append(&world, &network, &cluster).await;
 
     let numbers = cluster.machines();
-    let faults = faults(seed, mode, mutation, busy, &numbers);
-    let story = (mode == Mode::Members).then(|| {
-        cluster.close_founding();
-        Story::new(seed, &cluster, recorder, floor.administrator())
+    let faults = faults(seed, mode, mutation, busy_phase, &numbers);
+    let membership_task = (mode == Mode::DynamicMembership).then(|| {
+        cluster.discard_bootstrap();
+        MembershipScenario::new(seed, &cluster, recorder, floor.administrator())
     });
     let injected = inject(&world, &network, &numbers, &cluster, faults);
     let over = Cell::new(false);
     let faults = async {
-        let story = async {
-            if let Some(story) = story {
-                story.happen().await;
+        let membership_task = async {
+            if let Some(membership_task) = membership_task {
+                membership_task.run().await;
             }
         };
-        let (injected, (), ()) = futures::join!(injected, floor.serve::<NodeRuntime>(), story);
-        if mode == Mode::Members {
-            wait_until(&world, MEMBERS_SETTLE, || is_as_meant(&cluster)).await;
-            if is_as_meant(&cluster) {
-                recorder.settled();
+        let (injected, (), ()) =
+            futures::join!(injected, floor.serve::<NodeRuntime>(), membership_task);
+        if mode == Mode::DynamicMembership {
+            wait_until(&world, MEMBERSHIP_TIMEOUT, || has_converged(&cluster)).await;
+            if has_converged(&cluster) {
+                recorder.record_settled();
             }
         }
         slow_all_disks(&cluster, &world, recorder).await;
@@ -162,19 +164,21 @@ pub(super) async fn simulate(
         injected
     };
     let (injected, ()) =
-        futures::join!(faults, note_leaderless(&cluster, &network, recorder, &over));
-    recorder.healed();
-    floor.finish::<NodeRuntime>(FINISH).await;
-    wait_until(&world, SETTLE, || agree(&cluster)).await;
-    recorder.running(cluster.running());
-    recorder.ended(cluster.members().iter().map(|node| look_at(&cluster, *node)).collect());
+        futures::join!(faults, record_leaderless(&cluster, &network, recorder, &over));
+    recorder.record_healed();
+    floor.finish::<NodeRuntime>(DRAIN_TIMEOUT).await;
+    wait_until(&world, CONVERGE_TIMEOUT, || nodes_agree(&cluster)).await;
+    recorder.record_running(cluster.running());
+    recorder.record_final_state(
+        cluster.members().iter().map(|node| inspect_node(&cluster, *node)).collect(),
+    );
 
     let injected = injected.into_iter().map(|(name, n)| (name.to_owned(), n as u64));
-    injected.chain(is_heard_late.then(|| ("former_leader".to_owned(), 1))).collect()
+    injected.chain(accepted_stale_append.then(|| ("former_leader".to_owned(), 1))).collect()
 }
 
 /// Puts the joining nodes behind slow links, so that they lag by many entries when they join.
-fn slow_down(network: &Network, bytes_per_second: u64, founders: u64, more: u64) {
+fn throttle_joiners(network: &Network, bytes_per_second: u64, founders: u64, more: u64) {
     let rate = Rate { bytes_per_second, queue: Duration::from_millis(450) };
     for newcomer in founders + 1..=founders + more {
         for other in (1..=founders + more).filter(|other| *other != newcomer) {
@@ -189,19 +193,19 @@ fn slow_down(network: &Network, bytes_per_second: u64, founders: u64, more: u64)
 async fn slow_all_disks(cluster: &Arc<Cluster>, world: &World, recorder: &Recorder) {
     let follow_one = || {
         let leader = cluster.leader();
-        leader.is_some() && cluster.members().iter().all(|node| cluster.follows(*node) == leader)
+        leader.is_some() && cluster.members().iter().all(|node| cluster.leader_of(*node) == leader)
     };
-    wait_until(world, SETTLE, follow_one).await;
-    NodeRuntime::sleep(SETTLED).await;
+    wait_until(world, CONVERGE_TIMEOUT, follow_one).await;
+    NodeRuntime::sleep(LEADER_SETTLE_DELAY).await;
     if !follow_one() {
         return; // I10 reports this if it persists.
     }
     let nodes = cluster.nodes();
-    set_fsync(&**cluster, &nodes, FSYNC_OF_BUSY_DISKS);
-    NodeRuntime::sleep(UNDER_WAY).await;
+    set_fsync(&**cluster, &nodes, SLOW_FSYNC);
+    NodeRuntime::sleep(IN_FLIGHT_GRACE).await;
     let from = recorder.now();
-    NodeRuntime::sleep(SLOW_DISKS).await;
-    recorder.slow_disks(from, recorder.now());
+    NodeRuntime::sleep(SLOW_DISK_PHASE).await;
+    recorder.record_slow_disks(from, recorder.now());
     set_fsync(&**cluster, &nodes, FSYNC);
 }
 
@@ -210,16 +214,16 @@ async fn slow_all_disks(cluster: &Arc<Cluster>, world: &World, recorder: &Record
 ///
 /// A replica that halts because it was removed exits as its process would; the checks verify that
 /// it really was removed.
-async fn end_with_a_halt(cluster: Arc<Cluster>, recorder: Recorder) {
+async fn end_on_halt(cluster: Arc<Cluster>, recorder: Recorder) {
     loop {
         for number in cluster.nodes() {
             if let Some(node) = cluster.node(number)
-                && let Some(halt) = node.state().halted().cloned()
+                && let Some(halt) = node.state().halt_reason().cloned()
             {
-                if halt == Halt::Removed {
+                if halt == HaltReason::Removed {
                     drop(node);
-                    recorder.dismissed(number);
-                    cluster.end(number);
+                    recorder.record_dismissal(number);
+                    cluster.kill_process(number);
                     continue;
                 }
                 panic!("node {number} stopped: {halt}");
@@ -234,7 +238,7 @@ async fn end_with_a_halt(cluster: Arc<Cluster>, recorder: Recorder) {
 ///
 /// Other intervals do not count: a partitioned leader keeps appending to its log and may become
 /// reachable again, and no node can distinguish a lost leader from a delayed one.
-async fn note_leaderless(
+async fn record_leaderless(
     cluster: &Cluster,
     network: &Network,
     recorder: &Recorder,
@@ -248,11 +252,11 @@ async fn note_leaderless(
             (None, true) => since = Some(recorder.now()),
             (Some(from), false) => {
                 let sent_by = Duration::from_millis(from);
-                let heard = |node: &u64| network.last_heard(Host::Node(*node), sent_by);
-                let heard = last.iter().filter_map(heard).max().unwrap_or_default();
-                let from = from.max(heard.as_millis() as u64);
+                let last_received = |node: &u64| network.last_late_read(Host::Node(*node), sent_by);
+                let last_received = last.iter().filter_map(last_received).max().unwrap_or_default();
+                let from = from.max(last_received.as_millis() as u64);
                 if from < recorder.now() {
-                    recorder.leaderless(from, recorder.now());
+                    recorder.record_leaderless(from, recorder.now());
                 }
                 since = None;
             }
@@ -264,7 +268,7 @@ async fn note_leaderless(
         if over.get() {
             return;
         }
-        NodeRuntime::sleep(LOOKS_EVERY).await;
+        NodeRuntime::sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -6,61 +6,64 @@ use acd::event::Event;
 use acd::time::LogTime;
 
 use super::cluster::Cluster;
-use super::disk::{Known, LogFile, records};
-use super::inject::Silence;
+use super::disk::{InternedEntries, LogFile, records};
+use super::inject::Downtime;
 use super::net::nodes;
-use super::{Trouble, silence_margin};
-use crate::history::{History, Log, ReplicaAct, Told};
+use super::{RunError, downtime_margin_ms};
+use crate::history::{AgreedLog, History, ReplicaAction, WatchMessage};
 
 /// Number of neighbouring entries on each side used to date an entry. They span a few seconds, over
 /// which stamps drift by at most a few hundredths of a second.
-const NEAR: usize = 64;
+const NEIGHBOUR_ENTRIES: usize = 64;
 
 /// Adds the stopped nodes' logs and records to `history`, up to the last observed index. Then
 /// derives the write times of entries and the leaderless intervals.
-pub(super) async fn complete(
+pub(super) async fn complete_history(
     history: &mut History,
     cluster: &Cluster,
-    silences: &[Silence],
+    silences: &[Downtime],
     rtt_ms: u64,
-) -> Result<(), Trouble> {
-    let Some(ending) = &mut history.ending else {
-        return Err(Trouble("nobody looked in the end".into()));
+) -> Result<(), RunError> {
+    let Some(ending) = &mut history.final_state else {
+        return Err(RunError("nobody looked in the end".into()));
     };
     let upto = ending.nodes.iter().map(|node| node.applied).max().unwrap_or(0);
-    let mut known = Known::new();
+    let mut interned = InternedEntries::new();
     let mut runs = Vec::new();
     for node in nodes() {
-        let mut log = LogFile::open(&cluster.data(node)).await?;
-        if let Some(looked) = ending.nodes.iter_mut().find(|looked| looked.node == node) {
-            looked.purged = log.purged;
-            looked.records = Some(records(&cluster.data(node), upto));
+        let mut log = LogFile::open(&cluster.data_dir(node)).await?;
+        if let Some(final_node) = ending.nodes.iter_mut().find(|final_node| final_node.node == node)
+        {
+            final_node.purged = log.purged;
+            final_node.records = Some(records(&cluster.data_dir(node), upto));
             // Entries that the node had not applied may not be committed.
-            runs.push(log.replay(node, looked.applied, &mut known).await?);
+            runs.push(log.replay(node, final_node.applied, &mut interned).await?);
         }
     }
     history.runs.extend(runs);
-    leave_out_what_came_later(history, upto);
-    date_entries(history);
+    truncate_history(history, upto);
+    estimate_write_times(history);
     history.leaderless = leaderless(history, silences, rtt_ms);
     Ok(())
 }
 
 /// Drops events after index `upto`. Watches keep running while the nodes are inspected and stopped.
-fn leave_out_what_came_later(history: &mut History, upto: u64) {
-    for told in history.watches.values_mut() {
-        let is_later = |(_, told): &(u64, Told)| match told {
-            Told::Entry { token, .. } | Told::Listed { token, .. } => token.index > upto,
+fn truncate_history(history: &mut History, upto: u64) {
+    for messages in history.watches.values_mut() {
+        let is_later = |(_, messages): &(u64, WatchMessage)| match messages {
+            WatchMessage::Entry { token, .. } | WatchMessage::Listed { token, .. } => {
+                token.index > upto
+            }
             _ => false,
         };
-        if let Some(at) = told.iter().position(is_later) {
-            told.truncate(at);
+        if let Some(at) = messages.iter().position(is_later) {
+            messages.truncate(at);
         }
     }
     for run in &mut history.runs {
-        run.acts.retain(|act| match act {
-            ReplicaAct::Restored { index, .. } => *index <= upto,
-            ReplicaAct::Applied(entry) => entry.index <= upto,
+        run.actions.retain(|action| match action {
+            ReplicaAction::Restored { index, .. } => *index <= upto,
+            ReplicaAction::Applied(entry) => entry.index <= upto,
         });
     }
 }
@@ -73,9 +76,9 @@ fn leave_out_what_came_later(history: &mut History, upto: u64) {
 /// its neighbours.
 ///
 /// Log time alone is insufficient, because it stops while there is no quorum.
-fn date_entries(history: &mut History) {
-    let log = Log::of(history);
-    let told = |index: &u64, stamp: LogTime| {
+fn estimate_write_times(history: &mut History) {
+    let log = AgreedLog::of(history);
+    let messages = |index: &u64, stamp: LogTime| {
         let at = i64::try_from(*history.written_at.get(index)?).ok()?;
         at.checked_sub_unsigned(stamp.0)
     };
@@ -89,14 +92,15 @@ fn date_entries(history: &mut History) {
         if is_new || stretches.is_empty() {
             stretches.push(Vec::new());
         }
-        if let Some(stretch) = stretches.last_mut() {
-            stretch.push((*index, entry.stamp, told(index, entry.stamp)));
+        if let Some(span) = stretches.last_mut() {
+            span.push((*index, entry.stamp, messages(index, entry.stamp)));
         }
     }
     let mut written_at = BTreeMap::new();
-    for stretch in &stretches {
-        for (at, (index, stamp, _)) in stretch.iter().enumerate() {
-            let near = &stretch[at.saturating_sub(NEAR)..stretch.len().min(at + NEAR)];
+    for span in &stretches {
+        for (at, (index, stamp, _)) in span.iter().enumerate() {
+            let near =
+                &span[at.saturating_sub(NEIGHBOUR_ENTRIES)..span.len().min(at + NEIGHBOUR_ENTRIES)];
             let late = near.iter().filter_map(|(_, _, late)| *late).min();
             let written = late.and_then(|late| stamp.0.checked_add_signed(late));
             written_at.extend(written.map(|written| (*index, written)));
@@ -107,8 +111,8 @@ fn date_entries(history: &mut History) {
 
 /// Returns the leaderless intervals: from the arrival of a stopped leader's last messages until the
 /// next leader starts its term. The log identifies the leaders.
-fn leaderless(history: &History, silences: &[Silence], rtt_ms: u64) -> Vec<(u64, u64)> {
-    let terms: Vec<(u64, u64)> = Log::of(history)
+fn leaderless(history: &History, silences: &[Downtime], rtt_ms: u64) -> Vec<(u64, u64)> {
+    let terms: Vec<(u64, u64)> = AgreedLog::of(history)
         .entries
         .values()
         .flat_map(|entry| {
@@ -120,14 +124,14 @@ fn leaderless(history: &History, silences: &[Silence], rtt_ms: u64) -> Vec<(u64,
         })
         .collect();
     let mut all = Vec::new();
-    for Silence { nodes, from, until } in silences {
+    for Downtime { nodes, from, until } in silences {
         let nodes: BTreeSet<_> = nodes.iter().collect();
         let led = terms.iter().rfind(|(at, _)| at <= from).map(|(_, leader)| leader);
         let next = terms.iter().find(|(at, _)| at > from).map(|(at, _)| *at);
         let (Some(led), Some(ended)) = (led, next.into_iter().chain(*until).min()) else {
             continue;
         };
-        let from = from + rtt_ms / 2 + silence_margin();
+        let from = from + rtt_ms / 2 + downtime_margin_ms();
         if nodes.contains(led) && from < ended {
             all.push((from, ended));
         }
@@ -143,11 +147,11 @@ mod tests {
     use acd::time::Millis;
 
     use super::*;
-    use crate::history::{AppliedEntry, Run};
+    use crate::history::{AppliedEntry, ReplicaRun};
 
-    fn entry(index: u64, stamp: u64, leader: Option<u64>) -> ReplicaAct {
+    fn entry(index: u64, stamp: u64, leader: Option<u64>) -> ReplicaAction {
         let term = |leader| Event::TermStarted { leader: NodeId(leader), gap: Millis(0) };
-        ReplicaAct::Applied(Arc::new(AppliedEntry {
+        ReplicaAction::Applied(Arc::new(AppliedEntry {
             index,
             stamp: LogTime(stamp),
             submissions: Vec::new(),
@@ -160,7 +164,7 @@ mod tests {
     /// Returns a history in which leader 1 is killed at 3,000. Node 2 starts its term at 8,000,
     /// with log time having stopped, and commits node 1's entry 4.
     fn history() -> History {
-        let acts = vec![
+        let actions = vec![
             entry(1, 1_000, Some(1)),
             entry(2, 2_000, None),
             entry(3, 2_500, None),
@@ -169,12 +173,12 @@ mod tests {
             entry(6, 3_900, None),
         ];
         let mut history = History {
-            runs: vec![Run { node: 3, run: 0, started: 0, acts }],
+            runs: vec![ReplicaRun { node: 3, run: 0, started: 0, actions }],
             written_at: [(1, 1_030), (2, 2_020), (3, 2_540), (4, 8_060), (5, 8_060), (6, 8_510)]
                 .into(),
             ..History::default()
         };
-        date_entries(&mut history);
+        estimate_write_times(&mut history);
         history
     }
 
@@ -187,9 +191,9 @@ mod tests {
 
     #[test]
     fn leaderless_interval_runs_from_leader_loss_to_next_term() {
-        let silence = |node, from, until| Silence { nodes: vec![node], from, until };
+        let silence = |node, from, until| Downtime { nodes: vec![node], from, until };
         let lead = |silence| leaderless(&history(), &[silence], 20);
-        let from = 3_000 + 10 + silence_margin();
+        let from = 3_000 + 10 + downtime_margin_ms();
         assert_eq!(lead(silence(1, 3_000, None)), [(from, 8_010)]);
         assert_eq!(
             lead(silence(1, 3_000, Some(4_000))),
@@ -204,11 +208,11 @@ mod tests {
     fn events_after_final_inspection_are_dropped() {
         let mut history = history();
         let token = |index| crate::history::ResumeToken { epoch: 1, index };
-        let told = |index| Told::Entry { token: token(index), events: Arc::default() };
-        let told = vec![(9, told(4)), (9, told(5)), (9, Told::Ended)];
-        history.watches.insert("node-1".to_owned(), told);
-        leave_out_what_came_later(&mut history, 4);
+        let messages = |index| WatchMessage::Entry { token: token(index), events: Arc::default() };
+        let messages = vec![(9, messages(4)), (9, messages(5)), (9, WatchMessage::Ended)];
+        history.watches.insert("node-1".to_owned(), messages);
+        truncate_history(&mut history, 4);
         assert_eq!(history.watches["node-1"].len(), 1);
-        assert_eq!(history.runs[0].acts.len(), 4);
+        assert_eq!(history.runs[0].actions.len(), 4);
     }
 }

@@ -10,7 +10,7 @@ const SOURCE: &str = include_str!("clock.c");
 
 /// Adjustable wall clocks. Requires a C compiler.
 pub struct Clocks {
-    folder: PathBuf,
+    dir: PathBuf,
     library: Option<PathBuf>,
 }
 
@@ -21,31 +21,31 @@ impl Clocks {
     ///
     /// Returns an error if the files cannot be written. A missing compiler is not an error; the
     /// clocks are then not adjustable.
-    pub fn new(folder: &Path, nodes: impl Iterator<Item = u64>) -> io::Result<Self> {
-        let source = folder.join("clock.c");
-        let library = folder.join("clock.so");
+    pub fn new(dir: &Path, nodes: impl Iterator<Item = u64>) -> io::Result<Self> {
+        let source = dir.join("clock.c");
+        let library = dir.join("clock.so");
         fs::write(&source, SOURCE)?;
         let mut compiler = Command::new("cc");
         compiler.args(["-shared", "-fPIC", "-O1", "-o"]).arg(&library).arg(&source);
         let built =
             cfg!(target_os = "linux") && compiler.output().is_ok_and(|o| o.status.success());
-        let clocks = Self { folder: folder.to_owned(), library: built.then_some(library) };
+        let clocks = Self { dir: dir.to_owned(), library: built.then_some(library) };
         for node in nodes {
             clocks.set(node, 0)?;
         }
         Ok(clocks)
     }
 
-    pub fn can_be_set(&self) -> bool {
+    pub fn is_adjustable(&self) -> bool {
         self.library.is_some()
     }
 
     fn file(&self, node: u64) -> PathBuf {
-        self.folder.join(format!("clock-{node}"))
+        self.dir.join(format!("clock-{node}"))
     }
 
     /// Configures `command` to use the node's adjustable clock.
-    pub fn give(&self, node: u64, command: &mut Command) {
+    pub fn apply_to(&self, node: u64, command: &mut Command) {
         if let Some(library) = &self.library {
             command.env("LD_PRELOAD", library).env("WRONG_CLOCK", self.file(node));
         }

@@ -9,30 +9,30 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use super::Trouble;
+use super::RunError;
 use super::clock::Clocks;
-use super::net::{CITIES, city_of, front_of, node_at, nodes};
+use super::net::{SITES, listen_address, nodes, proxy_address, site_of};
 
 /// Principal of the first operator.
 pub const ADMIN: &str = "admin";
 /// Time limit for a node to stop.
-const STOP_WITHIN: Duration = Duration::from_secs(30);
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Number of node log lines included in errors.
 const LINES_SHOWN: usize = 8;
 /// File size limit that simulates a full disk, in bytes. Smaller than any log.
-const FULL_BYTES: u32 = 4_096;
+const FULL_DISK_BYTES: u32 = 4_096;
 
 /// A node's process and the thread that copies its output to a file.
 struct Process {
     child: Child,
-    scribe: JoinHandle<()>,
+    log_writer: JoinHandle<()>,
 }
 
 /// A cluster of processes, which are killed on drop.
 pub struct Cluster {
     daemon: PathBuf,
-    folder: PathBuf,
+    dir: PathBuf,
     clocks: Clocks,
     /// Processes in node order, starting with node 1.
     processes: Mutex<Vec<Option<Process>>>,
@@ -45,69 +45,70 @@ impl Cluster {
     /// # Errors
     ///
     /// Returns an error if the daemon fails or the files cannot be written.
-    pub fn found(
+    pub fn bootstrap(
         daemon: PathBuf,
-        folder: &Path,
+        dir: &Path,
         profile: &str,
         settings: &str,
-    ) -> Result<Self, Trouble> {
-        fs::create_dir_all(folder)?;
+    ) -> Result<Self, RunError> {
+        fs::create_dir_all(dir)?;
         let mut plan =
             format!("cluster = \"Layer 2\"\nadmin = \"{ADMIN}\"\nprofile = \"{profile}\"\n");
         for node in nodes() {
-            let (site, front, own) = (CITIES[city_of(node)], front_of(node), node_at(node));
+            let (site, front, own) =
+                (SITES[site_of(node)], proxy_address(node), listen_address(node));
             plan += &format!(
                 "[[nodes]]\nsite = \"{site}\"\naddress = \"{front}\"\nlisten = \"{own}\"\n"
             );
         }
-        let written = folder.join("plan.toml");
+        let written = dir.join("plan.toml");
         fs::write(&written, plan)?;
         let mut found = Command::new(&daemon);
-        found.args(["found", "--plan"]).arg(&written).arg("--out").arg(folder.join("cluster"));
-        let founded = found.output()?;
-        if !founded.status.success() {
-            let said = String::from_utf8_lossy(&founded.stderr);
-            return Err(Trouble(format!("the cluster was not founded: {said}")));
+        found.args(["found", "--plan"]).arg(&written).arg("--out").arg(dir.join("cluster"));
+        let output = found.output()?;
+        if !output.status.success() {
+            let stderr = String::from_utf8_lossy(&output.stderr);
+            return Err(RunError(format!("the cluster was not founded: {stderr}")));
         }
         let processes = nodes().map(|_| None).collect();
         let cluster = Self {
             daemon,
-            folder: folder.to_owned(),
-            clocks: Clocks::new(folder, nodes())?,
+            dir: dir.to_owned(),
+            clocks: Clocks::new(dir, nodes())?,
             processes: Mutex::new(processes),
         };
         for node in nodes() {
-            let path = cluster.data(node).join("node.toml");
+            let path = cluster.data_dir(node).join("node.toml");
             let text = fs::read_to_string(&path)?;
             // The proxy identifies the node by its source address.
-            let source = format!("source = \"{}\"\n", node_at(node).ip());
+            let source = format!("source = \"{}\"\n", listen_address(node).ip());
             fs::write(&path, format!("{source}{text}{settings}"))?;
         }
         Ok(cluster)
     }
 
-    pub fn founded(&self) -> PathBuf {
-        self.folder.join("cluster")
+    pub fn bootstrap_dir(&self) -> PathBuf {
+        self.dir.join("cluster")
     }
 
-    pub fn data(&self, node: u64) -> PathBuf {
-        self.founded().join(format!("node-{node}"))
+    pub fn data_dir(&self, node: u64) -> PathBuf {
+        self.bootstrap_dir().join(format!("node-{node}"))
     }
 
     fn log_path(&self, node: u64) -> PathBuf {
-        self.folder.join(format!("node-{node}.log"))
+        self.dir.join(format!("node-{node}.log"))
     }
 
     /// Returns a node's output from all of its runs.
-    pub fn said(&self, node: u64) -> String {
+    pub fn output(&self, node: u64) -> String {
         // The file may not exist yet.
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
     }
 
     /// Returns the last lines of a node's output.
-    pub fn last_words(&self, node: u64) -> String {
-        let said = self.said(node);
-        let lines: Vec<_> = said.lines().collect();
+    pub fn output_tail(&self, node: u64) -> String {
+        let stderr = self.output(node);
+        let lines: Vec<_> = stderr.lines().collect();
         lines[lines.len().saturating_sub(LINES_SHOWN)..].join("\n")
     }
 
@@ -126,27 +127,27 @@ impl Cluster {
     /// # Errors
     ///
     /// Returns an error if the process cannot be spawned.
-    pub fn start(&self, node: u64) -> Result<(), Trouble> {
+    pub fn start(&self, node: u64) -> Result<(), RunError> {
         let mut command = Command::new("sh");
         // With SIGXFSZ ignored, exceeding the file size limit fails the write, as on a full disk.
         command.args(["-c", "trap '' XFSZ; exec \"$0\" \"$@\""]).arg(&self.daemon);
         command.args(["run", "--stop-at-end-of-input", "--log-format", "json", "--data"]);
-        command.arg(self.data(node));
+        command.arg(self.data_dir(node));
         command.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
-        self.clocks.give(node, &mut command);
+        self.clocks.apply_to(node, &mut command);
         // Use a pipe rather than a file, so that output is not subject to the node's file size
         // limit.
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
         let mut log = OpenOptions::new().create(true).append(true).open(self.log_path(node))?;
         let mut child = command.spawn()?;
-        let words = child.stderr.take();
-        let scribe = std::thread::spawn(move || {
-            if let Some(mut words) = words {
+        let output = child.stderr.take();
+        let log_writer = std::thread::spawn(move || {
+            if let Some(mut output) = output {
                 // Output that cannot be written is dropped; the node continues.
-                let _ = io::copy(&mut words, &mut log);
+                let _ = io::copy(&mut output, &mut log);
             }
         });
-        self.processes()[node as usize - 1] = Some(Process { child, scribe });
+        self.processes()[node as usize - 1] = Some(Process { child, log_writer });
         Ok(())
     }
 
@@ -164,28 +165,28 @@ impl Cluster {
             // The process may already have exited.
             let _ = process.child.kill();
             let _ = process.child.wait();
-            let _ = process.scribe.join();
+            let _ = process.log_writer.join();
         }
     }
 
-    fn signal(&self, node: u64, signal: &str) -> Result<(), Trouble> {
+    fn signal(&self, node: u64, signal: &str) -> Result<(), RunError> {
         let mut kill = Command::new("kill");
         kill.args(["-s", signal]);
-        self.on_process(node, kill)
+        self.run_with_pid(node, kill)
     }
 
     /// Runs `program` with the node's process ID as its last argument.
-    fn on_process(&self, node: u64, mut program: Command) -> Result<(), Trouble> {
+    fn run_with_pid(&self, node: u64, mut program: Command) -> Result<(), RunError> {
         let pid = match &self.processes()[node as usize - 1] {
             Some(process) => process.child.id().to_string(),
-            None => return Err(Trouble(format!("node {node} does not run"))),
+            None => return Err(RunError(format!("node {node} does not run"))),
         };
         let done = program.arg(pid).output()?;
         if done.status.success() {
             return Ok(());
         }
-        let said = String::from_utf8_lossy(&done.stderr);
-        Err(Trouble(format!("{program:?}: {said}")))
+        let stderr = String::from_utf8_lossy(&done.stderr);
+        Err(RunError(format!("{program:?}: {stderr}")))
     }
 
     /// Pauses a node with SIGSTOP, which it cannot intercept.
@@ -193,7 +194,7 @@ impl Cluster {
     /// # Errors
     ///
     /// Returns an error if the node is not running.
-    pub fn pause(&self, node: u64) -> Result<(), Trouble> {
+    pub fn pause(&self, node: u64) -> Result<(), RunError> {
         self.signal(node, "STOP")
     }
 
@@ -202,7 +203,7 @@ impl Cluster {
     /// # Errors
     ///
     /// Returns an error if the node is not running.
-    pub fn resume(&self, node: u64) -> Result<(), Trouble> {
+    pub fn resume(&self, node: u64) -> Result<(), RunError> {
         self.signal(node, "CONT")
     }
 
@@ -211,15 +212,15 @@ impl Cluster {
     /// # Errors
     ///
     /// Returns an error if the node is not running or `prlimit` (util-linux) is not installed.
-    pub fn fill_disk(&self, node: u64) -> Result<(), Trouble> {
+    pub fn fill_disk(&self, node: u64) -> Result<(), RunError> {
         let mut limit = Command::new("prlimit");
-        limit.arg(format!("--fsize={FULL_BYTES}:")).arg("--pid");
-        self.on_process(node, limit)
+        limit.arg(format!("--fsize={FULL_DISK_BYTES}:")).arg("--pid");
+        self.run_with_pid(node, limit)
     }
 
     /// Waits for a node to exit and returns its exit code, or `None` if it is still running or was
     /// killed.
-    pub async fn ended(&self, node: u64, within: Duration) -> Option<i32> {
+    pub async fn wait_for_exit(&self, node: u64, within: Duration) -> Option<i32> {
         let until = Instant::now() + within;
         loop {
             let ended = {
@@ -235,7 +236,7 @@ impl Cluster {
             if Instant::now() > until {
                 return None;
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -244,15 +245,15 @@ impl Cluster {
     /// # Errors
     ///
     /// Returns an error that names the first node that did not, with its last output.
-    pub async fn all_say(&self, words: &str, within: Duration) -> Result<(), Trouble> {
+    pub async fn wait_for_output(&self, output: &str, within: Duration) -> Result<(), RunError> {
         let until = Instant::now() + within;
         for node in nodes() {
-            while !self.said(node).contains(words) {
+            while !self.output(node).contains(output) {
                 if Instant::now() > until || !self.is_running(node) {
-                    let last = self.last_words(node);
-                    return Err(Trouble(format!("node {node} does not say `{words}`: {last}")));
+                    let last = self.output_tail(node);
+                    return Err(RunError(format!("node {node} does not say `{output}`: {last}")));
                 }
-                tokio::time::sleep(LOOK_EVERY).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
         }
         Ok(())
@@ -263,19 +264,20 @@ impl Cluster {
     /// # Errors
     ///
     /// Returns an error that names the first node that did not stop cleanly.
-    pub async fn stop(&self) -> Result<(), Trouble> {
+    pub async fn stop(&self) -> Result<(), RunError> {
         for process in self.processes().iter_mut().flatten() {
             drop(process.child.stdin.take());
         }
-        let mut trouble = None;
+        let mut first_error = None;
         for node in nodes() {
-            if self.ended(node, STOP_WITHIN).await != Some(0) {
-                let last = self.last_words(node);
-                trouble.get_or_insert(Trouble(format!("node {node} did not stop well: {last}")));
+            if self.wait_for_exit(node, STOP_TIMEOUT).await != Some(0) {
+                let last = self.output_tail(node);
+                first_error
+                    .get_or_insert(RunError(format!("node {node} did not stop well: {last}")));
                 self.kill(node);
             }
         }
-        trouble.map_or(Ok(()), Err)
+        first_error.map_or(Ok(()), Err)
     }
 }
 

@@ -7,30 +7,30 @@ use std::io;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
-use node::program::ALONE;
+use node::program::STANDALONE_NAME;
 
-use super::Trouble;
+use super::RunError;
 
 /// Returns a path that runs the daemon.
 ///
 /// # Errors
 ///
 /// Returns an error if the `chaos-tests` binary is missing or cannot be linked.
-pub fn daemon() -> Result<PathBuf, Trouble> {
+pub fn daemon() -> Result<PathBuf, RunError> {
     let myself = env::current_exe()?;
     // target/PROFILE/chaos-tests, or target/PROFILE/deps/processes-0123456789abcdef.
-    let mut folder = myself.parent().unwrap_or(Path::new("."));
-    if folder.file_name().is_some_and(|name| name == "deps") {
-        folder = folder.parent().unwrap_or(folder);
+    let mut dir = myself.parent().unwrap_or(Path::new("."));
+    if dir.file_name().is_some_and(|name| name == "deps") {
+        dir = dir.parent().unwrap_or(dir);
     }
-    let program = folder.join("chaos-tests");
+    let program = dir.join("chaos-tests");
     if !program.is_file() {
-        let there = program.display();
-        return Err(Trouble(format!("there is no {there}; build it: cargo build -p chaos-tests")));
+        let path = program.display();
+        return Err(RunError(format!("there is no {path}; build it: cargo build -p chaos-tests")));
     }
-    let links = folder.join("chaos-tests-as");
+    let links = dir.join("chaos-tests-as");
     fs::create_dir_all(&links)?;
-    let link = links.join(ALONE);
+    let link = links.join(STANDALONE_NAME);
     match symlink("../chaos-tests", &link) {
         Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(error.into()),
         _ => Ok(link),
@@ -43,10 +43,10 @@ pub fn daemon() -> Result<PathBuf, Trouble> {
 /// # Errors
 ///
 /// Returns an error if `program` is missing or cannot be linked.
-pub(super) fn daemon_of(program: &Path, folder: &Path) -> Result<PathBuf, Trouble> {
+pub(super) fn link_daemon(program: &Path, dir: &Path) -> Result<PathBuf, RunError> {
     let found = program.canonicalize();
-    let found = found.map_err(|error| Trouble(format!("{}: {error}", program.display())))?;
-    let link = folder.join(ALONE);
+    let found = found.map_err(|error| RunError(format!("{}: {error}", program.display())))?;
+    let link = dir.join(STANDALONE_NAME);
     symlink(found, &link)?;
     Ok(link)
 }

@@ -12,21 +12,21 @@ use std::sync::Arc;
 use acd::Centre;
 use acd::codec::{decode_entry, decode_submission, event_from_stored, event_to_stored};
 use acd::event::Event;
+use node::environment::RealDisk;
 use node::raft::Payload;
-use node::seams::RealDisk;
 use node::storage::records::{MemoryIndex, RecordStore};
 use node::storage::{FileLog, LogSettings};
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt_tokio::TokioRuntime;
 
-use super::Trouble;
-use crate::history::{AppliedEntry, FinalRecords, ReplicaAct, Run};
+use super::RunError;
+use crate::history::{AppliedEntry, FinalRecords, ReplicaAction, ReplicaRun};
 
 /// Number of entries per read.
-const READ_AT_ONCE: u64 = 1_024;
+const READ_BATCH_SIZE: u64 = 1_024;
 
 /// Applied entries by index, interned so that agreeing nodes share one copy.
-pub(super) type Known = BTreeMap<u64, Arc<AppliedEntry>>;
+pub(super) type InternedEntries = BTreeMap<u64, Arc<AppliedEntry>>;
 
 pub(super) struct LogFile {
     log: FileLog<TokioRuntime>,
@@ -36,8 +36,8 @@ pub(super) struct LogFile {
 
 impl LogFile {
     /// Opens the log of a stopped node.
-    pub(super) async fn open(data: &Path) -> Result<Self, Trouble> {
-        let trouble = |why: String| Trouble(format!("{}: {why}", data.display()));
+    pub(super) async fn open(data: &Path) -> Result<Self, RunError> {
+        let trouble = |why: String| RunError(format!("{}: {why}", data.display()));
         let log = FileLog::<TokioRuntime>::open(&RealDisk::new(data), LogSettings::default());
         let mut log = log.map_err(|error| trouble(error.to_string()))?;
         let state = log.get_log_state().await.map_err(|error| trouble(error.to_string()))?;
@@ -49,30 +49,30 @@ impl LogFile {
         &mut self,
         node: u64,
         upto: u64,
-        known: &mut Known,
-    ) -> Result<Run, Trouble> {
-        let trouble = |why: String| Trouble(format!("the log of node {node}: {why}"));
+        interned: &mut InternedEntries,
+    ) -> Result<ReplicaRun, RunError> {
+        let trouble = |why: String| RunError(format!("the log of node {node}: {why}"));
         if let Some(purged) = self.purged {
             return Err(trouble(format!("it begins after {purged} and cannot be applied alone")));
         }
         let mut centre = Centre::new();
-        let mut acts = Vec::new();
+        let mut actions = Vec::new();
         let mut from = 0;
         while from <= upto {
-            let to = upto.min(from + READ_AT_ONCE - 1);
+            let to = upto.min(from + READ_BATCH_SIZE - 1);
             let read = self.log.try_get_log_entries(from..to + 1).await;
             for entry in read.map_err(|error| trouble(error.to_string()))? {
                 let index = entry.log_id.index;
                 let Payload::Normal(bytes) = entry.payload else { continue };
                 let applied = apply(&mut centre, index, bytes.0)
                     .map_err(|error| trouble(format!("entry {index}: {error}")))?;
-                let shared = known.entry(index).or_insert_with(|| Arc::new(applied.clone()));
+                let shared = interned.entry(index).or_insert_with(|| Arc::new(applied.clone()));
                 let applied = if **shared == applied { shared.clone() } else { Arc::new(applied) };
-                acts.push(ReplicaAct::Applied(applied));
+                actions.push(ReplicaAction::Applied(applied));
             }
             from = to + 1;
         }
-        Ok(Run { node, run: 0, started: 0, acts })
+        Ok(ReplicaRun { node, run: 0, started: 0, actions })
     }
 }
 
@@ -92,8 +92,8 @@ fn apply(
     }
     centre.end(&mut events);
     // Convert to the form that clients receive, in which a rejection has only its code and message.
-    let told = events.iter().map(|event| event_from_stored(event_to_stored(event)));
-    let events = told.collect::<Result<Vec<Event>, _>>()?;
+    let round_tripped = events.iter().map(|event| event_from_stored(event_to_stored(event)));
+    let events = round_tripped.collect::<Result<Vec<Event>, _>>()?;
     let hash = Some(centre.state_hash());
     Ok(AppliedEntry { index, stamp: entry.stamp, submissions, answers, events, hash })
 }

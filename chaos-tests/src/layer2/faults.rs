@@ -2,21 +2,21 @@
 
 use std::time::Duration;
 
-use crate::workload::Dice;
+use crate::workload::SplitMix64;
 
 /// A temporary fault that targets the current leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
     /// All nodes at the leader's site are killed.
-    KillCity,
+    KillSite,
     /// The nodes at the leader's site and one other site are killed, leaving no quorum.
     LoseQuorum,
     /// The leader's site is partitioned in both directions. Its clients can still reach its nodes.
     BlackHole,
     /// Outbound traffic from the leader's site is dropped.
-    MuteCity,
+    DropOutbound,
     /// Inbound traffic to the leader's site is dropped.
-    DeafCity,
+    DropInbound,
     /// The leader's process is paused for longer than its lease.
     PauseLeader,
     /// The leader's disk is full.
@@ -30,11 +30,11 @@ pub enum Fault {
 
 impl Fault {
     const ALL: [Self; 8] = [
-        Self::KillCity,
+        Self::KillSite,
         Self::LoseQuorum,
         Self::BlackHole,
-        Self::MuteCity,
-        Self::DeafCity,
+        Self::DropOutbound,
+        Self::DropInbound,
         Self::PauseLeader,
         Self::FullDisk,
         Self::ClockJump { ahead: true },
@@ -43,11 +43,11 @@ impl Fault {
     /// Returns the name used in reports.
     pub fn name(self) -> &'static str {
         match self {
-            Self::KillCity => "kill_city",
+            Self::KillSite => "kill_city",
             Self::LoseQuorum => "lose_quorum",
             Self::BlackHole => "black_hole",
-            Self::MuteCity => "mute_city",
-            Self::DeafCity => "deaf_city",
+            Self::DropOutbound => "mute_city",
+            Self::DropInbound => "deaf_city",
             Self::PauseLeader => "pause_leader",
             Self::FullDisk => "full_disk",
             Self::ClockJump { .. } => "clock_jump",
@@ -56,34 +56,34 @@ impl Fault {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Planned {
+pub struct PlannedFault {
     /// Delay before the fault, counted from when the previous fault has ended and there is a
     /// leader.
-    pub after: Duration,
+    pub delay: Duration,
     pub fault: Fault,
     /// Duration of the fault.
-    pub lasts: Duration,
+    pub duration: Duration,
 }
 
 /// Returns a seed's infinite fault sequence. Each round contains every kind once, in a new order.
 ///
 /// `election_max` is the maximum election timeout. Faults last longer than a lease plus an
 /// election.
-pub fn plan(seed: u64, election_max: Duration) -> impl Iterator<Item = Planned> {
-    let mut dice = Dice::new(seed, "faults");
+pub fn plan(seed: u64, election_max: Duration) -> impl Iterator<Item = PlannedFault> {
+    let mut rng = SplitMix64::new(seed, "faults");
     let mut round: Vec<Fault> = Vec::new();
     std::iter::from_fn(move || {
         if round.is_empty() {
             round.extend(Fault::ALL);
         }
-        let at = dice.below(round.len() as u64) as usize;
+        let at = rng.below(round.len() as u64) as usize;
         let mut fault = round.swap_remove(at);
         if let Fault::ClockJump { ahead } = &mut fault {
-            *ahead = dice.percent(50);
+            *ahead = rng.percent(50);
         }
-        let ms = |low, high, dice: &mut Dice| Duration::from_millis(dice.between(low, high));
-        let lasts = 2 * election_max + ms(500, 4_500, &mut dice);
-        Some(Planned { after: ms(500, 3_000, &mut dice), fault, lasts })
+        let ms = |low, high, rng: &mut SplitMix64| Duration::from_millis(rng.between(low, high));
+        let duration = 2 * election_max + ms(500, 4_500, &mut rng);
+        Some(PlannedFault { delay: ms(500, 3_000, &mut rng), fault, duration })
     })
 }
 
@@ -109,6 +109,6 @@ mod tests {
             let names: BTreeSet<_> = round.iter().map(|planned| planned.fault.name()).collect();
             assert_eq!(names.len(), Fault::ALL.len());
         }
-        assert!(planned.iter().all(|planned| planned.lasts > 2 * ELECTION));
+        assert!(planned.iter().all(|planned| planned.duration > 2 * ELECTION));
     }
 }

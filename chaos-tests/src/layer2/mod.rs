@@ -12,16 +12,16 @@
 //! replies, a watch on each node, the hashes that nodes report, and the disks of the stopped nodes.
 //! A seed determines the fault plan but not the exact execution, which also depends on the machine.
 
+mod artefacts;
 mod assemble;
 mod clock;
-mod closing;
 mod cluster;
 mod daemon;
 mod disk;
 pub mod failover;
 mod faults;
+mod flush_records;
 mod inject;
-mod kept;
 mod net;
 mod observe;
 pub mod throughput;
@@ -36,50 +36,51 @@ use std::time::Duration;
 use acd::ids::{NodeId, SiteId};
 use acd::time::LogTime;
 use node::config::Profile;
-use node::seams::{SystemClock, WallClock};
+use node::environment::{SystemClock, WallClock};
 use openraft_rt_tokio::TokioRuntime;
 use tokio::time::{Instant, sleep};
 
 use self::cluster::Cluster;
-use self::inject::{Injected, Injector};
-use self::net::{CITIES, Net, city_of, nodes};
+use self::inject::{InjectedFaults, Injector};
+use self::net::{Net, SITES, nodes, site_of};
 use self::transport::ProcessTransport;
-use crate::checks::{Bounds, judge};
+use crate::checks::{Bounds, check_all};
 use crate::history::{FinalNode, History, Recorder};
-use crate::layer1::Outcome;
+use crate::layer1::SeedOutcome;
 use crate::report::Report;
-use crate::workload::{Floor, Plan};
+use crate::workload::{Plan, Workload};
 
 pub use self::daemon::daemon;
 pub use self::faults::Fault;
 
 /// Time limit for five nodes to bootstrap on a busy machine.
-const FOUND_WITHIN: Duration = Duration::from_secs(60);
+const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Time limit from healing until all contacts are served and the nodes agree.
 ///
 /// Nine agents handle at most four contacts per second, and the backlog is larger than in the
 /// simulation, whose faults are shorter.
-const DRAINED: Duration = Duration::from_secs(90);
-/// How long the run waits for the queues to drain. Together with [`SETTLE`] this exceeds `DRAINED`,
+const DRAIN_BOUND: Duration = Duration::from_secs(90);
+/// How long the run waits for the queues to drain. Together with [`CONVERGE_TIMEOUT`] this exceeds `DRAIN_BOUND`,
 /// so that an overrun is visible.
-const FINISH: Duration = Duration::from_secs(90);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(90);
 /// Additional time for the nodes to agree.
-const SETTLE: Duration = Duration::from_secs(20);
+const CONVERGE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Shutdown timeout for detached tasks.
-const END_WITHIN: Duration = Duration::from_secs(5);
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Node settings that trigger snapshots and record writes every few seconds. The whole log is
 /// retained, because it is replayed at the end.
 const SETTINGS: &str = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 1000000\n";
 
-const _: () = assert!(FINISH.as_millis() + SETTLE.as_millis() > DRAINED.as_millis());
+const _: () =
+    assert!(DRAIN_TIMEOUT.as_millis() + CONVERGE_TIMEOUT.as_millis() > DRAIN_BOUND.as_millis());
 
 /// Returns the interval between arrivals at an ingress, in milliseconds.
 ///
 /// No contacts can be served for about twenty seconds of every minute, and each of a conversation's
 /// three commands takes up to two round trips. At this rate all contacts can still be served.
-fn pace(rtt_ms: u64) -> u64 {
+fn arrival_interval_ms(rtt_ms: u64) -> u64 {
     match profile(rtt_ms) {
         Profile::City => 1_000,
         Profile::Metro => 1_200,
@@ -90,9 +91,9 @@ fn pace(rtt_ms: u64) -> u64 {
 /// An error that ends a run early.
 #[derive(Clone, Debug, thiserror::Error)]
 #[error("{0}")]
-pub struct Trouble(pub String);
+pub struct RunError(pub String);
 
-impl From<io::Error> for Trouble {
+impl From<io::Error> for RunError {
     fn from(error: io::Error) -> Self {
         Self(error.to_string())
     }
@@ -103,13 +104,13 @@ pub struct Settings {
     /// Seed for the fault plan.
     pub seed: u64,
     /// Duration of the fault phase.
-    pub busy: Duration,
+    pub fault_phase: Duration,
     /// Round-trip time between sites, in milliseconds, at most 80. If `None`, the seed chooses 0,
     /// 20 or 80.
     pub rtt_ms: Option<u64>,
     /// Directory in which to keep the history. If `None`, the history is kept only on failure, in
     /// the system's temporary directory.
-    pub keep: Option<PathBuf>,
+    pub history_dir: Option<PathBuf>,
 }
 
 impl Settings {
@@ -131,7 +132,7 @@ fn profile(rtt_ms: u64) -> Profile {
 
 /// Returns the possible delay, in milliseconds, between the recorded time of an action and its
 /// effect on a process.
-fn silence_margin() -> u64 {
+fn downtime_margin_ms() -> u64 {
     50
 }
 
@@ -142,8 +143,8 @@ fn silence_margin() -> u64 {
 fn bounds(rtt_ms: u64) -> Bounds {
     let (_, election_max) = profile(rtt_ms).timing().election_ms;
     Bounds {
-        silence: election_max + rtt_ms + 250,
-        drained: DRAINED.as_millis() as u64,
+        leaderless: election_max + rtt_ms + 250,
+        drained: DRAIN_BOUND.as_millis() as u64,
         ..Bounds::default()
     }
 }
@@ -154,66 +155,67 @@ fn bounds(rtt_ms: u64) -> Bounds {
 ///
 /// Returns an error if the daemon is missing or the cluster cannot be bootstrapped. Later failures
 /// are reported in the outcome.
-pub fn run(settings: &Settings) -> Result<Outcome, Trouble> {
-    let folder = kept::Folder::new(settings.keep.as_deref())?;
+pub fn run(settings: &Settings) -> Result<SeedOutcome, RunError> {
+    let dir = artefacts::RunDir::new(settings.history_dir.as_deref())?;
     let daemon = daemon()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let ran = runtime.block_on(simulate(settings, daemon, folder.path()));
+    let result = runtime.block_on(simulate(settings, daemon, dir.path()));
     // Open watches never end on their own.
-    runtime.shutdown_timeout(END_WITHIN);
-    let Ran { history, faults, chronicle, stopped } = ran?;
-    let verdicts = judge(&history, bounds(settings.rtt_ms()));
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
+    let RunResult { history, faults, timeline, error } = result?;
+    let verdicts = check_all(&history, bounds(settings.rtt_ms()));
     let mut report = Report::new(settings.seed, 2, faults, &history, &verdicts);
-    report.stopped = stopped.map(|trouble| trouble.0);
-    report.history = folder.keep(&history, &chronicle, &verdicts, report.passes())?;
-    Ok(Outcome { report, verdicts, history })
+    report.stopped = error.map(|trouble| trouble.0);
+    report.history = dir.keep(&history, &timeline, &verdicts, report.passes())?;
+    Ok(SeedOutcome { report, verdicts, history })
 }
 
 /// The result of a complete or aborted run.
-struct Ran {
+struct RunResult {
     history: History,
     faults: BTreeMap<String, u64>,
     /// The injected faults with their times.
-    chronicle: Vec<(u64, String)>,
-    stopped: Option<Trouble>,
+    timeline: Vec<(u64, String)>,
+    error: Option<RunError>,
 }
 
 /// A running cluster behind a proxy, and its clients.
-struct Scene {
+struct Deployment {
     cluster: Arc<Cluster>,
     net: Arc<Net>,
     transport: Arc<ProcessTransport>,
 }
 
-impl Scene {
+impl Deployment {
     /// Bootstraps and starts the cluster, with `settings` added to each `node.toml`.
-    async fn set(
+    async fn start(
         rtt_ms: u64,
         daemon: PathBuf,
-        folder: &Path,
+        dir: &Path,
         settings: &str,
-    ) -> Result<Self, Trouble> {
-        let net = Arc::new(Net::lay(Duration::from_millis(rtt_ms)).await?);
-        let word = profile(rtt_ms).word();
-        let cluster = Arc::new(Cluster::found(daemon, folder, word, settings)?);
+    ) -> Result<Self, RunError> {
+        let net = Arc::new(Net::open_links(Duration::from_millis(rtt_ms)).await?);
+        let word = profile(rtt_ms).keyword();
+        let cluster = Arc::new(Cluster::bootstrap(daemon, dir, word, settings)?);
         for node in nodes() {
             cluster.start(node)?;
         }
-        cluster.all_say("cluster bootstrap complete", FOUND_WITHIN).await?;
+        cluster.wait_for_output("cluster bootstrap complete", BOOTSTRAP_TIMEOUT).await?;
         let transport = Arc::new(ProcessTransport::new(&cluster)?);
         Ok(Self { cluster, net, transport })
     }
 }
 
-async fn simulate(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result<Ran, Trouble> {
+async fn simulate(settings: &Settings, daemon: PathBuf, dir: &Path) -> Result<RunResult, RunError> {
     let rtt_ms = settings.rtt_ms();
-    let Scene { cluster, net, transport } = Scene::set(rtt_ms, daemon, folder, SETTINGS).await?;
-    let began = LogTime(SystemClock.now_ms());
-    let recorder = Recorder::on::<TokioRuntime>(began);
-    let site = |node| SiteId::new(CITIES[city_of(node)]).expect("a valid name");
+    let Deployment { cluster, net, transport } =
+        Deployment::start(rtt_ms, daemon, dir, SETTINGS).await?;
+    let start_time = LogTime(SystemClock.now_ms());
+    let recorder = Recorder::on::<TokioRuntime>(start_time);
+    let site = |node| SiteId::new(SITES[site_of(node)]).expect("a valid name");
     let plan = Plan {
-        busy: settings.busy,
-        pace: pace(rtt_ms),
+        busy_phase: settings.fault_phase,
+        arrival_interval_ms: arrival_interval_ms(rtt_ms),
         ..Plan::new(
             settings.seed,
             nodes().map(|n| (NodeId(n), site(n))).collect(),
@@ -222,28 +224,28 @@ async fn simulate(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result
     };
     let injector =
         Injector { cluster, net, transport: transport.clone(), recorder: recorder.clone() };
-    injector.one_leads().await?;
-    let floor = Floor::open(plan, transport.clone(), recorder.clone());
-    floor.set_up::<TokioRuntime>().await.map_err(Trouble)?;
+    injector.wait_for_leader().await?;
+    let floor = Workload::open(plan, transport.clone(), recorder.clone());
+    floor.set_up::<TokioRuntime>().await.map_err(RunError)?;
 
     let observers = observe::observe(&transport, &recorder);
     let (_, election_max) = profile(rtt_ms).timing().election_ms;
     let faults = faults::plan(settings.seed, Duration::from_millis(election_max));
     let (injected, ()) =
-        tokio::join!(injector.carry_out(faults, settings.busy), floor.serve::<TokioRuntime>());
+        tokio::join!(injector.execute(faults, settings.fault_phase), floor.serve::<TokioRuntime>());
     injector.net.heal();
-    recorder.healed();
+    recorder.record_healed();
     let (injected, mut stopped) = match injected {
         Ok(injected) => (injected, None),
-        Err(trouble) => (Injected::default(), Some(trouble)),
+        Err(error) => (InjectedFaults::default(), Some(error)),
     };
     if stopped.is_none() {
-        floor.finish::<TokioRuntime>(FINISH).await;
-        stopped = closing::write_records(&injector).await.err();
+        floor.finish::<TokioRuntime>(DRAIN_TIMEOUT).await;
+        stopped = flush_records::write_records(&injector).await.err();
     }
     if stopped.is_none() {
-        let looked = look(&injector).await;
-        recorder.ended(looked);
+        let final_nodes = inspect_nodes(&injector).await;
+        recorder.record_final_state(final_nodes);
     }
     let mut history = recorder.history();
     drop(observers);
@@ -251,29 +253,29 @@ async fn simulate(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result
         let ended = injector.cluster.stop().await;
         let read = match ended {
             Ok(()) => {
-                let silences = &injected.silences;
-                assemble::complete(&mut history, &injector.cluster, silences, rtt_ms).await
+                let silences = &injected.downtimes;
+                assemble::complete_history(&mut history, &injector.cluster, silences, rtt_ms).await
             }
-            Err(trouble) => Err(trouble),
+            Err(error) => Err(error),
         };
         stopped = read.err();
     }
-    let Injected { faults, chronicle, .. } = injected;
-    Ok(Ran { history, faults, chronicle, stopped })
+    let InjectedFaults { faults, timeline, .. } = injected;
+    Ok(RunResult { history, faults, timeline, error: stopped })
 }
 
 /// Returns the state of all nodes once they agree or the time limit expires.
-async fn look(injector: &Injector) -> Vec<FinalNode> {
-    let until = Instant::now() + SETTLE;
+async fn inspect_nodes(injector: &Injector) -> Vec<FinalNode> {
+    let until = Instant::now() + CONVERGE_TIMEOUT;
     loop {
         let mut all = Vec::new();
         for node in nodes() {
-            all.extend(look_at(node, &injector.transport).await);
+            all.extend(inspect_node(node, &injector.transport).await);
         }
-        if (all.len() == nodes().count() && agree(&all)) || Instant::now() > until {
+        if (all.len() == nodes().count() && nodes_agree(&all)) || Instant::now() > until {
             return all;
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -281,14 +283,14 @@ async fn look(injector: &Injector) -> Vec<FinalNode> {
 ///
 /// On a busy machine, the leader may change during the inspection. Nothing is written during an
 /// election, so comparing indexes alone is not enough.
-fn agree(all: &[FinalNode]) -> bool {
+fn nodes_agree(all: &[FinalNode]) -> bool {
     let state = |node: &FinalNode| (node.leader, node.applied);
     all.iter().all(|node| node.leader.is_some() && state(node) == state(&all[0]))
 }
 
 /// Returns a node's state, or `None` if the node does not respond or its state changes during the
 /// query.
-async fn look_at(node: u64, transport: &ProcessTransport) -> Option<FinalNode> {
+async fn inspect_node(node: u64, transport: &ProcessTransport) -> Option<FinalNode> {
     let (before, contacts) = transport.contacts(node).await?;
     let status = transport.status(node).await?;
     let (freshness, cluster) = (status.freshness?, status.cluster?);
@@ -320,11 +322,11 @@ mod tests {
                 records: None,
             })
         };
-        assert!(agree(&nodes([Some(2); 3])));
-        assert!(!agree(&nodes([None; 3])));
-        assert!(!agree(&nodes([Some(2), Some(3), Some(3)])));
-        let mut behind = nodes([Some(2); 3]);
-        behind[2].applied = 6;
-        assert!(!agree(&behind));
+        assert!(nodes_agree(&nodes([Some(2); 3])));
+        assert!(!nodes_agree(&nodes([None; 3])));
+        assert!(!nodes_agree(&nodes([Some(2), Some(3), Some(3)])));
+        let mut lagging = nodes([Some(2); 3]);
+        lagging[2].applied = 6;
+        assert!(!nodes_agree(&lagging));
     }
 }

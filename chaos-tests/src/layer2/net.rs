@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use crate::proxy::{Proxy, Wire};
 
-pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// Site of each node, starting with node 1. With two, two and one nodes, no site holds a quorum and
 /// any one site may be lost.
 pub const NODES: [usize; 5] = [0, 1, 2, 0, 1];
@@ -25,12 +25,12 @@ pub fn nodes() -> std::ops::RangeInclusive<u64> {
     1..=NODES.len() as u64
 }
 
-pub fn city_of(node: u64) -> usize {
+pub fn site_of(node: u64) -> usize {
     NODES[node as usize - 1]
 }
 
-pub fn nodes_of(city: usize) -> Vec<u64> {
-    nodes().filter(|node| city_of(*node) == city).collect()
+pub fn nodes_of(site: usize) -> Vec<u64> {
+    nodes().filter(|node| site_of(*node) == site).collect()
 }
 
 fn host(last: u64) -> IpAddr {
@@ -40,23 +40,24 @@ fn host(last: u64) -> IpAddr {
 }
 
 /// Returns a node's listen address.
-pub fn node_at(node: u64) -> SocketAddr {
+pub fn listen_address(node: u64) -> SocketAddr {
     SocketAddr::new(host(node), PORT)
 }
 
 /// Returns a node's proxy address, which all other hosts use.
-pub fn front_of(node: u64) -> SocketAddr {
+pub fn proxy_address(node: u64) -> SocketAddr {
     SocketAddr::new(host(50 + node), PORT)
 }
 
 /// Returns the source address of a site's clients.
-pub fn clients_of(city: usize) -> IpAddr {
-    host(100 + city as u64)
+pub fn client_address(site: usize) -> IpAddr {
+    host(100 + site as u64)
 }
 
-fn hosts_of(city: usize) -> Vec<IpAddr> {
-    let mut hosts: Vec<_> = nodes_of(city).into_iter().map(|node| node_at(node).ip()).collect();
-    hosts.push(clients_of(city));
+fn hosts_of(site: usize) -> Vec<IpAddr> {
+    let mut hosts: Vec<_> =
+        nodes_of(site).into_iter().map(|node| listen_address(node).ip()).collect();
+    hosts.push(client_address(site));
     hosts
 }
 
@@ -71,14 +72,14 @@ impl Net {
     /// # Errors
     ///
     /// Returns an error if an address is in use or the machine has only one loopback address.
-    pub async fn lay(round_trip: Duration) -> io::Result<Self> {
+    pub async fn open_links(round_trip: Duration) -> io::Result<Self> {
         let mut proxy = Proxy::new();
         for node in nodes() {
-            proxy.front(front_of(node), node_at(node)).await?;
+            proxy.forward(proxy_address(node), listen_address(node)).await?;
         }
         let net = Self { proxy };
-        for city in 0..CITIES.len() {
-            net.each_wire(city, |from, to| {
+        for site in 0..SITES.len() {
+            net.for_each_link(site, |from, to| {
                 net.proxy.delay(from, to, round_trip / 2);
                 net.proxy.delay(to, from, round_trip / 2);
             });
@@ -87,9 +88,9 @@ impl Net {
     }
 
     /// Calls `each` for every pair of a host at `city` and a host at another site.
-    fn each_wire(&self, city: usize, mut each: impl FnMut(IpAddr, IpAddr)) {
-        for inside in hosts_of(city) {
-            for other in (0..CITIES.len()).filter(|other| *other != city) {
+    fn for_each_link(&self, site: usize, mut each: impl FnMut(IpAddr, IpAddr)) {
+        for inside in hosts_of(site) {
+            for other in (0..SITES.len()).filter(|other| *other != site) {
                 for outside in hosts_of(other) {
                     each(inside, outside);
                 }
@@ -98,23 +99,23 @@ impl Net {
     }
 
     /// Drops a site's outbound traffic.
-    pub fn mute(&self, city: usize) {
-        self.each_wire(city, |inside, outside| {
+    pub fn drop_outbound(&self, site: usize) {
+        self.for_each_link(site, |inside, outside| {
             self.proxy.set(inside, outside, Wire::BlackHole);
         });
     }
 
     /// Drops a site's inbound traffic.
-    pub fn deafen(&self, city: usize) {
-        self.each_wire(city, |inside, outside| {
+    pub fn drop_inbound(&self, site: usize) {
+        self.for_each_link(site, |inside, outside| {
             self.proxy.set(outside, inside, Wire::BlackHole);
         });
     }
 
     /// Partitions a site in both directions.
-    pub fn cut_off(&self, city: usize) {
-        self.mute(city);
-        self.deafen(city);
+    pub fn partition(&self, site: usize) {
+        self.drop_outbound(site);
+        self.drop_inbound(site);
     }
 
     /// Restores all links.

@@ -10,20 +10,20 @@ use tokio::time::{sleep, timeout};
 use super::net::nodes;
 use super::transport::ProcessTransport;
 use crate::history::Recorder;
-use crate::workload::{Seen, Transport, Watch};
+use crate::workload::{Transport, Watch, WatchUpdate};
 
 /// Time limit for opening a watch.
-const PATIENCE: Duration = Duration::from_secs(2);
-const AGAIN_AFTER: Duration = Duration::from_millis(200);
+const WATCH_TIMEOUT: Duration = Duration::from_secs(2);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Interval at which a node's state hash is read.
-const HASH_EVERY: Duration = Duration::from_millis(500);
+const HASH_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Observes all nodes until the returned set is dropped.
 pub(super) fn observe(transport: &Arc<ProcessTransport>, recorder: &Recorder) -> JoinSet<()> {
     let mut observers = JoinSet::new();
     for node in nodes() {
         observers.spawn(watch(node, transport.clone(), recorder.clone()));
-        observers.spawn(note_hashes(node, transport.clone(), recorder.clone()));
+        observers.spawn(record_hashes(node, transport.clone(), recorder.clone()));
     }
     observers
 }
@@ -32,31 +32,31 @@ async fn watch(node: u64, transport: Arc<ProcessTransport>, recorder: Recorder) 
     let name = format!("node-{node}");
     let mut token = None;
     loop {
-        recorder.watch_asked(&name, node, token);
-        let Ok(Some(mut watch)) = timeout(PATIENCE, transport.watch(node, token)).await else {
+        recorder.watch_subscribed(&name, node, token);
+        let Ok(Some(mut watch)) = timeout(WATCH_TIMEOUT, transport.watch(node, token)).await else {
             recorder.watch_ended(&name);
-            sleep(AGAIN_AFTER).await;
+            sleep(RETRY_DELAY).await;
             continue;
         };
         loop {
             match watch.next().await {
-                Seen::Listed { token: at, contacts } => {
+                WatchUpdate::Listed { token: at, contacts } => {
                     recorder.watch_listed(&name, at, contacts);
                     token = Some(at);
                 }
-                Seen::Entry { token: at, events } => {
-                    recorder.written(at.index, recorder.now());
+                WatchUpdate::Entry { token: at, events } => {
+                    recorder.record_write(at.index, recorder.now());
                     recorder.watch_entry(&name, at, &events);
                     token = Some(at);
                 }
-                Seen::Compacted => {
+                WatchUpdate::Compacted => {
                     recorder.watch_compacted(&name);
                     token = None;
                     break;
                 }
-                Seen::Ended => {
+                WatchUpdate::Ended => {
                     recorder.watch_ended(&name);
-                    sleep(AGAIN_AFTER).await;
+                    sleep(RETRY_DELAY).await;
                     break;
                 }
             }
@@ -65,15 +65,15 @@ async fn watch(node: u64, transport: Arc<ProcessTransport>, recorder: Recorder) 
 }
 
 /// Records the state hashes that a node reports, in the same way as restored snapshots.
-async fn note_hashes(node: u64, transport: Arc<ProcessTransport>, recorder: Recorder) {
-    let run = recorder.started(node);
+async fn record_hashes(node: u64, transport: Arc<ProcessTransport>, recorder: Recorder) {
+    let run = recorder.record_start(node);
     loop {
         if let Some(status) = transport.status(node).await
             && let (Some(at), Some(cluster)) = (status.freshness, status.cluster)
             && let Ok(hash) = u128::from_str_radix(&cluster.state_hash, 16)
         {
-            recorder.restored(run, at.applied, hash);
+            recorder.record_restore(run, at.applied, hash);
         }
-        sleep(HASH_EVERY).await;
+        sleep(HASH_INTERVAL).await;
     }
 }

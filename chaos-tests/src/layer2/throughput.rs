@@ -25,32 +25,32 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
 use super::inject::Injector;
-use super::net::{CITIES, city_of, nodes};
+use super::net::{SITES, nodes, site_of};
 use super::transport::{ProcessTransport, admin, origin};
-use super::{END_WITHIN, Scene, Trouble, daemon, kept, profile};
+use super::{Deployment, RunError, SHUTDOWN_TIMEOUT, artefacts, daemon, profile};
 use crate::history::{Outcome, Recorder};
 use crate::workload::Transport;
 
 /// Commands in flight per stream: half of a node's limit.
-const PER_STREAM: u32 = 2_048;
+const IN_FLIGHT_PER_STREAM: u32 = 2_048;
 /// Warm-up time before the measurement.
 const WARM_UP: Duration = Duration::from_secs(3);
 /// Timeout for a command.
-const PATIENCE: Duration = Duration::from_secs(30);
-const CONFIGURED_WITHIN: Duration = Duration::from_secs(30);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
+const CONFIGURE_TIMEOUT: Duration = Duration::from_secs(30);
 const QUEUE: &str = "service";
 
 #[derive(Clone, Debug)]
 pub struct Settings {
     /// Duration of the measurement, excluding warm-up.
-    pub lasts: Duration,
+    pub duration: Duration,
     /// Round-trip time between sites, in milliseconds. At most 80.
     pub rtt_ms: u64,
     pub in_flight: u32,
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub struct Measured {
+pub struct ThroughputMeasurement {
     /// Round-trip time between sites, in milliseconds.
     pub rtt_ms: u64,
     /// The nodes' timing profile: city, metro or wan.
@@ -75,58 +75,64 @@ pub struct Measured {
 ///
 /// Returns an error if the daemon is missing, the cluster cannot be bootstrapped, or a command is
 /// rejected or times out.
-pub fn measure(settings: &Settings) -> Result<Measured, Trouble> {
-    let folder = kept::Folder::new(None)?;
+pub fn measure(settings: &Settings) -> Result<ThroughputMeasurement, RunError> {
+    let dir = artefacts::RunDir::new(None)?;
     let daemon = daemon()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let measured = runtime.block_on(run(settings, daemon, folder.path()));
-    runtime.shutdown_timeout(END_WITHIN);
+    let measured = runtime.block_on(run(settings, daemon, dir.path()));
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
     measured
 }
 
-async fn run(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result<Measured, Trouble> {
+async fn run(
+    settings: &Settings,
+    daemon: PathBuf,
+    dir: &Path,
+) -> Result<ThroughputMeasurement, RunError> {
     // Use the default log and snapshot settings.
-    let Scene { cluster, net, transport } = Scene::set(settings.rtt_ms, daemon, folder, "").await?;
+    let Deployment { cluster, net, transport } =
+        Deployment::start(settings.rtt_ms, daemon, dir, "").await?;
     let recorder = Recorder::with_clock(Default::default(), || 0);
     let injector = Injector { cluster, net, transport: transport.clone(), recorder };
-    let leader = injector.one_leads().await?;
-    let city = CITIES[city_of(leader)];
-    let front_end = PrincipalId::new(&format!("edge-{city}"));
-    let front_end = front_end.map_err(|rejection| Trouble(rejection.to_string()))?;
-    configure(&transport, &front_end, city).await?;
+    let leader = injector.wait_for_leader().await?;
+    let site = SITES[site_of(leader)];
+    let ingress = PrincipalId::new(&format!("edge-{site}"));
+    let ingress = ingress.map_err(|rejection| RunError(rejection.to_string()))?;
+    configure(&transport, &ingress, site).await?;
 
     let mut streams = JoinSet::new();
-    let begins = Instant::now() + WARM_UP;
-    let ends = begins + settings.lasts;
+    let start = Instant::now() + WARM_UP;
+    let end = start + settings.duration;
     let mut left = settings.in_flight;
     while left > 0 {
-        let slots = left.min(PER_STREAM);
+        let slots = left.min(IN_FLIGHT_PER_STREAM);
         left -= slots;
-        let connection = transport.dial(&front_end, leader)?;
+        let connection = transport.dial(&ingress, leader)?;
         let client = CommandsClient::with_origin(connection, origin());
         let number = streams.len();
-        let stream = Stream { front_end: front_end.clone(), number, slots, begins, ends };
+        let stream = Stream { ingress: ingress.clone(), number, slots, start, end };
         streams.spawn(stream.run(client));
     }
-    let mut counted = Counted::default();
-    while let Some(ran) = streams.join_next().await {
-        let Counted { mut micros, unavailable } =
-            ran.map_err(|error| Trouble(error.to_string()))??;
-        counted.micros.append(&mut micros);
+    let mut counted = StreamStats::default();
+    while let Some(result) = streams.join_next().await {
+        let StreamStats { mut latencies_us, unavailable } =
+            result.map_err(|error| RunError(error.to_string()))??;
+        counted.latencies_us.append(&mut latencies_us);
         counted.unavailable += unavailable;
     }
     injector.cluster.stop().await?;
-    counted.micros.sort_unstable();
-    let commands = counted.micros.len() as u64;
+    counted.latencies_us.sort_unstable();
+    let commands = counted.latencies_us.len() as u64;
     let percentile = |percent: usize| {
-        let at = counted.micros.len() * percent / 100;
-        let micros = counted.micros.get(at.min(counted.micros.len().saturating_sub(1)));
-        f64::from(micros.copied().unwrap_or_default()) / 1_000.0
+        let at = counted.latencies_us.len() * percent / 100;
+        let latencies_us =
+            counted.latencies_us.get(at.min(counted.latencies_us.len().saturating_sub(1)));
+        f64::from(latencies_us.copied().unwrap_or_default()) / 1_000.0
     };
-    let measured_ms = u64::try_from(settings.lasts.as_millis()).unwrap_or(u64::MAX);
-    Ok(Measured {
+    let measured_ms = u64::try_from(settings.duration.as_millis()).unwrap_or(u64::MAX);
+    Ok(ThroughputMeasurement {
         rtt_ms: settings.rtt_ms,
-        profile: profile(settings.rtt_ms).word(),
+        profile: profile(settings.rtt_ms).keyword(),
         in_flight: settings.in_flight,
         measured_ms,
         commands,
@@ -140,30 +146,30 @@ async fn run(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result<Meas
 /// Configures an ingress and a queue without agents.
 async fn configure(
     transport: &ProcessTransport,
-    front_end: &PrincipalId,
+    ingress: &PrincipalId,
     city: &str,
-) -> Result<(), Trouble> {
+) -> Result<(), RunError> {
     let commands = || -> Result<Vec<Command>, Rejection> {
         let mut queue = QueueConfig::new(QueueId::new(QUEUE)?, Label::new(QUEUE)?);
         queue.channels = Channels::of(&[Channel::Voice]);
         let (roles, site) = (Roles::of(&[Role::Ingress]), Some(SiteId::new(city)?));
-        let principal = front_end.clone();
+        let principal = ingress.clone();
         Ok(vec![
             ConfigCommand::PutQueue { config: queue, expected: None }.into(),
             ConfigCommand::PutPrincipal { principal, roles, site, expected: None }.into(),
         ])
     };
-    let until = Instant::now() + CONFIGURED_WITHIN;
-    for command in commands().map_err(|rejection| Trouble(rejection.to_string()))? {
+    let until = Instant::now() + CONFIGURE_TIMEOUT;
+    for command in commands().map_err(|rejection| RunError(rejection.to_string()))? {
         let put = Submission::new(admin(), command);
-        let mut asked = nodes().cycle();
+        let mut targets = nodes().cycle();
         loop {
-            let node = asked.next().unwrap_or(1);
-            let outcome = timeout(PATIENCE, transport.submit(node, put.clone())).await;
+            let node = targets.next().unwrap_or(1);
+            let outcome = timeout(COMMAND_TIMEOUT, transport.submit(node, put.clone())).await;
             match outcome.unwrap_or(Outcome::Unknown) {
                 Outcome::Committed { .. } => break,
                 Outcome::Unavailable | Outcome::Unknown if Instant::now() < until => {}
-                other => return Err(Trouble(format!("{:?}: {other:?}", put.command))),
+                other => return Err(RunError(format!("{:?}: {other:?}", put.command))),
             }
         }
     }
@@ -171,17 +177,17 @@ async fn configure(
 }
 
 #[derive(Default)]
-struct Counted {
-    micros: Vec<u32>,
+struct StreamStats {
+    latencies_us: Vec<u32>,
     unavailable: u64,
 }
 
 struct Stream {
-    front_end: PrincipalId,
+    ingress: PrincipalId,
     number: usize,
     slots: u32,
-    begins: Instant,
-    ends: Instant,
+    start: Instant,
+    end: Instant,
 }
 
 /// State of one in-flight command. The command's tag is the slot index.
@@ -190,20 +196,20 @@ struct Slot {
     /// Number of contacts that this slot has completed.
     contacts: u64,
     /// Whether the current contact is enqueued, so that the next command is a hang-up.
-    is_in: bool,
+    is_enqueued: bool,
 }
 
 impl Stream {
     fn command(&self, tag: u64, slot: &Slot) -> Result<Wire, Rejection> {
         let id = format!("{}.{tag}.{}", self.number, slot.contacts);
         let contact = ContactId::new(&id)?;
-        let command = match slot.is_in {
+        let command = match slot.is_enqueued {
             true => ContactCommand::HangUp { contact },
             false => {
                 ContactCommand::Enqueue(Enqueue::new(contact, QueueId::new(QUEUE)?, Channel::Voice))
             }
         };
-        let submission = Submission::new(self.front_end.clone(), command.into());
+        let submission = Submission::new(self.ingress.clone(), command.into());
         let submission = encode_submission(&submission).into();
         Ok(Wire { tag, submission, arrival: false, leads: false })
     }
@@ -211,8 +217,8 @@ impl Stream {
     async fn run(
         self,
         mut client: CommandsClient<super::transport::Connection>,
-    ) -> Result<Counted, Trouble> {
-        let trouble = |why: String| Trouble(format!("a stream of commands: {why}"));
+    ) -> Result<StreamStats, RunError> {
+        let trouble = |why: String| RunError(format!("a stream of commands: {why}"));
         let (requests, waiting) = mpsc::channel(self.slots as usize + 1);
         let sent =
             stream::unfold(
@@ -220,7 +226,7 @@ impl Stream {
                 |mut waiting| async move { Some((waiting.recv().await?, waiting)) },
             );
         let now = Instant::now();
-        let slot = || Slot { sent: now, contacts: 0, is_in: false };
+        let slot = || Slot { sent: now, contacts: 0, is_enqueued: false };
         let mut slots: Vec<Slot> = (0..self.slots).map(|_| slot()).collect();
         let first = slots.iter().enumerate().map(|(tag, slot)| self.command(tag as u64, slot));
         let first = first.collect::<Result<Vec<_>, _>>();
@@ -232,10 +238,11 @@ impl Stream {
         }
         let responses = client.submit(sent).await.map_err(|status| trouble(status.to_string()))?;
         let mut responses = responses.into_inner();
-        let mut counted = Counted::default();
-        while Instant::now() < self.ends {
-            let response = timeout(PATIENCE, responses.message()).await;
-            let response = response.map_err(|_| trouble(format!("no answer in {PATIENCE:?}")))?;
+        let mut counted = StreamStats::default();
+        while Instant::now() < self.end {
+            let response = timeout(COMMAND_TIMEOUT, responses.message()).await;
+            let response =
+                response.map_err(|_| trouble(format!("no answer in {COMMAND_TIMEOUT:?}")))?;
             let response = response.map_err(|status| trouble(status.to_string()))?;
             let Some(response) = response else {
                 return Err(trouble("the node closed it".to_owned()));
@@ -252,32 +259,32 @@ impl Stream {
         &self,
         response: SubmitResponse,
         slots: &mut [Slot],
-        counted: &mut Counted,
-    ) -> Result<Vec<Wire>, Trouble> {
+        counted: &mut StreamStats,
+    ) -> Result<Vec<Wire>, RunError> {
         let now = Instant::now();
         let mut commands = Vec::with_capacity(response.outcomes.len());
         for (tag, answer) in response.outcomes.into_iter().map(outcome_from_wire) {
             let Some(slot) = usize::try_from(tag).ok().and_then(|tag| slots.get_mut(tag)) else {
-                return Err(Trouble(format!("an answer to {tag}, which was not asked")));
+                return Err(RunError(format!("an answer to {tag}, which was not asked")));
             };
             match answer {
                 Answer::Committed { .. } => {
-                    if now >= self.begins {
+                    if now >= self.start {
                         let micros = now.duration_since(slot.sent).as_micros();
-                        counted.micros.push(u32::try_from(micros).unwrap_or(u32::MAX));
+                        counted.latencies_us.push(u32::try_from(micros).unwrap_or(u32::MAX));
                     }
-                    slot.contacts += u64::from(slot.is_in);
-                    slot.is_in = !slot.is_in;
+                    slot.contacts += u64::from(slot.is_enqueued);
+                    slot.is_enqueued = !slot.is_enqueued;
                 }
                 // Resend unchanged: contact IDs make retries idempotent.
                 Answer::Unavailable { .. } | Answer::Unknown { .. } => counted.unavailable += 1,
-                Answer::Refused { code, message, .. } => {
-                    return Err(Trouble(format!("{code}: {message}")));
+                Answer::Rejected { code, message, .. } => {
+                    return Err(RunError(format!("{code}: {message}")));
                 }
             }
             slot.sent = now;
             let command = self.command(tag, slot);
-            commands.push(command.map_err(|rejection| Trouble(rejection.to_string()))?);
+            commands.push(command.map_err(|rejection| RunError(rejection.to_string()))?);
         }
         Ok(commands)
     }

@@ -12,9 +12,9 @@ use acd::event::Event;
 use acd::ids::{AgentId, ContactId, NodeId, OfferToken, PrincipalId};
 use futures::stream;
 use hyper::Uri;
-use node::identity::{Authority, Identity, Validity, client_config, node_name};
-use node::rpc::{Channel, Dial, Timer};
-use node::seams::{SystemClock, TcpConnectorFrom, WallClock};
+use node::environment::{SystemClock, TcpConnectorFrom, WallClock};
+use node::identity::{CertificateAuthority, Identity, Validity, client_config, node_name};
+use node::rpc::{Channel, DialConfig, Timer};
 use node::submit::outcome_from_wire;
 use openraft_rt_tokio::TokioRuntime;
 use proto::api::v1 as api;
@@ -28,11 +28,11 @@ use proto::grpc::health::v1::health_check_response::ServingStatus;
 use proto::grpc::health::v1::health_client::HealthClient;
 use tokio::time::timeout;
 
-use super::Trouble;
+use super::RunError;
 use super::cluster::{ADMIN, Cluster};
-use super::net::{CITIES, city_of, clients_of, front_of};
+use super::net::{SITES, client_address, proxy_address, site_of};
 use crate::history::{ContactPlace, Contacts, Outcome, ResumeToken};
-use crate::workload::{Seen, Transport, Watch};
+use crate::workload::{Transport, Watch, WatchUpdate};
 
 pub type Connection = Channel<TokioRuntime>;
 
@@ -42,7 +42,7 @@ const KEEP_ALIVE: Duration = Duration::from_secs(2);
 /// Timeout for a node's status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(700);
 /// Page size for listing contacts. Exceeds the workload's maximum number of live contacts.
-const PAGE: u32 = 1_000;
+const PAGE_SIZE: u32 = 1_000;
 const YEAR_MS: u64 = 365 * 86_400_000;
 /// Maximum size of a message to a client, in bytes.
 const MESSAGE_BYTES_MAX: usize = 32 << 20;
@@ -50,9 +50,9 @@ const MESSAGE_BYTES_MAX: usize = 32 << 20;
 /// A transport that calls any node as any principal.
 pub struct ProcessTransport {
     operator: Identity,
-    authority: Authority,
+    ca: CertificateAuthority,
     /// Directory for desktop identity files.
-    folder: PathBuf,
+    dir: PathBuf,
     timer: Timer<TokioRuntime>,
     connections: Mutex<BTreeMap<(PrincipalId, u64), Connection>>,
 }
@@ -68,13 +68,13 @@ impl ProcessTransport {
     /// # Errors
     ///
     /// Returns an error if the CA or the operator's identity cannot be read.
-    pub fn new(cluster: &Cluster) -> Result<Self, Trouble> {
-        let operator = Identity::load(&cluster.founded().join("operator.identity"));
-        let authority = Authority::load(&cluster.founded().join("ca.pem"));
+    pub fn new(cluster: &Cluster) -> Result<Self, RunError> {
+        let operator = Identity::load(&cluster.bootstrap_dir().join("operator.identity"));
+        let ca = CertificateAuthority::load(&cluster.bootstrap_dir().join("ca.pem"));
         Ok(Self {
-            operator: operator.map_err(|error| Trouble(error.to_string()))?,
-            authority: authority.map_err(|error| Trouble(error.to_string()))?,
-            folder: cluster.founded(),
+            operator: operator.map_err(|error| RunError(error.to_string()))?,
+            ca: ca.map_err(|error| RunError(error.to_string()))?,
+            dir: cluster.bootstrap_dir(),
             timer: Timer::start(),
             connections: Mutex::default(),
         })
@@ -88,7 +88,7 @@ impl ProcessTransport {
     /// # Errors
     ///
     /// Returns an error if a certificate cannot be issued.
-    pub fn connection(&self, principal: &PrincipalId, node: u64) -> Result<Connection, Trouble> {
+    pub fn connection(&self, principal: &PrincipalId, node: u64) -> Result<Connection, RunError> {
         // Ignore poisoning: the data is consistent after every statement.
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(connection) = connections.get(&(principal.clone(), node)) {
@@ -104,7 +104,7 @@ impl ProcessTransport {
     /// # Errors
     ///
     /// Returns an error if a certificate cannot be issued.
-    pub fn dial(&self, principal: &PrincipalId, node: u64) -> Result<Connection, Trouble> {
+    pub fn dial(&self, principal: &PrincipalId, node: u64) -> Result<Connection, RunError> {
         let issued;
         let identity = if principal == self.operator.principal() {
             &self.operator
@@ -112,14 +112,14 @@ impl ProcessTransport {
             issued = self.issue(principal)?;
             &issued
         };
-        let named_after = |city: &usize| principal.as_str().contains(CITIES[*city]);
-        let city = (0..CITIES.len()).find(named_after).unwrap_or(city_of(node));
+        let named_after = |site: &usize| principal.as_str().contains(SITES[*site]);
+        let site = (0..SITES.len()).find(named_after).unwrap_or(site_of(node));
         let tls = client_config(identity, Arc::new(SystemClock));
-        let dial = Dial {
-            connector: Arc::new(TcpConnectorFrom { source: clients_of(city) }),
-            address: front_of(node).to_string(),
-            server_name: node_name(self.authority.cluster(), NodeId(node)),
-            tls: tls.map_err(|error| Trouble(error.to_string()))?.into(),
+        let dial = DialConfig {
+            connector: Arc::new(TcpConnectorFrom { source: client_address(site) }),
+            address: proxy_address(node).to_string(),
+            server_name: node_name(self.ca.cluster(), NodeId(node)),
+            tls: tls.map_err(|error| RunError(error.to_string()))?.into(),
             headers: Vec::new(),
             connect_timeout: CONNECT_TIMEOUT,
             keep_alive: KEEP_ALIVE,
@@ -127,12 +127,12 @@ impl ProcessTransport {
         Ok(Channel::new(dial, self.timer.clone()))
     }
 
-    fn issue(&self, principal: &PrincipalId) -> Result<Identity, Trouble> {
+    fn issue(&self, principal: &PrincipalId) -> Result<Identity, RunError> {
         let now_ms = SystemClock.now_ms();
         let (from, to) = (now_ms.saturating_sub(YEAR_MS), now_ms + YEAR_MS);
         let validity = Validity { not_before_ms: from, not_after_ms: to };
-        let issued = self.authority.issue_to(principal, validity, &mut rand::rng());
-        issued.map_err(|error| Trouble(error.to_string()))
+        let issued = self.ca.issue_to(principal, validity, &mut rand::rng());
+        issued.map_err(|error| RunError(error.to_string()))
     }
 
     /// Returns endpoints for `nodes`, as used by an agent's desktop at `city`.
@@ -145,16 +145,17 @@ impl ProcessTransport {
         agent: &PrincipalId,
         city: usize,
         nodes: &[u64],
-    ) -> Result<Vec<client::Endpoint>, Trouble> {
-        let path = self.folder.join(format!("{agent}.identity"));
-        self.issue(agent)?.save(&path).map_err(|error| Trouble(error.to_string()))?;
-        let identity = client::Identity::load(&path).map_err(|error| Trouble(error.to_string()))?;
-        let identity = identity.from_address(clients_of(city));
-        let addresses: Vec<_> = nodes.iter().map(|node| front_of(*node).to_string()).collect();
+    ) -> Result<Vec<client::Endpoint>, RunError> {
+        let path = self.dir.join(format!("{agent}.identity"));
+        self.issue(agent)?.save(&path).map_err(|error| RunError(error.to_string()))?;
+        let identity =
+            client::Identity::load(&path).map_err(|error| RunError(error.to_string()))?;
+        let identity = identity.from_address(client_address(city));
+        let addresses: Vec<_> = nodes.iter().map(|node| proxy_address(*node).to_string()).collect();
         let client = client::Client::new(&identity, &addresses, CONNECT_TIMEOUT);
-        let client = client.map_err(|error| Trouble(error.to_string()))?;
+        let client = client.map_err(|error| RunError(error.to_string()))?;
         let endpoints = nodes.iter().zip(client.nodes()).map(|(node, (address, channel))| {
-            let site = CITIES[city_of(*node)].to_owned();
+            let site = SITES[site_of(*node)].to_owned();
             client::Endpoint { site, address: address.to_owned(), channel: channel.clone() }
         });
         Ok(endpoints.collect())
@@ -167,18 +168,18 @@ impl ProcessTransport {
     /// Returns a node's status, or `None` if it does not respond.
     pub async fn status(&self, node: u64) -> Option<api::GetClusterResponse> {
         let mut reads = ReadsClient::with_origin(self.admin(node)?, origin());
-        let asked = reads.get_cluster(api::GetClusterRequest { linearizable: false });
-        Some(timeout(STATUS_TIMEOUT, asked).await.ok()?.ok()?.into_inner())
+        let request = reads.get_cluster(api::GetClusterRequest { linearizable: false });
+        Some(timeout(STATUS_TIMEOUT, request).await.ok()?.ok()?.into_inner())
     }
 
     /// Returns whether a node accepts sessions and streams.
-    pub async fn serves(&self, node: u64) -> bool {
+    pub async fn is_serving(&self, node: u64) -> bool {
         let Some(connection) = self.admin(node) else { return false };
         let mut health = HealthClient::with_origin(connection, origin());
-        let asked = health.check(HealthCheckRequest::default());
-        let answer = timeout(STATUS_TIMEOUT, asked).await;
-        answer.is_ok_and(|said| {
-            said.is_ok_and(|said| said.into_inner().status() == ServingStatus::Serving)
+        let request = health.check(HealthCheckRequest::default());
+        let answer = timeout(STATUS_TIMEOUT, request).await;
+        answer.is_ok_and(|response| {
+            response.is_ok_and(|response| response.into_inner().status() == ServingStatus::Serving)
         })
     }
 
@@ -187,7 +188,7 @@ impl ProcessTransport {
     pub async fn contacts(&self, node: u64) -> Option<(api::Freshness, Contacts)> {
         let mut reads = ReadsClient::with_origin(self.admin(node)?, origin())
             .max_decoding_message_size(MESSAGE_BYTES_MAX);
-        let request = api::ListContactsRequest { page_size: PAGE, ..Default::default() };
+        let request = api::ListContactsRequest { page_size: PAGE_SIZE, ..Default::default() };
         let list = reads.list_contacts(request).await.ok()?.into_inner();
         let contacts: Option<Contacts> = list.contacts.into_iter().map(contact).collect();
         let contacts = contacts.filter(|contacts| contacts.len() as u64 == list.total)?;
@@ -203,7 +204,7 @@ fn contact(status: api::ContactStatus) -> Option<(ContactId, ContactPlace)> {
         (stage, Some(with)) => ContactPlace::WithAgent {
             agent: AgentId::new(&with.agent).ok()?,
             token: OfferToken(with.token),
-            stage: word(stage)?,
+            stage: static_stage_name(stage)?,
         },
         _ => return None,
     };
@@ -211,7 +212,7 @@ fn contact(status: api::ContactStatus) -> Option<(ContactId, ContactPlace)> {
 }
 
 /// Maps a stage name to its static string.
-fn word(stage: &str) -> Option<&'static str> {
+fn static_stage_name(stage: &str) -> Option<&'static str> {
     ["offered", "accepted", "connected", "held", "wrap-up"].into_iter().find(|word| *word == stage)
 }
 
@@ -231,7 +232,7 @@ impl Transport for ProcessTransport {
             return Outcome::Unknown;
         };
         match response.outcomes.into_iter().next().map(outcome_from_wire) {
-            Some((_, answer)) => Outcome::told(answer),
+            Some((_, answer)) => Outcome::of_response(answer),
             None => Outcome::Unknown,
         }
     }
@@ -241,56 +242,56 @@ impl Transport for ProcessTransport {
             Some(token) => (token, None),
             None => {
                 let (freshness, contacts) = self.contacts(node).await?;
-                let token = ours(freshness.token?);
-                (token, Some(Seen::Listed { token, contacts }))
+                let token = resume_token(freshness.token?);
+                (token, Some(WatchUpdate::Listed { token, contacts }))
             }
         };
         let mut watches = WatchesClient::with_origin(self.admin(node)?, origin())
             .max_decoding_message_size(MESSAGE_BYTES_MAX);
         let token = api::Token { epoch: after.epoch, index: after.index };
         let request = api::WatchRequest { after: Some(token), filter: None };
-        let told = watches.watch(request).await.ok()?.into_inner();
-        Some(ProcessWatch { told, listed, entry: Vec::new() })
+        let stream = watches.watch(request).await.ok()?.into_inner();
+        Some(ProcessWatch { stream, listed, entry: Vec::new() })
     }
 }
 
-fn ours(token: api::Token) -> ResumeToken {
+fn resume_token(token: api::Token) -> ResumeToken {
     ResumeToken { epoch: token.epoch, index: token.index }
 }
 
 /// A watch over the network.
 pub struct ProcessWatch {
-    told: tonic::Streaming<api::WatchResponse>,
-    listed: Option<Seen>,
+    stream: tonic::Streaming<api::WatchResponse>,
+    listed: Option<WatchUpdate>,
     /// Events received so far for an entry that spans several messages.
     entry: Vec<Event>,
 }
 
 impl Watch for ProcessWatch {
-    async fn next(&mut self) -> Seen {
+    async fn next(&mut self) -> WatchUpdate {
         if let Some(listed) = self.listed.take() {
             return listed;
         }
         loop {
-            let Ok(Some(response)) = self.told.message().await else { return Seen::Ended };
-            let token = response.token.map(ours);
+            let Ok(Some(response)) = self.stream.message().await else { return WatchUpdate::Ended };
+            let token = response.token.map(resume_token);
             match (response.news, token) {
                 (Some(News::Started(_)), _) => {}
                 (Some(News::Entry(entry)), Some(token)) => {
                     for event in entry.events {
                         // Nodes of the same version send only events that this binary can decode.
-                        let Ok(event) = event_from_stored(event) else { return Seen::Ended };
+                        let Ok(event) = event_from_stored(event) else { return WatchUpdate::Ended };
                         self.entry.push(event);
                     }
                     if !entry.more {
                         let events = Arc::new(std::mem::take(&mut self.entry));
-                        return Seen::Entry { token, events };
+                        return WatchUpdate::Entry { token, events };
                     }
                 }
                 (Some(News::Ended(over)), _) if over.why() == Why::Compacted => {
-                    return Seen::Compacted;
+                    return WatchUpdate::Compacted;
                 }
-                _ => return Seen::Ended,
+                _ => return WatchUpdate::Ended,
             }
         }
     }

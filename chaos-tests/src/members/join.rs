@@ -6,21 +6,22 @@ use std::time::Duration;
 
 use node::founding::IDENTITY_FILE;
 use node::identity::{Credentials, Identity, NewKey};
-use node::joining::{JOINED_FILE, JoinError, JoinedRecord, Pending, Token, ask};
+use node::joining::{JOINED_FILE, JoinError, JoinedRecord, PendingJoin, Token, request_join};
 use openraft_rt::AsyncRuntime;
 
-use crate::cluster::{Cluster, PORT, Setup};
+use crate::cluster::{Cluster, NodeSetup, PORT};
 use crate::sim::{Host, NodeRuntime, SimWallClock};
 
 /// Reboot time after a power loss.
-const UP_AFTER: Duration = Duration::from_millis(700);
+const REBOOT_DELAY: Duration = Duration::from_millis(700);
 /// PKCS #8 prefix of an Ed25519 key (RFC 8410, section 7). The 32 key bytes follow it.
-const ED25519: [u8; 16] = [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
+const ED25519_PKCS8_PREFIX: [u8; 16] =
+    [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20];
 
 /// Derives a key from the seed. The key's hash enters the log, so a random key would make the
 /// history non-deterministic.
 fn key_from(random: u128) -> NewKey {
-    let bytes = [&ED25519[..], &random.to_be_bytes(), &random.to_le_bytes()].concat();
+    let bytes = [&ED25519_PKCS8_PREFIX[..], &random.to_be_bytes(), &random.to_le_bytes()].concat();
     NewKey::parse(&bytes).expect("any 32 bytes are a valid key")
 }
 
@@ -35,17 +36,17 @@ pub(super) async fn join(
     number: u64,
     key: u128,
     incarnation: u128,
-) -> Setup {
+) -> NodeSetup {
     let (world, host) = (cluster.world().clone(), Host::Node(number));
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let data = folder.path().join("node");
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let data = dir.path().join("node");
     let (token, address) = (Arc::new(token), host.address(PORT));
     loop {
-        let begun = Pending::begin(&data, &token, incarnation, &address);
+        let begun = PendingJoin::resume_or_start(&data, &token, incarnation, &address);
         let mut pending =
             begun.expect("a folder").expect("the directory has not been used to join");
         pending.key = key_from(key);
-        let asked = {
+        let request = {
             let connector = Arc::new(cluster.network().connector(host));
             let clock = Arc::new(SimWallClock::new(&world, host));
             let (token, address) = (token.clone(), address.clone());
@@ -54,36 +55,40 @@ pub(super) async fn join(
                 // Listen as the real binary does, since the cluster checks that the node is
                 // reachable.
                 let listener = network.listen(host, PORT).expect("the port is not in use yet");
-                let asked = ask::<NodeRuntime>(connector, clock, &token, &pending, &address).await;
+                let request =
+                    request_join::<NodeRuntime>(connector, clock, &token, &pending, &address).await;
                 drop(listener);
-                (asked, pending)
+                (request, pending)
             })
         };
-        let (joined, pending) = match asked.await {
+        let (joined, pending) = match request.await {
             Ok((Ok(joined), pending)) => (joined, pending),
-            Ok((Err(error @ (JoinError::NoAnswer { .. } | JoinError::Unreachable { .. })), _)) => {
-                world.event(format_args!("node {number} has no answer: {error}"));
+            Ok((
+                Err(error @ (JoinError::NoResponse { .. } | JoinError::Unreachable { .. })),
+                _,
+            )) => {
+                world.record_event(format_args!("node {number} has no answer: {error}"));
                 continue;
             }
             Ok((Err(error), _)) => panic!("node {number} failed to join: {error}"),
             // The machine lost power. Retry with the same secrets.
             Err(_) => {
-                NodeRuntime::sleep(UP_AFTER).await;
+                NodeRuntime::sleep(REBOOT_DELAY).await;
                 continue;
             }
         };
         assert_eq!(joined.node.0, number, "no other node joins concurrently");
-        let settled = pending.settle(&joined, &address, &address);
+        let settled = pending.write_node_files(&joined, &address, &address);
         let config = settled.expect("the cluster's response is valid");
-        pending.end().expect("a folder");
+        pending.finish().expect("a folder");
         let identity = Identity::load(&data.join(IDENTITY_FILE)).expect("the file was written");
         let record = JoinedRecord::load(&data.join(JOINED_FILE)).expect("the file was written");
         let clock = Arc::new(SimWallClock::new(&world, host));
-        return Setup {
+        return NodeSetup {
             config,
             credentials: Credentials::new(identity, clock).expect("the identity is valid"),
-            founding: None,
-            told: record.raft_members(),
+            bootstrap: None,
+            seed_members: record.raft_members(),
         };
     }
 }

@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use acd::command::SiteCommand;
 use acd::ids::{NodeId, SiteId};
-use acd::members::{Seat, spread};
+use acd::members::{VoterCandidate, spread};
 use acd::site::NodeRole;
 use acd::time::Millis;
 use node::joining::{Token, TokenKey};
@@ -27,14 +27,14 @@ use openraft_rt::watch::WatchReceiver;
 
 use crate::cluster::{Cluster, PORT};
 use crate::history::{Outcome, Recorder};
-use crate::sim::faults::Subject;
+use crate::sim::faults::FaultTarget;
 use crate::sim::{Host, NodeRuntime};
-use crate::workload::{Administrator, Dice, Transport};
+use crate::workload::{Administrator, SplitMix64, Transport};
 
 /// Sites of the initial nodes.
 pub(crate) const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// Number of nodes that join later.
-pub(crate) const JOIN: u64 = 3;
+pub(crate) const JOINING_NODES: u64 = 3;
 /// A site that is configured for agents and ingresses before it has a node.
 const KNOWN_SITE: &str = "odesa";
 /// A site that is created along with its first node.
@@ -44,14 +44,14 @@ const NEW_SITE: &str = "kharkiv";
 const TOKEN_TTL: Millis = Millis::hours(1);
 
 /// The administrator who changes the membership.
-pub(crate) struct Story<T: Transport> {
+pub(crate) struct MembershipScenario<T: Transport> {
     cluster: Arc<Cluster>,
     recorder: Recorder,
     administrator: Administrator<T>,
-    dice: Dice,
+    rng: SplitMix64,
 }
 
-impl<T: Transport> Story<T> {
+impl<T: Transport> MembershipScenario<T> {
     pub(crate) fn new(
         seed: u64,
         cluster: &Arc<Cluster>,
@@ -59,7 +59,7 @@ impl<T: Transport> Story<T> {
         administrator: Administrator<T>,
     ) -> Self {
         let (cluster, recorder) = (cluster.clone(), recorder.clone());
-        Self { cluster, recorder, administrator, dice: Dice::new(seed, "members") }
+        Self { cluster, recorder, administrator, rng: SplitMix64::new(seed, "members") }
     }
 
     /// Returns the nodes that clients may call, with the sites that the workload assumes.
@@ -73,7 +73,7 @@ impl<T: Transport> Story<T> {
     }
 
     /// Requests all membership changes, and returns without waiting for them to complete.
-    pub(crate) async fn happen(mut self) {
+    pub(crate) async fn run(mut self) {
         self.pause(500, 3_000).await;
         self.join(4, KNOWN_SITE, NodeRole::Voter).await;
         self.pause(0, 2_000).await;
@@ -91,7 +91,7 @@ impl<T: Transport> Story<T> {
         self.pause(0, 4_000).await;
         let wiped = self.choose(&mut founders);
         let incarnation = self.random();
-        self.recorder.wiped(wiped);
+        self.recorder.record_wipe(wiped);
         self.cluster.wipe(wiped, incarnation);
         self.cluster.start(wiped).await;
         self.pause(500, 4_000).await;
@@ -102,27 +102,27 @@ impl<T: Transport> Story<T> {
     }
 
     async fn pause(&mut self, low: u64, high: u64) {
-        NodeRuntime::sleep(Duration::from_millis(self.dice.between(low, high))).await;
+        NodeRuntime::sleep(Duration::from_millis(self.rng.between(low, high))).await;
     }
 
     fn random(&mut self) -> u128 {
-        u128::from(self.dice.next()) << 64 | u128::from(self.dice.next())
+        u128::from(self.rng.next()) << 64 | u128::from(self.rng.next())
     }
 
     /// Removes and returns a node from `among`. If the leader is among them, it is chosen at least
     /// half the time.
     fn choose(&mut self, among: &mut Vec<u64>) -> u64 {
-        let any = self.dice.below(among.len() as u64) as usize;
-        let leader = self.cluster.leader().filter(|_| self.dice.percent(50));
+        let any = self.rng.below(among.len() as u64) as usize;
+        let leader = self.cluster.leader().filter(|_| self.rng.percent(50));
         let leads = among.iter().position(|node| Some(*node) == leader);
         among.remove(leads.unwrap_or(any))
     }
 
     /// Retries a command until it commits. There is no competing administrator, so a rejection is a
     /// bug.
-    async fn must(&mut self, command: SiteCommand) {
+    async fn must_commit(&mut self, command: SiteCommand) {
         loop {
-            match self.administrator.act::<NodeRuntime>(command.clone()).await {
+            match self.administrator.submit::<NodeRuntime>(command.clone()).await {
                 Some(Outcome::Committed { .. }) => return,
                 Some(refused) => panic!("{command:?}: {refused:?}"),
                 None => {} // No node was reachable for a long time.
@@ -132,12 +132,13 @@ impl<T: Transport> Story<T> {
 
     async fn set_role(&mut self, node: u64, role: NodeRole) {
         let node = NodeId(node);
-        self.must(SiteCommand::SetNodeRole { node, role, fewer: true, expected: None }).await;
+        self.must_commit(SiteCommand::SetNodeRole { node, role, fewer: true, expected: None })
+            .await;
     }
 
     async fn retire(&mut self, node: u64) {
         let node = NodeId(node);
-        self.must(SiteCommand::RetireNode { node, fewer: true, expected: None }).await;
+        self.must_commit(SiteCommand::RetireNode { node, fewer: true, expected: None }).await;
     }
 
     /// Joins a node and starts it after a random pause.
@@ -147,12 +148,12 @@ impl<T: Transport> Story<T> {
         let hash = TokenKey::from_secret(&secret).hash();
         let site = SiteId::new(site).expect("a valid site ID");
         let ttl = TOKEN_TTL;
-        self.must(SiteCommand::IssueToken { hash, site: site.clone(), role, ttl }).await;
+        self.must_commit(SiteCommand::IssueToken { hash, site: site.clone(), role, ttl }).await;
         let members = self.cluster.members();
         let address = |node: &u64| Host::Node(*node).address(PORT);
         let token = Token {
             cluster: self.cluster.cluster_id(),
-            authority: self.cluster.authority_hash(),
+            ca_hash: self.cluster.ca_hash(),
             secret,
             addresses: members.iter().map(address).collect(),
             site,
@@ -168,7 +169,7 @@ impl<T: Transport> Story<T> {
 
 /// Returns whether the Raft membership matches the intent in the leader's state and no removed node
 /// is still running.
-pub(crate) fn is_as_meant(cluster: &Cluster) -> bool {
+pub(crate) fn has_converged(cluster: &Cluster) -> bool {
     let Some(leader) = cluster.leader().and_then(|leader| cluster.node(leader)) else {
         return false;
     };
@@ -182,17 +183,22 @@ pub(crate) fn is_as_meant(cluster: &Cluster) -> bool {
     let membership = membership.membership();
     let [voters] = membership.get_joint_config().as_slice() else { return false };
     let view = leader.state().view();
-    let meant: Vec<_> = view.centre().members().collect();
-    let are_members = membership.nodes().map(|(node, _)| *node).eq(meant.iter().map(|m| m.0.id.0));
-    let seats = meant.iter().filter(|(node, _)| node.role.votes() && !node.leaving);
+    let intended: Vec<_> = view.centre().members().collect();
+    let are_members =
+        membership.nodes().map(|(node, _)| *node).eq(intended.iter().map(|m| m.0.id.0));
+    let seats = intended.iter().filter(|(node, _)| node.role.votes() && !node.leaving);
     let seats: Vec<_> = seats
-        .map(|(node, site)| Seat { node: node.id, site, votes: voters.contains(&node.id.0) })
+        .map(|(node, site)| VoterCandidate {
+            node: node.id,
+            site,
+            votes: voters.contains(&node.id.0),
+        })
         .collect();
     let should_vote = spread(&seats).into_iter().map(|node| node.0);
-    let nobody_else = |node: &u64| membership.nodes().any(|(known, _)| known == node);
+    let nobody_else = |node: &u64| membership.nodes().any(|(member, _)| member == node);
     is_committed
         && are_members
-        && meant.iter().all(|(node, _)| !node.leaving)
+        && intended.iter().all(|(node, _)| !node.leaving)
         && should_vote.eq(voters.iter().copied())
         && cluster.running().iter().all(nobody_else)
 }

@@ -9,7 +9,7 @@
 //!                             wire B→A
 //! ```
 //!
-//! A host is an IP address, and each host has a [front](Proxy::front). The proxy identifies the
+//! A host is an IP address, and each host has a [front](Proxy::forward). The proxy identifies the
 //! caller by the connection's source address (`source` in `node.toml`), so hosts need not be aware
 //! of the proxy. Each pair of hosts has one wire per direction, shared by all connections
 //! regardless of which side opened them.
@@ -37,7 +37,7 @@ use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, sleep};
 
-use relay::{relay, swallow};
+use relay::{discard, relay};
 
 /// Maximum bytes in flight per direction of a connection, including overhead. Beyond it, the sender
 /// gets backpressure. At a delay of 40 ms this allows 400 MB/s.
@@ -46,7 +46,7 @@ pub const BYTES_MAX: u32 = 16 << 20;
 /// has one.
 const CONNECTIONS_MAX: usize = 4_096;
 /// Back-off after `accept` fails for lack of file descriptors.
-const ACCEPT_AGAIN: Duration = Duration::from_millis(50);
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wire {
@@ -60,9 +60,9 @@ pub enum Wire {
 /// A wire's state, packed for lock-free reads: the kind in the two lowest bits and the delay in
 /// microseconds above them.
 #[derive(Debug, Default)]
-struct State(AtomicU64);
+struct WireState(AtomicU64);
 
-impl State {
+impl WireState {
     fn load(&self) -> (Wire, Duration) {
         let packed = self.0.load(Ordering::Acquire);
         let wire = match packed & 3 {
@@ -88,14 +88,14 @@ impl State {
 }
 
 /// Wires, keyed by source and destination.
-type ByEnds = BTreeMap<(IpAddr, IpAddr), Arc<State>>;
+type WireMap = BTreeMap<(IpAddr, IpAddr), Arc<WireState>>;
 
 /// Shared handle to the wires between all hosts.
 #[derive(Clone, Debug, Default)]
-struct Wires(Arc<Mutex<ByEnds>>);
+struct Wires(Arc<Mutex<WireMap>>);
 
 impl Wires {
-    fn between(&self, from: IpAddr, to: IpAddr) -> Arc<State> {
+    fn between(&self, from: IpAddr, to: IpAddr) -> Arc<WireState> {
         // Ignore poisoning: the data is consistent after every statement.
         let mut wires = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         wires.entry((from, to)).or_default().clone()
@@ -106,7 +106,7 @@ impl Wires {
 #[derive(Debug, Default)]
 pub struct Proxy {
     wires: Wires,
-    fronts: Vec<JoinHandle<()>>,
+    listeners: Vec<JoinHandle<()>>,
 }
 
 impl Proxy {
@@ -120,9 +120,9 @@ impl Proxy {
     /// # Errors
     ///
     /// Returns an error if `front` cannot be bound.
-    pub async fn front(&mut self, front: SocketAddr, host: SocketAddr) -> io::Result<()> {
+    pub async fn forward(&mut self, front: SocketAddr, host: SocketAddr) -> io::Result<()> {
         let listener = TcpListener::bind(front).await?;
-        self.fronts.push(tokio::spawn(serve(listener, host, self.wires.clone())));
+        self.listeners.push(tokio::spawn(serve(listener, host, self.wires.clone())));
         Ok(())
     }
 
@@ -149,7 +149,7 @@ impl Proxy {
 
 impl Drop for Proxy {
     fn drop(&mut self) {
-        for front in &self.fronts {
+        for front in &self.listeners {
             front.abort();
         }
     }
@@ -162,16 +162,16 @@ async fn serve(listener: TcpListener, host: SocketAddr, wires: Wires) {
     loop {
         while connections.try_join_next().is_some() {}
         let Ok((stream, from)) = listener.accept().await else {
-            sleep(ACCEPT_AGAIN).await;
+            sleep(ACCEPT_BACKOFF).await;
             continue;
         };
         if connections.len() >= CONNECTIONS_MAX {
             refuse(stream);
             continue;
         }
-        let there = wires.between(from.ip(), host.ip());
+        let outbound = wires.between(from.ip(), host.ip());
         let back = wires.between(host.ip(), from.ip());
-        connections.spawn(connect(stream, from.ip(), host, there, back));
+        connections.spawn(connect(stream, from.ip(), host, outbound, back));
     }
 }
 
@@ -180,16 +180,16 @@ async fn connect(
     dialler: TcpStream,
     from: IpAddr,
     host: SocketAddr,
-    there: Arc<State>,
-    back: Arc<State>,
+    outbound: Arc<WireState>,
+    back: Arc<WireState>,
 ) {
-    if there.wire() == Wire::Refusing {
+    if outbound.wire() == Wire::Refusing {
         return refuse(dialler);
     }
-    if there.wire() == Wire::BlackHole || back.wire() == Wire::BlackHole {
-        return swallow(dialler).await;
+    if outbound.wire() == Wire::BlackHole || back.wire() == Wire::BlackHole {
+        return discard(dialler).await;
     }
-    let opened = Instant::now() + there.delay() + back.delay();
+    let opened = Instant::now() + outbound.delay() + back.delay();
     let Ok(stream) = dial(from, host).await else {
         tokio::time::sleep_until(opened).await;
         return refuse(dialler);
@@ -197,7 +197,7 @@ async fn connect(
     // Only the configured delay should apply. A failure here merely slows the relay.
     let _ = dialler.set_nodelay(true);
     let _ = stream.set_nodelay(true);
-    relay(dialler, stream, there, back, opened).await;
+    relay(dialler, stream, outbound, back, opened).await;
 }
 
 /// Dials `host` from the caller's own address, so that the host sees its real peer.

@@ -10,19 +10,19 @@ use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio::time::{Instant, sleep_until};
 
-use super::{BYTES_MAX, State, Wire};
+use super::{BYTES_MAX, Wire, WireState};
 
 /// Size of the read buffer.
-const PIECE_BYTES: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 /// Approximate per-piece memory overhead, in bytes.
-const PIECE_COST: u32 = 256;
+const CHUNK_OVERHEAD: u32 = 256;
 
 /// Data or end-of-stream in flight, with its delivery time.
-struct Piece {
+struct Chunk {
     due: Instant,
     bytes: Option<Bytes>,
     /// The piece's share of [`BYTES_MAX`], released on drop.
-    _room: Option<OwnedSemaphorePermit>,
+    _permit: Option<OwnedSemaphorePermit>,
 }
 
 /// Relays data in both directions until both ends have closed. Nothing is delivered before
@@ -30,49 +30,52 @@ struct Piece {
 pub(super) async fn relay(
     a: TcpStream,
     b: TcpStream,
-    there: Arc<State>,
-    back: Arc<State>,
+    outbound: Arc<WireState>,
+    back: Arc<WireState>,
     opened: Instant,
 ) {
     let (from_a, to_a) = a.into_split();
     let (from_b, to_b) = b.into_split();
     // Keep both write halves until the end, since dropping one would close its connection.
-    let _held = tokio::join!(carry(from_a, to_b, there, opened), carry(from_b, to_a, back, opened));
+    let _held = tokio::join!(
+        relay_one_way(from_a, to_b, outbound, opened),
+        relay_one_way(from_b, to_a, back, opened)
+    );
 }
 
 /// Discards data until the peer closes, simulating a connection into a black hole.
-pub(super) async fn swallow(mut stream: TcpStream) {
-    let mut buffer = vec![0; PIECE_BYTES];
+pub(super) async fn discard(mut stream: TcpStream) {
+    let mut buffer = vec![0; CHUNK_BYTES];
     while let Ok(1..) = stream.read(&mut buffer).await {}
 }
 
 /// Relays data in one direction until the sender closes. Returns the receiver's write half, which
 /// is still open if the close was dropped.
-async fn carry(
+async fn relay_one_way(
     from: OwnedReadHalf,
     to: OwnedWriteHalf,
-    wire: Arc<State>,
+    wire: Arc<WireState>,
     opened: Instant,
 ) -> OwnedWriteHalf {
-    let (pieces, under_way) = mpsc::unbounded_channel();
+    let (pieces, in_flight) = mpsc::unbounded_channel();
     let mute = AtomicBool::new(false);
     let ((), to) = tokio::join!(
-        take(from, pieces, &wire, &mute, opened),
-        deliver(under_way, to, &wire, &mute)
+        read_chunks(from, pieces, &wire, &mute, opened),
+        deliver(in_flight, to, &wire, &mute)
     );
     to
 }
 
 /// Reads data from the sender and schedules its delivery.
-async fn take(
+async fn read_chunks(
     mut from: OwnedReadHalf,
-    pieces: mpsc::UnboundedSender<Piece>,
-    wire: &State,
+    pieces: mpsc::UnboundedSender<Chunk>,
+    wire: &WireState,
     mute: &AtomicBool,
     opened: Instant,
 ) {
     let room = Arc::new(Semaphore::new(BYTES_MAX as usize));
-    let mut buffer = vec![0; PIECE_BYTES];
+    let mut buffer = vec![0; CHUNK_BYTES];
     let mut due = opened;
     loop {
         // A killed sender resets the connection; treat that as end-of-stream.
@@ -83,16 +86,16 @@ async fn take(
         }
         // Preserve order when the delay shrinks.
         due = due.max(Instant::now() + delay).max(opened + delay);
-        let (bytes, _room) = if read == 0 {
+        let (bytes, _permit) = if read == 0 {
             (None, None)
         } else {
-            let cost = PIECE_COST + u32::try_from(read).unwrap_or(u32::MAX);
+            let cost = CHUNK_OVERHEAD + u32::try_from(read).unwrap_or(u32::MAX);
             // Cannot fail: the semaphore is never closed.
             let Ok(room) = room.clone().acquire_many_owned(cost).await else { return };
             (Some(Bytes::copy_from_slice(&buffer[..read])), Some(room))
         };
         // Cannot fail: the receiver runs until this sender is dropped.
-        let _ = pieces.send(Piece { due, bytes, _room });
+        let _ = pieces.send(Chunk { due, bytes, _permit });
         if read == 0 {
             return;
         }
@@ -102,13 +105,13 @@ async fn take(
 /// Writes pieces when they are due. A lost receiver is not reported to the sender here, but through
 /// the opposite direction.
 async fn deliver(
-    mut under_way: mpsc::UnboundedReceiver<Piece>,
+    mut in_flight: mpsc::UnboundedReceiver<Chunk>,
     mut to: OwnedWriteHalf,
-    wire: &State,
+    wire: &WireState,
     mute: &AtomicBool,
 ) -> OwnedWriteHalf {
     let mut is_gone = false;
-    while let Some(piece) = under_way.recv().await {
+    while let Some(piece) = in_flight.recv().await {
         if piece.due > Instant::now() {
             sleep_until(piece.due).await;
         }

@@ -1,6 +1,6 @@
 //! Wall clocks that drift and jump.
 
-use node::seams::WallClock;
+use node::environment::WallClock;
 
 use super::{Host, World};
 

@@ -15,22 +15,22 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use node::seams::{Disk, DiskFile, DiskSpace};
+use node::environment::{Disk, DiskFile, DiskSpace};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
-use super::{Crash, Host, Life, World, lock};
+use super::{Crash, Host, HostLifetime, World, lock};
 
 /// Default duration of an fsync.
 pub const FSYNC: Range<Duration> = Duration::from_micros(150)..Duration::from_micros(600);
 
 /// Space reported by every disk: 1 TiB, half of it free.
-const ROOM: DiskSpace = DiskSpace { free: 1 << 39, size: 1 << 40 };
+const DISK_SPACE: DiskSpace = DiskSpace { free: 1 << 39, size: 1 << 40 };
 
 /// A host's data directory. Cheap to clone, and outlives the host's crashes.
 #[derive(Clone)]
 pub struct SimDisk {
-    state: Arc<Mutex<State>>,
+    state: Arc<Mutex<DiskState>>,
     world: World,
     host: Host,
 }
@@ -40,7 +40,7 @@ pub struct DiskCopy(BTreeMap<String, Vec<u8>>);
 
 type Inode = u64;
 
-struct State {
+struct DiskState {
     rng: SmallRng,
     next_inode: Inode,
     files: BTreeMap<Inode, File>,
@@ -76,10 +76,10 @@ enum NameChange {
 }
 
 impl NameChange {
-    fn folder(&self) -> &str {
+    fn dir(&self) -> &str {
         let (Self::Created { path, .. } | Self::Renamed { to: path, .. } | Self::Removed { path }) =
             self;
-        folder_of(path)
+        dir_of(path)
     }
 
     fn apply(&self, names: &mut BTreeMap<String, Inode>) {
@@ -99,8 +99,8 @@ impl NameChange {
     }
 }
 
-fn folder_of(path: &str) -> &str {
-    path.rsplit_once('/').map_or("", |(folder, _)| folder)
+fn dir_of(path: &str) -> &str {
+    path.rsplit_once('/').map_or("", |(dir, _)| dir)
 }
 
 fn write(into: &mut Vec<u8>, offset: usize, bytes: &[u8]) {
@@ -113,7 +113,7 @@ fn write(into: &mut Vec<u8>, offset: usize, bytes: &[u8]) {
 
 impl SimDisk {
     pub fn new(world: &World, host: Host) -> Self {
-        let state = Arc::new(Mutex::new(State {
+        let state = Arc::new(Mutex::new(DiskState {
             rng: world.rng(),
             next_inode: 0,
             files: BTreeMap::new(),
@@ -143,8 +143,8 @@ impl SimDisk {
 
     /// Sets the duration of an fsync. Only blocking work
     /// ([`spawn_blocking`](openraft_rt::AsyncRuntime::spawn_blocking)) waits for it.
-    pub fn set_fsync(&self, takes: Range<Duration>) {
-        self.state().fsync = takes;
+    pub fn set_fsync(&self, duration: Range<Duration>) {
+        self.state().fsync = duration;
     }
 
     /// Makes every write, sync, creation, rename and removal fail with `with`. `None` clears the
@@ -187,7 +187,7 @@ impl SimDisk {
     }
 
     /// Rolls the disk back to an earlier copy. The host should have crashed first.
-    pub fn put_back(&self, DiskCopy(files): DiskCopy) {
+    pub fn roll_back(&self, DiskCopy(files): DiskCopy) {
         self.wipe();
         let mut state = self.state();
         for (path, bytes) in files {
@@ -200,13 +200,13 @@ impl SimDisk {
         }
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn state(&self) -> MutexGuard<'_, DiskState> {
         lock(&self.state)
     }
 
     /// Locks the state for writing. Fails if `life` has ended or a write error is injected.
-    fn writable(&self, life: Life) -> io::Result<MutexGuard<'_, State>> {
-        self.check_alive(life)?;
+    fn writable(&self, lifetime: HostLifetime) -> io::Result<MutexGuard<'_, DiskState>> {
+        self.check_alive(lifetime)?;
         let state = self.state();
         match state.write_error {
             Some(kind) => Err(kind.into()),
@@ -214,8 +214,8 @@ impl SimDisk {
         }
     }
 
-    fn check_alive(&self, life: Life) -> io::Result<()> {
-        if self.world.is_alive(life) {
+    fn check_alive(&self, lifetime: HostLifetime) -> io::Result<()> {
+        if self.world.is_alive(lifetime) {
             Ok(())
         } else {
             Err(io::Error::other("the host has crashed"))
@@ -223,7 +223,7 @@ impl SimDisk {
     }
 
     /// Counts a change, and crashes the host if a crash is scheduled for it.
-    fn changed(&self) -> io::Result<()> {
+    fn count_change(&self) -> io::Result<()> {
         let crashes = {
             let mut state = self.state();
             state.changes += 1;
@@ -236,26 +236,26 @@ impl SimDisk {
         Ok(())
     }
 
-    fn life(&self) -> Life {
-        self.world.life_acting_for(self.host)
+    fn lifetime(&self) -> HostLifetime {
+        self.world.lifetime_for(self.host)
     }
 
     fn handle(&self, inode: Inode, writable: bool) -> Box<dyn DiskFile> {
-        let life = self.life();
-        Box::new(SimFile { disk: self.clone(), inode, life, writable })
+        let lifetime = self.lifetime();
+        Box::new(SimFile { disk: self.clone(), inode, lifetime, writable })
     }
 
     fn charge_fsync(&self) {
         let cost = {
             let mut state = self.state();
-            let takes = state.fsync.clone();
-            if takes.is_empty() { takes.start } else { state.rng.random_range(takes) }
+            let duration = state.fsync.clone();
+            if duration.is_empty() { duration.start } else { state.rng.random_range(duration) }
         };
         self.world.charge_blocking(cost);
     }
 }
 
-impl State {
+impl DiskState {
     fn file(&mut self, inode: Inode) -> io::Result<&mut File> {
         // A missing file lost its unsynced directory entry in a power cut.
         self.files.get_mut(&inode).ok_or_else(|| io::ErrorKind::NotFound.into())
@@ -273,15 +273,15 @@ impl State {
     fn lose_power(&mut self) {
         let changes = std::mem::take(&mut self.name_changes);
         // Directories are written back independently of each other.
-        let mut kept: BTreeMap<String, usize> = BTreeMap::new();
+        let mut surviving: BTreeMap<String, usize> = BTreeMap::new();
         for change in &changes {
-            *kept.entry(change.folder().to_owned()).or_default() += 1;
+            *surviving.entry(change.dir().to_owned()).or_default() += 1;
         }
-        for count in kept.values_mut() {
+        for count in surviving.values_mut() {
             *count = self.rng.random_range(0..=*count);
         }
         for change in changes {
-            if let Some(left) = kept.get_mut(change.folder())
+            if let Some(left) = surviving.get_mut(change.dir())
                 && *left > 0
             {
                 *left -= 1;
@@ -322,15 +322,15 @@ impl File {
 }
 
 impl Disk for SimDisk {
-    fn list(&self, folder: &str) -> io::Result<Vec<String>> {
+    fn list(&self, dir: &str) -> io::Result<Vec<String>> {
         let state = self.state();
-        let inside = state.names.keys().filter(|path| folder_of(path) == folder);
+        let inside = state.names.keys().filter(|path| dir_of(path) == dir);
         let name = |path: &String| path.rsplit('/').next().unwrap_or(path).to_owned();
         Ok(inside.map(name).collect())
     }
 
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        let mut state = self.writable(self.life())?;
+        let mut state = self.writable(self.lifetime())?;
         let inode = match state.names.get(path).copied() {
             Some(inode) => {
                 let file = state.file(inode)?;
@@ -347,7 +347,7 @@ impl Disk for SimDisk {
             }
         };
         drop(state);
-        self.changed()?;
+        self.count_change()?;
         Ok(self.handle(inode, true))
     }
 
@@ -357,43 +357,43 @@ impl Disk for SimDisk {
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        let mut state = self.writable(self.life())?;
+        let mut state = self.writable(self.lifetime())?;
         if !state.names.contains_key(from) {
             return Err(io::ErrorKind::NotFound.into());
         }
-        assert_eq!(folder_of(from), folder_of(to), "a rename stays within its directory");
+        assert_eq!(dir_of(from), dir_of(to), "a rename stays within its directory");
         state.change_name(NameChange::Renamed { from: from.to_owned(), to: to.to_owned() });
         drop(state);
-        self.changed()
+        self.count_change()
     }
 
     fn remove(&self, path: &str) -> io::Result<()> {
-        let mut state = self.writable(self.life())?;
+        let mut state = self.writable(self.lifetime())?;
         if !state.names.contains_key(path) {
             return Err(io::ErrorKind::NotFound.into());
         }
         state.change_name(NameChange::Removed { path: path.to_owned() });
         drop(state);
-        self.changed()
+        self.count_change()
     }
 
-    fn sync_folder(&self, folder: &str) -> io::Result<()> {
+    fn sync_dir(&self, dir: &str) -> io::Result<()> {
         self.charge_fsync();
-        let mut state = self.writable(self.life())?;
+        let mut state = self.writable(self.lifetime())?;
         let changes = std::mem::take(&mut state.name_changes);
         let (synced, others) =
-            changes.into_iter().partition::<Vec<_>, _>(|change| change.folder() == folder);
+            changes.into_iter().partition::<Vec<_>, _>(|change| change.dir() == dir);
         state.name_changes = others;
         for change in synced {
             change.apply(&mut state.durable_names);
         }
         drop(state);
-        self.changed()
+        self.count_change()
     }
 
     /// Returns a constant, since nodes only report this value.
-    fn room(&self) -> io::Result<DiskSpace> {
-        Ok(ROOM)
+    fn space(&self) -> io::Result<DiskSpace> {
+        Ok(DISK_SPACE)
     }
 }
 
@@ -401,7 +401,7 @@ struct SimFile {
     disk: SimDisk,
     inode: Inode,
     /// The life that opened the file. Handles are invalid after a crash.
-    life: Life,
+    lifetime: HostLifetime,
     writable: bool,
 }
 
@@ -410,7 +410,7 @@ impl DiskFile for SimFile {
         if !self.writable {
             return Err(io::ErrorKind::PermissionDenied.into());
         }
-        let mut state = self.disk.writable(self.life)?;
+        let mut state = self.disk.writable(self.lifetime)?;
         let end = offset.saturating_add(bytes.len() as u64);
         let room = state.capacity.saturating_sub(state.used());
         let file = state.file(self.inode)?;
@@ -421,33 +421,33 @@ impl DiskFile for SimFile {
         write(&mut file.bytes, offset, bytes);
         file.changes.push(Change::Written { offset, bytes: bytes.to_vec() });
         drop(state);
-        self.disk.changed()
+        self.disk.count_change()
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
-        self.disk.check_alive(self.life)?;
+        self.disk.check_alive(self.lifetime)?;
         let mut state = self.disk.state();
         let bytes = &state.file(self.inode)?.bytes;
         let offset = usize::try_from(offset).map_err(io::Error::other)?;
-        let there = bytes.get(offset..).unwrap_or_default();
-        let read = there.len().min(buffer.len());
-        buffer[..read].copy_from_slice(&there[..read]);
+        let remaining = bytes.get(offset..).unwrap_or_default();
+        let read = remaining.len().min(buffer.len());
+        buffer[..read].copy_from_slice(&remaining[..read]);
         Ok(read)
     }
 
     fn length(&self) -> io::Result<u64> {
-        self.disk.check_alive(self.life)?;
+        self.disk.check_alive(self.lifetime)?;
         Ok(self.disk.state().file(self.inode)?.bytes.len() as u64)
     }
 
     fn sync(&mut self) -> io::Result<()> {
         self.disk.charge_fsync();
-        let mut state = self.disk.writable(self.life)?;
+        let mut state = self.disk.writable(self.lifetime)?;
         let file = state.file(self.inode)?;
         file.durable.clone_from(&file.bytes);
         file.changes.clear();
         drop(state);
-        self.disk.changed()
+        self.disk.count_change()
     }
 }
 

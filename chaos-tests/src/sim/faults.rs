@@ -1,6 +1,6 @@
 //! Simulated faults: their kinds, scheduling and injection.
 //!
-//! [`plan`] derives a schedule from a seed, and [`inject`] executes it on a cluster ([`Subject`]).
+//! [`plan`] derives a schedule from a seed, and [`inject`] executes it on a cluster ([`FaultTarget`]).
 //! Every fault ends within the plan's window, except for a disk rollback that is longer than the
 //! window. Afterwards all nodes are up, all links and clocks are restored, and the cluster must be
 //! healthy.
@@ -23,20 +23,20 @@ use super::{Host, Link, Network, NodeRuntime, Rate, SimDisk, SimLog, World, lock
 /// Time between the starts of consecutive faults.
 const GAP: Range<Duration> = Duration::from_millis(300)..Duration::from_millis(3_000);
 /// Minimum useful duration of a fault.
-const SHORTEST: Duration = Duration::from_millis(100);
+const DURATION_MIN: Duration = Duration::from_millis(100);
 
 /// Time for the nodes to re-establish contact after other faults.
-const HEARD_WITHIN: Duration = Duration::from_secs(2);
+const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
 /// Duration of an fsync while all disks are slow: longer than the `city` profile's lease, and at
 /// least about as long as the `metro` lease.
-const FSYNC_OF_SLOW_DISKS: Range<Duration> = Duration::from_millis(400)..Duration::from_millis(800);
+const SLOW_DISK_FSYNC: Range<Duration> = Duration::from_millis(400)..Duration::from_millis(800);
 
 /// Bandwidth range of a narrow link, in bytes per second: 1 to 4 Mbit/s, of which 200 agents
 /// need 2.
 const BANDWIDTHS: Range<u64> = 125_000..500_000;
 /// Length of the router queue in front of a narrow link.
-const QUEUE: Duration = Duration::from_millis(450);
+const ROUTER_QUEUE: Duration = Duration::from_millis(450);
 
 /// A temporary fault.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,7 +56,7 @@ pub enum Fault {
     PowerCut {
         nodes: Vec<u64>,
         /// The append at which the power fails, or `None` to cut it immediately.
-        at_append: Option<AtAppend>,
+        at_append: Option<CrashPoint>,
     },
     /// A node freezes and later resumes.
     Pause { node: u64 },
@@ -69,13 +69,13 @@ pub enum Fault {
         to: u64,
     },
     /// A node's inbound traffic is dropped.
-    Deaf { node: u64 },
+    DropInbound { node: u64 },
     /// A node's outbound traffic is dropped.
-    Mute { node: u64 },
+    DropOutbound { node: u64 },
     /// Traffic from one node to another is delayed.
     SlowLink { from: u64, to: u64, delay: Duration },
     /// All connections between a node and its peers share a link with this bandwidth.
-    NarrowLine { node: u64, bytes_per_second: u64 },
+    NarrowLink { node: u64, bytes_per_second: u64 },
     /// All links lose segments.
     Loss {
         /// One segment in this many is lost.
@@ -94,7 +94,7 @@ pub enum Fault {
         by_ms: i64,
     },
     /// A node's disk is slow to sync.
-    SlowFsync { node: u64, takes: Duration },
+    SlowFsync { node: u64, duration: Duration },
     /// All disks are slow: an fsync takes longer than the leader's lease.
     SlowDisks,
     /// Leadership is transferred to a node.
@@ -106,12 +106,12 @@ pub enum Fault {
     ///
     /// The node counts as failed until it has caught up, so no other fault overlaps this one. Only
     /// for clusters of complete nodes, which detect the rollback.
-    DiskBack { node: u64 },
+    DiskRollback { node: u64 },
 }
 
 /// A crash point at which nodes have many unsynced entries.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct AtAppend {
+pub struct CrashPoint {
     /// Which append of the first node triggers the crash, counting from 1.
     pub nth: u64,
     /// Duration of an fsync until the crash. With fast disks, hardly any client would have a reply
@@ -151,10 +151,10 @@ impl Fault {
             Self::Pause { .. } => "pause",
             Self::Partition { .. } => "partition",
             Self::OneWayCut { .. } => "one_way_cut",
-            Self::Deaf { .. } => "deaf",
-            Self::Mute { .. } => "mute",
+            Self::DropInbound { .. } => "deaf",
+            Self::DropOutbound { .. } => "mute",
             Self::SlowLink { .. } => "slow_link",
-            Self::NarrowLine { .. } => "narrow_line",
+            Self::NarrowLink { .. } => "narrow_line",
             Self::Loss { .. } => "loss",
             Self::Drift { .. } => "drift",
             Self::WallJump { .. } => "wall_jump",
@@ -162,12 +162,12 @@ impl Fault {
             Self::SlowDisks => "slow_disks",
             Self::TransferLeader { .. } => "transfer_leader",
             Self::Snapshot { .. } => "snapshot",
-            Self::DiskBack { .. } => "disk_back",
+            Self::DiskRollback { .. } => "disk_back",
         }
     }
 
     /// Returns the nodes that this fault crashes or kills.
-    fn ends(&self) -> Vec<u64> {
+    fn stopped_nodes(&self) -> Vec<u64> {
         match self {
             Self::Crash { node } | Self::CrashAtAppend { node, .. } | Self::Kill { node } => {
                 vec![*node]
@@ -190,7 +190,7 @@ impl Fault {
             "power_cut" => {
                 let least = nodes.len() / 2 + 1;
                 shuffled.truncate(rng.random_range(least..=nodes.len()));
-                let at_append = rng.random_bool(0.7).then(|| AtAppend {
+                let at_append = rng.random_bool(0.7).then(|| CrashPoint {
                     nth: rng.random_range(1..=20),
                     fsync: Duration::from_millis(rng.random_range(0..300)),
                 });
@@ -202,21 +202,21 @@ impl Fault {
                 Self::Partition { nodes: shuffled }
             }
             "one_way_cut" => Self::OneWayCut { from: node, to: other },
-            "deaf" => Self::Deaf { node },
-            "mute" => Self::Mute { node },
+            "deaf" => Self::DropInbound { node },
+            "mute" => Self::DropOutbound { node },
             "slow_link" => {
                 let delay = Duration::from_millis(rng.random_range(20..400));
                 Self::SlowLink { from: node, to: other, delay }
             }
             "narrow_line" => {
-                Self::NarrowLine { node, bytes_per_second: rng.random_range(BANDWIDTHS) }
+                Self::NarrowLink { node, bytes_per_second: rng.random_range(BANDWIDTHS) }
             }
             "loss" => Self::Loss { one_in: rng.random_range(5..50) },
             "drift" => Self::Drift { node, ppm: sign * rng.random_range(1_000..200_000) },
             "wall_jump" => Self::WallJump { node, by_ms: sign * rng.random_range(100..7_200_000) },
             "slow_fsync" => {
-                let takes = Duration::from_millis(rng.random_range(10..500));
-                Self::SlowFsync { node, takes }
+                let duration = Duration::from_millis(rng.random_range(10..500));
+                Self::SlowFsync { node, duration }
             }
             "slow_disks" => Self::SlowDisks,
             "transfer_leader" => Self::TransferLeader { to: node },
@@ -226,23 +226,23 @@ impl Fault {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Planned {
+pub struct PlannedFault {
     /// Start time, relative to the start of the window.
     pub at: Duration,
     /// Duration, for which a crashed node stays down. Ignored by instantaneous faults such as a
     /// leadership transfer.
-    pub lasts: Duration,
+    pub duration: Duration,
     pub fault: Fault,
 }
 
 /// Plans the faults for a time window, in order. Faults may overlap and all end within the window.
 /// Every kind is equally likely.
-pub fn plan(seed: u64, window: Duration, nodes: &[u64]) -> Vec<Planned> {
-    plan_of(&Fault::NAMES, seed, window, nodes)
+pub fn plan(seed: u64, window: Duration, nodes: &[u64]) -> Vec<PlannedFault> {
+    plan_kinds(&Fault::NAMES, seed, window, nodes)
 }
 
 /// Like [`plan`], restricted to the given kinds of fault.
-pub fn plan_of(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) -> Vec<Planned> {
+pub fn plan_kinds(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) -> Vec<PlannedFault> {
     assert!(!nodes.is_empty() && !names.is_empty(), "no nodes or no fault kinds to inject");
     let mut rng = SmallRng::seed_from_u64(mix(seed, 0xfa17));
     let mut plan = Vec::new();
@@ -250,43 +250,43 @@ pub fn plan_of(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) -> Ve
     loop {
         at += rng.random_range(GAP);
         let longest = window.saturating_sub(at).min(Duration::from_secs(8));
-        if longest <= SHORTEST {
+        if longest <= DURATION_MIN {
             return plan;
         }
         let fault = Fault::draw(names[rng.random_range(0..names.len())], nodes, &mut rng);
         let (one, other) =
-            (rng.random_range(SHORTEST..longest), rng.random_range(SHORTEST..longest));
-        let lasts = match fault {
+            (rng.random_range(DURATION_MIN..longest), rng.random_range(DURATION_MIN..longest));
+        let duration = match fault {
             // Long enough for several commits.
             Fault::SlowDisks => one.max(other),
             // Favour short faults, because little can happen during long ones.
             _ => one.min(other),
         };
-        plan.push(Planned { at, lasts, fault });
+        plan.push(PlannedFault { at, duration, fault });
     }
 }
 
 /// Range of a long disk rollback, as on a restored machine. Occurs once per window, after the peers
 /// have learned what the node had.
-const BACK: Range<Duration> = Duration::from_secs(1)..Duration::from_secs(60);
+const LONG_ROLLBACK: Range<Duration> = Duration::from_secs(1)..Duration::from_secs(60);
 /// Range of a short rollback, in which a power cut loses the disk's last writes. Used for half of
 /// the seeds. The peers then know only their own state.
-const BACK_SHORTLY: Range<Duration> = Duration::from_millis(50)..Duration::from_millis(900);
+const SHORT_ROLLBACK: Range<Duration> = Duration::from_millis(50)..Duration::from_millis(900);
 
 /// Plans a disk rollback. It occurs within the window, or after it if the rollback is longer than
 /// the window.
-pub fn plan_disk_back(seed: u64, window: Duration, nodes: &[u64]) -> Option<Planned> {
+pub fn plan_disk_rollback(seed: u64, window: Duration, nodes: &[u64]) -> Option<PlannedFault> {
     let mut rng = SmallRng::seed_from_u64(mix(seed, 0xbac4));
-    let latest = (window / 2).checked_sub(BACK.start)?;
-    let by = if rng.random_bool(0.5) { BACK_SHORTLY } else { BACK };
-    let lasts = rng.random_range(by);
-    let at = rng.random_range(Duration::ZERO..latest).min(window.saturating_sub(lasts));
+    let latest = (window / 2).checked_sub(LONG_ROLLBACK.start)?;
+    let by = if rng.random_bool(0.5) { SHORT_ROLLBACK } else { LONG_ROLLBACK };
+    let duration = rng.random_range(by);
+    let at = rng.random_range(Duration::ZERO..latest).min(window.saturating_sub(duration));
     let node = nodes[rng.random_range(0..nodes.len())];
-    Some(Planned { at, lasts, fault: Fault::DiskBack { node } })
+    Some(PlannedFault { at, duration, fault: Fault::DiskRollback { node } })
 }
 
 /// Counts the faults in a plan by name.
-pub fn counts(plan: &[Planned]) -> BTreeMap<&'static str, usize> {
+pub fn counts(plan: &[PlannedFault]) -> BTreeMap<&'static str, usize> {
     let mut counts = BTreeMap::new();
     for planned in plan {
         *counts.entry(planned.fault.name()).or_default() += 1;
@@ -295,7 +295,7 @@ pub fn counts(plan: &[Planned]) -> BTreeMap<&'static str, usize> {
 }
 
 /// A cluster into which faults can be injected. Node `n` runs on [`Host::Node`]`(n)`.
-pub trait Subject: Send + Sync + 'static {
+pub trait FaultTarget: Send + Sync + 'static {
     /// Restarts a stopped node with its existing disk and log.
     fn start(&self, node: u64) -> impl Future<Output = ()> + Send;
     /// Requests a leadership transfer to a node. The transfer may fail.
@@ -308,11 +308,11 @@ pub trait Subject: Send + Sync + 'static {
 }
 
 /// Sets the fsync duration of the nodes' logs and disks.
-pub fn set_fsync<S: Subject>(subject: &S, nodes: &[u64], takes: Range<Duration>) {
+pub fn set_fsync<S: FaultTarget>(subject: &S, nodes: &[u64], duration: Range<Duration>) {
     for node in nodes {
-        subject.log(*node).set_fsync(takes.clone());
+        subject.log(*node).set_fsync(duration.clone());
         if let Some(disk) = subject.disk(*node) {
-            disk.set_fsync(takes.clone());
+            disk.set_fsync(duration.clone());
         }
     }
 }
@@ -321,21 +321,21 @@ pub fn set_fsync<S: Subject>(subject: &S, nodes: &[u64], takes: Range<Duration>)
 ///
 /// A fault is skipped if it would crash a node that is already down or about to be. A power cut
 /// just leaves out such nodes.
-pub async fn inject<S: Subject>(
+pub async fn inject<S: FaultTarget>(
     world: &World,
     network: &Network,
     nodes: &[u64],
     subject: &Arc<S>,
-    plan: Vec<Planned>,
+    plan: Vec<PlannedFault>,
 ) -> BTreeMap<&'static str, usize> {
     let injector = Arc::new(Injector {
         world: world.clone(),
         network: network.clone(),
         nodes: nodes.to_vec(),
-        subject: subject.clone(),
+        target: subject.clone(),
         down: Mutex::new(BTreeSet::new()),
-        going: Mutex::default(),
-        done: Mutex::new(BTreeMap::new()),
+        active: Mutex::default(),
+        counts: Mutex::new(BTreeMap::new()),
     });
     let faults = plan.into_iter().map(|planned| {
         let injector = injector.clone();
@@ -344,80 +344,80 @@ pub async fn inject<S: Subject>(
     let ended = join_all(faults.collect::<Vec<_>>()).await;
     // These tasks run on a host that never crashes, and a panic fails the run anyway.
     drop(ended);
-    lock(&injector.done).clone()
+    lock(&injector.counts).clone()
 }
 
 struct Injector<S> {
     world: World,
     network: Network,
     nodes: Vec<u64>,
-    subject: Arc<S>,
+    target: Arc<S>,
     /// Nodes taken down by an active fault.
     down: Mutex<BTreeSet<u64>>,
-    going: Mutex<Going>,
-    done: Mutex<BTreeMap<&'static str, usize>>,
+    active: Mutex<ActiveFaults>,
+    counts: Mutex<BTreeMap<&'static str, usize>>,
 }
 
 /// The active faults.
 #[derive(Default)]
-struct Going {
+struct ActiveFaults {
     faults: usize,
     /// Whether a disk rollback is in progress, which blocks new faults.
-    is_closed: bool,
+    is_rolling_back: bool,
 }
 
-impl<S: Subject> Injector<S> {
-    async fn inject(&self, planned: Planned) {
-        let Planned { at, lasts, fault } = planned;
+impl<S: FaultTarget> Injector<S> {
+    async fn inject(&self, planned: PlannedFault) {
+        let PlannedFault { at, duration, fault } = planned;
         self.world.sleep(at).await;
-        if let Fault::DiskBack { node } = fault {
-            return self.disk_back(node, lasts).await;
+        if let Fault::DiskRollback { node } = fault {
+            return self.roll_back_disk(node, duration).await;
         }
-        if lock(&self.going).is_closed {
-            self.world.event(format_args!("left out: {fault:?}"));
+        if lock(&self.active).is_rolling_back {
+            self.world.record_event(format_args!("left out: {fault:?}"));
             return;
         }
-        lock(&self.going).faults += 1;
-        self.inject_one(fault, lasts).await;
-        lock(&self.going).faults -= 1;
+        lock(&self.active).faults += 1;
+        self.inject_one(fault, duration).await;
+        lock(&self.active).faults -= 1;
     }
 
     /// Copies a node's disk and later rolls the disk back to that copy.
-    async fn disk_back(&self, node: u64, by: Duration) {
-        let Self { world, subject, .. } = self;
-        let (log, disk) = (subject.log(node), subject.disk(node));
+    async fn roll_back_disk(&self, node: u64, by: Duration) {
+        let Self { world, target, .. } = self;
+        let (log, disk) = (target.log(node), target.disk(node));
         let copy = || (log.copy(), disk.as_ref().map(SimDisk::copy));
         let mut copies = copy();
-        let is_short = by < BACK.start;
+        let is_short = by < LONG_ROLLBACK.start;
         if !is_short {
             world.sleep(by).await;
         }
-        lock(&self.going).is_closed = true;
-        while lock(&self.going).faults > 0 {
-            world.sleep(SHORTEST).await;
+        lock(&self.active).is_rolling_back = true;
+        while lock(&self.active).faults > 0 {
+            world.sleep(DURATION_MIN).await;
         }
         // Nodes contact each other every second.
-        world.sleep(HEARD_WITHIN).await;
+        world.sleep(RECONNECT_DELAY).await;
         if is_short {
             copies = copy();
             world.sleep(by).await;
         }
-        world.event(format_args!("the disk of node {node} goes back by {by:?}"));
+        world.record_event(format_args!("the disk of node {node} goes back by {by:?}"));
         world.crash(Host::Node(node));
-        let (had, _) = log.durable_state();
-        log.put_back(copies.0);
+        let (last_durable, _) = log.durable_state();
+        log.roll_back(copies.0);
         if let Some((disk, copy)) = disk.zip(copies.1) {
-            disk.put_back(copy);
+            disk.roll_back(copy);
         }
-        subject.start(node).await;
-        while log.durable_state().0 < had {
-            world.sleep(SHORTEST).await;
+        target.start(node).await;
+        while log.durable_state().0 < last_durable {
+            world.sleep(DURATION_MIN).await;
         }
-        *lock(&self.done).entry("disk_back").or_default() += 1;
-        lock(&self.going).is_closed = false;
+        *lock(&self.counts).entry("disk_back").or_default() += 1;
+        lock(&self.active).is_rolling_back = false;
     }
 
-    async fn inject_one(&self, mut fault: Fault, lasts: Duration) {
+    async fn inject_one(&self, mut fault: Fault, duration: Duration) {
         let ends = {
             let mut down = lock(&self.down);
             // A power cut hits only the remaining nodes.
@@ -426,74 +426,74 @@ impl<S: Subject> Injector<S> {
             {
                 nodes.retain(|node| !down.contains(node));
             }
-            let ends = fault.ends();
+            let ends = fault.stopped_nodes();
             if ends.iter().any(|node| down.contains(node)) {
-                self.world.event(format_args!("left out: {fault:?}"));
+                self.world.record_event(format_args!("left out: {fault:?}"));
                 return;
             }
             down.extend(&ends);
             ends
         };
-        self.world.event(format_args!("{fault:?} for {lasts:?}"));
-        *lock(&self.done).entry(fault.name()).or_default() += 1;
-        self.carry_out(&fault, lasts).await;
+        self.world.record_event(format_args!("{fault:?} for {duration:?}"));
+        *lock(&self.counts).entry(fault.name()).or_default() += 1;
+        self.apply_fault(&fault, duration).await;
         for node in ends {
-            self.subject.start(node).await;
+            self.target.start(node).await;
             lock(&self.down).remove(&node);
         }
     }
 
-    async fn carry_out(&self, fault: &Fault, lasts: Duration) {
-        let Self { world, network, subject, .. } = self;
+    async fn apply_fault(&self, fault: &Fault, duration: Duration) {
+        let Self { world, network, target, .. } = self;
         match fault {
             Fault::Crash { node } => {
                 world.crash(Host::Node(*node));
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
             }
             Fault::CrashAtAppend { node, nth } => {
-                self.crash_at_append(&[*node], *nth, lasts).await;
+                self.crash_at_append(&[*node], *nth, duration).await;
             }
             Fault::Kill { node } => {
                 world.kill(Host::Node(*node));
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
             }
-            Fault::PowerCut { nodes, at_append: Some(AtAppend { nth, fsync }) } => {
+            Fault::PowerCut { nodes, at_append: Some(CrashPoint { nth, fsync }) } => {
                 for node in nodes {
-                    subject.log(*node).set_fsync(*fsync..*fsync * 2);
+                    target.log(*node).set_fsync(*fsync..*fsync * 2);
                 }
-                self.crash_at_append(nodes, *nth, lasts).await;
+                self.crash_at_append(nodes, *nth, duration).await;
                 for node in nodes {
-                    subject.log(*node).set_fsync(FSYNC);
+                    target.log(*node).set_fsync(FSYNC);
                 }
             }
             Fault::PowerCut { nodes, at_append: None } => {
                 self.power_cut(nodes);
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
             }
             Fault::Pause { node } => {
                 world.pause(Host::Node(*node));
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
                 world.resume(Host::Node(*node));
             }
             Fault::Partition { nodes } => {
-                let others = self.others(nodes);
+                let others = self.other_hosts(nodes);
                 let nodes: Vec<_> = nodes.iter().map(|node| Host::Node(*node)).collect();
                 network.partition(&[&nodes, &others]);
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
                 network.heal_partition(&[&nodes, &others]);
             }
             Fault::OneWayCut { from, to } => {
-                self.cut(&[(Host::Node(*from), Host::Node(*to))], lasts).await;
+                self.cut(&[(Host::Node(*from), Host::Node(*to))], duration).await;
             }
-            Fault::Deaf { node } => {
-                let others = self.others(&[*node]);
+            Fault::DropInbound { node } => {
+                let others = self.other_hosts(&[*node]);
                 let links: Vec<_> = others.into_iter().map(|o| (o, Host::Node(*node))).collect();
-                self.cut(&links, lasts).await;
+                self.cut(&links, duration).await;
             }
-            Fault::Mute { node } => {
-                let others = self.others(&[*node]);
+            Fault::DropOutbound { node } => {
+                let others = self.other_hosts(&[*node]);
                 let links: Vec<_> = others.into_iter().map(|o| (Host::Node(*node), o)).collect();
-                self.cut(&links, lasts).await;
+                self.cut(&links, duration).await;
             }
             Fault::SlowLink { from, to, delay } => {
                 let (from, to) = (Host::Node(*from), Host::Node(*to));
@@ -502,18 +502,18 @@ impl<S: Subject> Injector<S> {
                     to,
                     Link { delay: *delay, jitter: *delay / 2, ..Link::default() },
                 );
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
                 network.reset_link(from, to);
             }
-            Fault::NarrowLine { node, bytes_per_second } => {
-                let rate = Rate { bytes_per_second: *bytes_per_second, queue: QUEUE };
-                let (node, others) = (Host::Node(*node), self.others(&[*node]));
+            Fault::NarrowLink { node, bytes_per_second } => {
+                let rate = Rate { bytes_per_second: *bytes_per_second, queue: ROUTER_QUEUE };
+                let (node, others) = (Host::Node(*node), self.other_hosts(&[*node]));
                 for other in &others {
                     let link = Link { rate: Some(rate), ..Link::default() };
                     network.set_link(node, *other, link);
                     network.set_link(*other, node, link);
                 }
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
                 for other in &others {
                     network.reset_link(node, *other);
                     network.reset_link(*other, node);
@@ -522,45 +522,45 @@ impl<S: Subject> Injector<S> {
             Fault::Loss { one_in } => {
                 let loss = 1.0 / f64::from(*one_in);
                 network.set_default_link(Link { loss, ..Link::default() });
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
                 network.set_default_link(Link::default());
             }
             Fault::Drift { node, ppm } => {
                 world.set_drift_ppm(Host::Node(*node), *ppm);
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
                 world.set_drift_ppm(Host::Node(*node), 0);
             }
             Fault::WallJump { node, by_ms } => {
                 world.jump_wall_ms(Host::Node(*node), *by_ms);
-                world.sleep(lasts).await;
+                world.sleep(duration).await;
                 world.jump_wall_ms(Host::Node(*node), -*by_ms);
             }
-            Fault::SlowFsync { node, takes } => {
-                set_fsync(&**subject, &[*node], *takes..*takes * 2);
-                world.sleep(lasts).await;
-                set_fsync(&**subject, &[*node], FSYNC);
+            Fault::SlowFsync { node, duration: takes } => {
+                set_fsync(&**target, &[*node], *takes..*takes * 2);
+                world.sleep(duration).await;
+                set_fsync(&**target, &[*node], FSYNC);
             }
             Fault::SlowDisks => {
-                set_fsync(&**subject, &self.nodes, FSYNC_OF_SLOW_DISKS);
-                world.sleep(lasts).await;
-                set_fsync(&**subject, &self.nodes, FSYNC);
+                set_fsync(&**target, &self.nodes, SLOW_DISK_FSYNC);
+                world.sleep(duration).await;
+                set_fsync(&**target, &self.nodes, FSYNC);
             }
-            Fault::TransferLeader { to } => subject.transfer_leader(*to).await,
-            Fault::Snapshot { node } => subject.snapshot(*node).await,
-            Fault::DiskBack { node } => self.disk_back(*node, lasts).await,
+            Fault::TransferLeader { to } => target.transfer_leader(*to).await,
+            Fault::Snapshot { node } => target.snapshot(*node).await,
+            Fault::DiskRollback { node } => self.roll_back_disk(*node, duration).await,
         }
     }
 
-    fn others(&self, nodes: &[u64]) -> Vec<Host> {
+    fn other_hosts(&self, nodes: &[u64]) -> Vec<Host> {
         let others = self.nodes.iter().filter(|node| !nodes.contains(node));
         others.map(|node| Host::Node(*node)).collect()
     }
 
-    async fn cut(&self, links: &[(Host, Host)], lasts: Duration) {
+    async fn cut(&self, links: &[(Host, Host)], duration: Duration) {
         for (from, to) in links {
             self.network.cut(*from, *to);
         }
-        self.world.sleep(lasts).await;
+        self.world.sleep(duration).await;
         for (from, to) in links {
             self.network.heal(*from, *to);
         }
@@ -572,17 +572,17 @@ impl<S: Subject> Injector<S> {
     }
 
     /// Crashes the first node at an append, and the others with it.
-    async fn crash_at_append(&self, nodes: &[u64], nth: u64, lasts: Duration) {
+    async fn crash_at_append(&self, nodes: &[u64], nth: u64, duration: Duration) {
         let Some((first, others)) = nodes.split_first() else { return };
-        let began = self.world.now();
-        let life = self.world.life(Host::Node(*first));
-        self.subject.log(*first).crash_at_append(nth);
-        let ended = NodeRuntime::timeout(lasts, self.world.ended(life)).await;
+        let start = self.world.now();
+        let lifetime = self.world.lifetime(Host::Node(*first));
+        self.target.log(*first).crash_at_append(nth);
+        let ended = NodeRuntime::timeout(duration, self.world.wait_for_end(lifetime)).await;
         if ended.is_err() {
-            self.world.crash(life.host);
+            self.world.crash(lifetime.host);
         }
         self.power_cut(others);
-        let left = lasts.saturating_sub(self.world.now() - began);
+        let left = duration.saturating_sub(self.world.now() - start);
         self.world.sleep(left).await;
     }
 }
@@ -595,16 +595,16 @@ mod tests {
     const WINDOW: Duration = Duration::from_secs(60);
 
     /// Stub nodes that consist only of their logs.
-    struct Logs {
+    struct StubNodes {
         world: World,
         logs: BTreeMap<u64, SimLog>,
         /// Nodes that are down.
         down: Arc<Mutex<BTreeSet<Host>>>,
     }
 
-    impl Logs {
+    impl StubNodes {
         /// Time for a node to catch up after a disk rollback.
-        const CATCHES_UP: Duration = Duration::from_secs(9);
+        const CATCH_UP_TIME: Duration = Duration::from_secs(9);
 
         fn new(world: &World, nodes: &[u64]) -> Self {
             let down: Arc<Mutex<BTreeSet<Host>>> = Arc::default();
@@ -617,7 +617,7 @@ mod tests {
         }
     }
 
-    impl Subject for Logs {
+    impl FaultTarget for StubNodes {
         async fn start(&self, node: u64) {
             let events = self.world.take_events();
             if events.iter().any(|event| event.contains("goes back")) {
@@ -627,7 +627,7 @@ mod tests {
                     "a disk rollback must affect only one node"
                 );
                 assert!(self.logs.keys().all(|node| !self.world.is_paused(Host::Node(*node))));
-                self.world.sleep(Self::CATCHES_UP).await;
+                self.world.sleep(Self::CATCH_UP_TIME).await;
                 let meanwhile = self.world.take_events();
                 let is_left_out = |event: &String| event.contains("left out");
                 assert!(meanwhile.iter().all(is_left_out), "{meanwhile:#?}");
@@ -653,10 +653,11 @@ mod tests {
         for seed in 0..100 {
             let nodes: &[u64] = if seed % 4 == 3 { &[1, 2, 3, 4, 5] } else { &[1, 2, 3] };
             let done = run(seed, move |world| async move {
-                world.record_events();
-                let (network, logs) = (Network::new(&world), Arc::new(Logs::new(&world, nodes)));
+                world.retain_events();
+                let (network, logs) =
+                    (Network::new(&world), Arc::new(StubNodes::new(&world, nodes)));
                 let mut faults = plan(seed, WINDOW, nodes);
-                faults.extend(plan_disk_back(seed, WINDOW, nodes));
+                faults.extend(plan_disk_rollback(seed, WINDOW, nodes));
                 inject(&world, &network, nodes, &logs, faults).await
             });
             assert_eq!(done.get("disk_back"), Some(&1), "seed {seed}: {done:?}");
@@ -669,7 +670,7 @@ mod tests {
             let plan = plan(seed, WINDOW, &[1, 2, 3]);
             assert!(plan.len() > 15);
             assert!(plan.is_sorted_by_key(|planned| planned.at));
-            assert!(plan.iter().all(|planned| planned.at + planned.lasts <= WINDOW));
+            assert!(plan.iter().all(|planned| planned.at + planned.duration <= WINDOW));
         }
     }
 
@@ -689,8 +690,8 @@ mod tests {
 
     #[test]
     fn disk_rollbacks_range_from_subsecond_to_one_minute() {
-        let plans = (0..200).filter_map(|seed| plan_disk_back(seed, WINDOW, &[1, 2, 3]));
-        let by: Vec<_> = plans.map(|planned| planned.lasts).collect();
+        let plans = (0..200).filter_map(|seed| plan_disk_rollback(seed, WINDOW, &[1, 2, 3]));
+        let by: Vec<_> = plans.map(|planned| planned.duration).collect();
         assert_eq!(by.len(), 200);
         assert!(by.iter().filter(|by| **by < Duration::from_secs(1)).count() > 50);
         assert!(by.iter().filter(|by| **by > Duration::from_secs(50)).count() > 5);

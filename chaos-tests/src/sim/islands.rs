@@ -15,19 +15,19 @@ pub struct SimIslands {
     world: World,
     host: Host,
     observer: Arc<dyn Observer>,
-    folders: Mutex<Folders>,
+    dirs: Mutex<Dirs>,
 }
 
 #[derive(Default)]
-struct Folders {
+struct Dirs {
     /// The directory being created.
-    new: Option<Folder>,
+    new: Option<Dir>,
     /// Committed directories, by epoch.
-    named: BTreeMap<u64, Folder>,
+    committed: BTreeMap<u64, Dir>,
 }
 
 #[derive(Clone)]
-struct Folder {
+struct Dir {
     disk: SimDisk,
     log: SimLog,
 }
@@ -35,11 +35,11 @@ struct Folder {
 impl SimIslands {
     /// Creates empty storage. `observer` observes all islands of the node.
     pub fn new(world: &World, host: Host, observer: Arc<dyn Observer>) -> Self {
-        Self { world: world.clone(), host, observer, folders: Mutex::default() }
+        Self { world: world.clone(), host, observer, dirs: Mutex::default() }
     }
 
-    fn opened(&self, folder: Folder) -> Result<IslandDir<SimLog>, StorageError> {
-        let Folder { disk, log } = folder;
+    fn opened(&self, dir: Dir) -> Result<IslandDir<SimLog>, StorageError> {
+        let Dir { disk, log } = dir;
         let disk = Arc::new(disk);
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default()))?;
         Ok(IslandDir { disk, log, records, observer: Some(self.observer.clone()) })
@@ -48,32 +48,32 @@ impl SimIslands {
 
 impl IslandDirs<SimLog> for SimIslands {
     fn epochs(&self) -> Result<Vec<u64>, StorageError> {
-        let mut folders = lock(&self.folders);
-        folders.new = None;
-        Ok(folders.named.keys().copied().collect())
+        let mut dirs = lock(&self.dirs);
+        dirs.new = None;
+        Ok(dirs.committed.keys().copied().collect())
     }
 
-    fn make(&self) -> Result<IslandDir<SimLog>, StorageError> {
+    fn create_staging(&self) -> Result<IslandDir<SimLog>, StorageError> {
         let disk = SimDisk::new(&self.world, self.host);
-        let new = Folder { disk, log: SimLog::new(&self.world, self.host) };
-        lock(&self.folders).new = Some(new.clone());
+        let new = Dir { disk, log: SimLog::new(&self.world, self.host) };
+        lock(&self.dirs).new = Some(new.clone());
         self.opened(new)
     }
 
-    fn keep(&self, epoch: u64) -> Result<(), StorageError> {
-        let mut folders = lock(&self.folders);
-        let new = folders.new.take().expect("the directory was just created");
-        folders.named.insert(epoch, new);
+    fn commit_staging(&self, epoch: u64) -> Result<(), StorageError> {
+        let mut dirs = lock(&self.dirs);
+        let new = dirs.new.take().expect("the directory was just created");
+        dirs.committed.insert(epoch, new);
         Ok(())
     }
 
     fn open(&self, epoch: u64) -> Result<IslandDir<SimLog>, StorageError> {
-        let folder = lock(&self.folders).named[&epoch].clone();
-        self.opened(folder)
+        let dir = lock(&self.dirs).committed[&epoch].clone();
+        self.opened(dir)
     }
 
     fn delete(&self, epoch: u64) -> Result<(), StorageError> {
-        lock(&self.folders).named.remove(&epoch);
+        lock(&self.dirs).committed.remove(&epoch);
         Ok(())
     }
 }

@@ -4,33 +4,34 @@
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
-use node::identity::{Authority, Identity, IdentityError, SecretStore};
+use node::identity::{CertificateAuthority, Identity, IdentityError, SecretStore};
 
 /// Stores the CA key, if the node has it.
 #[derive(Default)]
 pub struct SimKeeper {
-    authority: Mutex<Option<String>>,
+    ca_key: Mutex<Option<String>>,
 }
 
 impl SecretStore for SimKeeper {
-    fn authority(&self) -> Result<Option<Authority>, IdentityError> {
-        let kept = self.authority.lock().unwrap_or_else(PoisonError::into_inner);
-        let read = |pem: &String| Authority::from_pem(Path::new("memory"), pem.as_bytes());
-        kept.as_ref().map(read).transpose()
+    fn authority(&self) -> Result<Option<CertificateAuthority>, IdentityError> {
+        let stored = self.ca_key.lock().unwrap_or_else(PoisonError::into_inner);
+        let read =
+            |pem: &String| CertificateAuthority::from_pem(Path::new("memory"), pem.as_bytes());
+        stored.as_ref().map(read).transpose()
     }
 
-    fn keep_authority(&self, authority: &Authority) -> Result<(), IdentityError> {
-        let mut kept = self.authority.lock().unwrap_or_else(PoisonError::into_inner);
-        *kept = Some(authority.to_pem());
+    fn store_ca(&self, ca: &CertificateAuthority) -> Result<(), IdentityError> {
+        let mut stored = self.ca_key.lock().unwrap_or_else(PoisonError::into_inner);
+        *stored = Some(ca.to_pem());
         Ok(())
     }
 
-    fn forget_authority(&self) -> Result<(), IdentityError> {
-        *self.authority.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    fn delete_ca(&self) -> Result<(), IdentityError> {
+        *self.ca_key.lock().unwrap_or_else(PoisonError::into_inner) = None;
         Ok(())
     }
 
-    fn keep_identity(&self, _identity: &Identity) -> Result<(), IdentityError> {
+    fn store_identity(&self, _identity: &Identity) -> Result<(), IdentityError> {
         // Certificates outlive a run, and a restarted node gets the same one.
         Ok(())
     }

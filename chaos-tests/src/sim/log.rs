@@ -38,7 +38,7 @@ pub const READ_LIMIT_BYTES: usize = 1 << 20;
 pub struct SimLog {
     log: Arc<Mutex<Log>>,
     /// Notified when a stall ends.
-    answers: Arc<Notify>,
+    stall_ended: Arc<Notify>,
     world: World,
     host: Host,
 }
@@ -55,7 +55,7 @@ pub struct Mutations {
 struct Log {
     rng: SmallRng,
     /// The contents visible to readers.
-    now: Contents,
+    current: Contents,
     /// The contents that survive a power cut.
     durable: Contents,
     /// Operations applied to `now` but not yet to `durable`, in order.
@@ -64,15 +64,15 @@ struct Log {
     written: u64,
     synced: u64,
     syncing: bool,
-    waiting: Vec<(u64, Waiting)>,
+    waiting: Vec<(u64, SyncWaiter)>,
     fsync: Range<Duration>,
     read_limit_bytes: usize,
     mutations: Mutations,
-    noted: Appends,
+    append_times: Appends,
     appends: u64,
     crash_at_append: Option<u64>,
     write_error: Option<io::ErrorKind>,
-    stalls: bool,
+    is_stalled: bool,
 }
 
 #[derive(Clone, Default)]
@@ -94,7 +94,7 @@ enum Operation {
     Purge(LogId),
 }
 
-enum Waiting {
+enum SyncWaiter {
     Append(IOFlushed<SimTypes>),
     Vote(oneshot::Sender<()>),
 }
@@ -125,13 +125,13 @@ impl Contents {
 
 impl Log {
     fn write(&mut self, operation: Operation) -> u64 {
-        self.now.apply(&operation);
+        self.current.apply(&operation);
         self.unsynced.push_back(operation);
         self.written += 1;
         self.written
     }
 
-    fn sync_upto(&mut self, upto: u64) -> Vec<Waiting> {
+    fn sync_upto(&mut self, upto: u64) -> Vec<SyncWaiter> {
         while self.synced < upto {
             self.synced += 1;
             if let Some(operation) = self.unsynced.pop_front() {
@@ -144,21 +144,21 @@ impl Log {
         done.into_iter().map(|(_, waiting)| waiting).collect()
     }
 
-    fn end_life(&mut self, how: Crash) -> Vec<(u64, Waiting)> {
+    fn on_crash(&mut self, how: Crash) -> Vec<(u64, SyncWaiter)> {
         if how == Crash::Power {
-            let kept = self.rng.random_range(0..=self.unsynced.len());
+            let surviving = self.rng.random_range(0..=self.unsynced.len());
             let mut operations = std::mem::take(&mut self.unsynced).into_iter();
-            for operation in operations.by_ref().take(kept) {
+            for operation in operations.by_ref().take(surviving) {
                 self.durable.apply(&operation);
             }
             if let Some(Operation::Append(mut entries)) = operations.next() {
                 entries.truncate(self.rng.random_range(0..=entries.len()));
                 self.durable.apply(&Operation::Append(entries));
             }
-            self.now = self.durable.clone();
+            self.current = self.durable.clone();
             self.synced = self.written;
         } else if self.mutations.vote_not_persisted {
-            self.now.vote = self.durable.vote;
+            self.current.vote = self.durable.vote;
         }
         self.syncing = false;
         self.crash_at_append = None;
@@ -170,7 +170,7 @@ impl SimLog {
     pub fn new(world: &World, host: Host) -> Self {
         let log = Arc::new(Mutex::new(Log {
             rng: world.rng(),
-            now: Contents::default(),
+            current: Contents::default(),
             durable: Contents::default(),
             unsynced: VecDeque::new(),
             written: 0,
@@ -180,11 +180,11 @@ impl SimLog {
             fsync: FSYNC,
             read_limit_bytes: READ_LIMIT_BYTES,
             mutations: Mutations::default(),
-            noted: Appends::default(),
+            append_times: Appends::default(),
             appends: 0,
             crash_at_append: None,
             write_error: None,
-            stalls: false,
+            is_stalled: false,
         }));
         let weak = Arc::downgrade(&log);
         world.on_crash(move |crashed, how| {
@@ -192,15 +192,15 @@ impl SimLog {
                 && let Some(log) = weak.upgrade()
             {
                 // Drop the callbacks only after unlocking the log, because they may run other code.
-                let waiting = lock(&log).end_life(how);
+                let waiting = lock(&log).on_crash(how);
                 drop(waiting);
             }
         });
-        Self { log, answers: Arc::default(), world: world.clone(), host }
+        Self { log, stall_ended: Arc::default(), world: world.clone(), host }
     }
 
-    pub fn set_fsync(&self, takes: Range<Duration>) {
-        self.log().fsync = takes;
+    pub fn set_fsync(&self, duration: Range<Duration>) {
+        self.log().fsync = duration;
     }
 
     /// Sets the payload limit of a limited read, in bytes.
@@ -214,8 +214,8 @@ impl SimLog {
     }
 
     /// Records the time of each append from now on.
-    pub fn note_appends(&self, into: Appends) {
-        self.log().noted = into;
+    pub fn record_appends(&self, into: Appends) {
+        self.log().append_times = into;
     }
 
     /// Makes every write fail with `with`. `None` clears the fault.
@@ -228,15 +228,15 @@ impl SimLog {
     /// During a stall, writes are accepted but fsyncs and entry reads do not complete. The
     /// file-based Raft log behaves the same way if it stalls while starting a new file.
     pub fn stall(&self, stalls: bool) {
-        self.log().stalls = stalls;
-        self.answers.notify_waiters();
+        self.log().is_stalled = stalls;
+        self.stall_ended.notify_waiters();
     }
 
     /// Waits until the disk is not stalled.
-    async fn until_it_answers(&self) {
+    async fn wait_while_stalled(&self) {
         loop {
-            let answers = self.answers.notified();
-            if !self.log().stalls {
+            let answers = self.stall_ended.notified();
+            if !self.log().is_stalled {
                 return;
             }
             answers.await;
@@ -258,7 +258,7 @@ impl SimLog {
     /// Replaces the log with an empty one. The host should have crashed first.
     pub fn wipe(&self) {
         let mut log = self.log();
-        log.now = Contents::default();
+        log.current = Contents::default();
         log.durable = Contents::default();
         log.unsynced.clear();
         log.synced = log.written;
@@ -271,9 +271,9 @@ impl SimLog {
     }
 
     /// Rolls the log back to an earlier copy. The host should have crashed first.
-    pub fn put_back(&self, LogCopy(contents): LogCopy) {
+    pub fn roll_back(&self, LogCopy(contents): LogCopy) {
         let mut log = self.log();
-        (log.now, log.durable) = (contents.clone(), contents);
+        (log.current, log.durable) = (contents.clone(), contents);
         log.unsynced.clear();
         log.synced = log.written;
     }
@@ -286,7 +286,7 @@ impl SimLog {
 
     /// Returns the last purged entry, as visible to readers.
     pub fn purged(&self) -> Option<LogId> {
-        self.log().now.purged
+        self.log().current.purged
     }
 
     /// Returns the durable vote.
@@ -296,7 +296,7 @@ impl SimLog {
 
     /// Returns the entries visible to readers, in order.
     pub fn entries(&self) -> Vec<Entry> {
-        self.log().now.entries.values().cloned().collect()
+        self.log().current.entries.values().cloned().collect()
     }
 
     fn log(&self) -> MutexGuard<'_, Log> {
@@ -304,7 +304,7 @@ impl SimLog {
     }
 
     fn write(&self, operation: Operation) -> io::Result<u64> {
-        if !self.world.is_alive(self.world.life_acting_for(self.host)) {
+        if !self.world.is_alive(self.world.lifetime_for(self.host)) {
             return Err(io::Error::other("the host has crashed"));
         }
         let mut log = self.log();
@@ -328,25 +328,28 @@ impl SimLog {
         let this = self.clone();
         let sync = async move {
             loop {
-                let (upto, takes) = {
+                let (upto, duration) = {
                     let mut log = this.log();
                     if log.synced == log.written {
                         log.syncing = false;
                         return;
                     }
-                    let takes = log.fsync.clone();
-                    let takes =
-                        if takes.is_empty() { takes.start } else { log.rng.random_range(takes) };
-                    (log.written, takes)
+                    let duration = log.fsync.clone();
+                    let duration = if duration.is_empty() {
+                        duration.start
+                    } else {
+                        log.rng.random_range(duration)
+                    };
+                    (log.written, duration)
                 };
-                this.world.sleep(takes).await;
-                this.until_it_answers().await;
+                this.world.sleep(duration).await;
+                this.wait_while_stalled().await;
                 let done = this.log().sync_upto(upto);
                 for waiting in done {
                     match waiting {
-                        Waiting::Append(callback) => callback.io_completed(Ok(())),
+                        SyncWaiter::Append(callback) => callback.io_completed(Ok(())),
                         // Raft may have stopped waiting.
-                        Waiting::Vote(done) => drop(done.send(())),
+                        SyncWaiter::Vote(done) => drop(done.send(())),
                     }
                 }
             }
@@ -375,12 +378,12 @@ impl RaftLogReader<SimTypes> for SimLog {
         if empty {
             return Ok(Vec::new());
         }
-        self.until_it_answers().await;
-        Ok(self.log().now.entries.range(range).map(|(_, entry)| entry.clone()).collect())
+        self.wait_while_stalled().await;
+        Ok(self.log().current.entries.range(range).map(|(_, entry)| entry.clone()).collect())
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {
-        Ok(self.log().now.vote)
+        Ok(self.log().current.vote)
     }
 
     async fn limited_get_log_entries(
@@ -391,11 +394,11 @@ impl RaftLogReader<SimTypes> for SimLog {
         if start >= end {
             return Ok(Vec::new());
         }
-        self.until_it_answers().await;
+        self.wait_while_stalled().await;
         let log = self.log();
         let mut bytes = 0;
         let mut entries = Vec::new();
-        for entry in log.now.entries.range(start..end).map(|(_, entry)| entry) {
+        for entry in log.current.entries.range(start..end).map(|(_, entry)| entry) {
             bytes += payload_bytes(entry);
             if !entries.is_empty() && bytes > log.read_limit_bytes {
                 break;
@@ -411,7 +414,7 @@ impl RaftLogStorage<SimTypes> for SimLog {
 
     async fn get_log_state(&mut self) -> Result<LogState<SimTypes>, io::Error> {
         let log = self.log();
-        Ok(LogState { last_purged_log_id: log.now.purged, last_log_id: log.now.last() })
+        Ok(LogState { last_purged_log_id: log.current.purged, last_log_id: log.current.last() })
     }
 
     async fn get_log_reader(&mut self) -> Self {
@@ -420,12 +423,12 @@ impl RaftLogStorage<SimTypes> for SimLog {
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
         if self.log().mutations.vote_not_persisted {
-            self.log().now.vote = Some(*vote);
+            self.log().current.vote = Some(*vote);
             return Ok(());
         }
         let at = self.write(Operation::Vote(*vote))?;
         let (sender, receiver) = oneshot::channel();
-        self.log().waiting.push((at, Waiting::Vote(sender)));
+        self.log().waiting.push((at, SyncWaiter::Vote(sender)));
         receiver.await.map_err(io::Error::other)
     }
 
@@ -434,7 +437,7 @@ impl RaftLogStorage<SimTypes> for SimLog {
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId>, io::Error> {
-        Ok(self.log().now.committed)
+        Ok(self.log().current.committed)
     }
 
     async fn append<I>(
@@ -447,8 +450,8 @@ impl RaftLogStorage<SimTypes> for SimLog {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<_> = entries.into_iter().collect();
-        let (noted, now) = (self.log().noted.clone(), self.world.now());
-        noted.note(self.host, &entries, now);
+        let (append_times, now) = (self.log().append_times.clone(), self.world.now());
+        append_times.record(self.host, &entries, now);
         let at = self.write(Operation::Append(entries))?;
         let crashes = {
             let mut log = self.log();
@@ -458,7 +461,7 @@ impl RaftLogStorage<SimTypes> for SimLog {
         if self.log().mutations.reply_before_fsync {
             callback.io_completed(Ok(()));
         } else {
-            self.log().waiting.push((at, Waiting::Append(callback)));
+            self.log().waiting.push((at, SyncWaiter::Append(callback)));
         }
         if crashes {
             self.world.crash(self.host);
@@ -473,8 +476,8 @@ impl RaftLogStorage<SimTypes> for SimLog {
     }
 
     async fn purge(&mut self, log_id: LogId) -> Result<(), io::Error> {
-        let noted = self.log().noted.clone();
-        noted.note_purge(self.host, log_id.index);
+        let append_times = self.log().append_times.clone();
+        append_times.record_purge(self.host, log_id.index);
         self.write(Operation::Purge(log_id)).map(drop)
     }
 }

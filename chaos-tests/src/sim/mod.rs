@@ -60,7 +60,7 @@ pub use islands::SimIslands;
 pub use keeper::SimKeeper;
 pub use log::SimLog;
 pub use network::{Link, Network, Rate};
-pub use runtime::{Crash, Host, Life, NodeInstant, NodeRuntime, World, run};
+pub use runtime::{Crash, Host, HostLifetime, NodeInstant, NodeRuntime, World, run};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

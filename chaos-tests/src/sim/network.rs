@@ -28,7 +28,7 @@ use std::time::Duration;
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
-use super::{Host, Life, World};
+use super::{Host, HostLifetime, World};
 
 mod control;
 mod ends;
@@ -49,7 +49,7 @@ pub const BACKLOG: usize = 128;
 /// room for one packet.
 const PACKET_BYTES: usize = 1_500;
 /// Maximum transit time without faults. Slower segments are recorded as late.
-const LATE: Duration = Duration::from_millis(20);
+const LATE_THRESHOLD: Duration = Duration::from_millis(20);
 
 /// One direction of the link between two hosts.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -102,24 +102,24 @@ struct Net {
     next_connection: u64,
     next_port: u16,
     /// Segments that arrived late.
-    late: Vec<Late>,
+    late: Vec<LateSegment>,
 }
 
 /// A segment that was read long after it was sent.
-struct Late {
+struct LateSegment {
     from: Host,
     sent_at: Duration,
     read_at: Duration,
 }
 
 struct Backlog {
-    life: Life,
-    queue: VecDeque<Pending>,
+    lifetime: HostLifetime,
+    queue: VecDeque<PendingConnection>,
     waker: Option<Waker>,
 }
 
 /// A connection whose handshake completes at `at`.
-struct Pending {
+struct PendingConnection {
     at: Duration,
     connection: u64,
     from: String,
@@ -127,14 +127,14 @@ struct Pending {
 
 /// The two ends of a connection and the segments between them; `ends[0]` opened it.
 struct Connection {
-    ends: [End; 2],
+    ends: [ConnectionEnd; 2],
     /// `pipes[i]` carries what `ends[i]` writes.
     pipes: [Pipe; 2],
 }
 
-struct End {
-    life: Life,
-    gone: Option<Gone>,
+struct ConnectionEnd {
+    lifetime: HostLifetime,
+    close_reason: Option<CloseReason>,
     /// The time at which this end observes a reset.
     reset_at: Option<Duration>,
     read_waker: Option<Waker>,
@@ -142,7 +142,7 @@ struct End {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Gone {
+enum CloseReason {
     /// The application closed this end.
     Closed,
     Crashed,
@@ -153,7 +153,7 @@ struct Pipe {
     segments: VecDeque<Segment>,
     bytes: usize,
     /// The time at which a rate-limited link will have sent the last segment.
-    carried_at: Duration,
+    sent_until: Duration,
     /// Bytes read while the reverse direction was cut, for which the writer has no acknowledgement.
     unacknowledged: usize,
     /// Whether the writer has closed the stream.
@@ -205,9 +205,9 @@ impl Net {
         transit
     }
 
-    /// Returns the time at which the link will have sent a segment. `carried_at` is that time for
+    /// Returns the time at which the link will have sent a segment. `sent_until` is that time for
     /// the connection's previous segment.
-    fn carry(
+    fn transmit(
         &mut self,
         (from, to): (Host, Host),
         bytes: usize,
@@ -215,14 +215,14 @@ impl Net {
         now: Duration,
     ) -> Duration {
         let Some(Rate { bytes_per_second, queue }) = self.link(from, to).rate else { return now };
-        let takes = Duration::from_secs(1).mul_f64(bytes as f64 / bytes_per_second as f64);
+        let duration = Duration::from_secs(1).mul_f64(bytes as f64 / bytes_per_second as f64);
         let busy_until = self.busy_until.entry(from).or_default();
         let waits_until = match bytes {
             ..=PACKET_BYTES => (*busy_until).min(now + queue),
             _ => *busy_until,
         };
-        *busy_until = now.max(*busy_until) + takes;
-        now.max(waits_until).max(carried_at) + takes
+        *busy_until = now.max(*busy_until) + duration;
+        now.max(waits_until).max(carried_at) + duration
     }
 
     /// Appends a segment to a pipe.
@@ -230,12 +230,12 @@ impl Net {
         let Some((from, to)) = self.direction(id, end) else { return Vec::new() };
         let delay = self.transit(from, to);
         let cut = self.is_cut(from, to);
-        let carried_at = self.connections.get(&id).map_or(now, |c| c.pipes[end].carried_at);
+        let carried_at = self.connections.get(&id).map_or(now, |c| c.pipes[end].sent_until);
         let length = bytes.as_ref().map_or(0, Vec::len);
-        let carried_at = self.carry((from, to), length, carried_at, now);
+        let carried_at = self.transmit((from, to), length, carried_at, now);
         let Some(connection) = self.connections.get_mut(&id) else { return Vec::new() };
         let pipe = &mut connection.pipes[end];
-        pipe.carried_at = carried_at;
+        pipe.sent_until = carried_at;
         let held = pipe.segments.back().is_some_and(|last| last.arrives_at.is_none());
         let after = pipe.segments.back().and_then(|last| last.arrives_at).unwrap_or(now);
         let arrives_at = (!cut && !held).then(|| after.max(carried_at + delay));
@@ -243,27 +243,27 @@ impl Net {
         pipe.finished |= bytes.is_none();
         pipe.segments.push_back(Segment { bytes, read: 0, sent_at: now, delay, arrives_at });
         let mut wakers: Vec<_> = connection.ends[1 - end].read_waker.take().into_iter().collect();
-        wakers.extend(self.answer_for_the_gone(id, now));
+        wakers.extend(self.schedule_resets(id, now));
         wakers
     }
 
     fn direction(&self, id: u64, end: usize) -> Option<(Host, Host)> {
         let ends = &self.connections.get(&id)?.ends;
-        Some((ends[end].life.host, ends[1 - end].life.host))
+        Some((ends[end].lifetime.host, ends[1 - end].lifetime.host))
     }
 
     /// Schedules a reset for any end whose data reaches a closed or crashed peer.
-    fn answer_for_the_gone(&mut self, id: u64, now: Duration) -> Vec<Waker> {
+    fn schedule_resets(&mut self, id: u64, now: Duration) -> Vec<Waker> {
         let mut wakers = Vec::new();
         for end in 0..2 {
             let Some((from, to)) = self.direction(id, end) else { return wakers };
             let Some(connection) = self.connections.get(&id) else { return wakers };
-            let (here, there) = (&connection.ends[end], &connection.ends[1 - end]);
+            let (local, peer) = (&connection.ends[end], &connection.ends[1 - end]);
             let mut with_bytes =
                 connection.pipes[end].segments.iter().filter(|s| s.bytes.is_some());
             let reached = with_bytes.find_map(|s| s.arrives_at);
             let (None, None, Some(_), Some(reached)) =
-                (here.gone, here.reset_at, there.gone, reached)
+                (local.close_reason, local.reset_at, peer.close_reason, reached)
             else {
                 continue;
             };
@@ -283,13 +283,13 @@ impl Net {
     fn hold(&mut self, from: Host, to: Host, now: Duration) {
         for connection in self.connections.values_mut() {
             for end in 0..2 {
-                if connection.ends[end].life.host != from
-                    || connection.ends[1 - end].life.host != to
+                if connection.ends[end].lifetime.host != from
+                    || connection.ends[1 - end].lifetime.host != to
                 {
                     continue;
                 }
                 let segments = &mut connection.pipes[end].segments;
-                if connection.ends[end].gone == Some(Gone::Crashed) {
+                if connection.ends[end].close_reason == Some(CloseReason::Crashed) {
                     // A crashed sender cannot retransmit.
                     segments.retain(|s| s.arrives_at.is_some_and(|at| at <= now));
                 }
@@ -314,15 +314,15 @@ impl Net {
         for id in ids {
             for end in 0..2 {
                 let Some(connection) = self.connections.get_mut(&id) else { continue };
-                let (here, there) =
-                    (connection.ends[end].life.host, connection.ends[1 - end].life.host);
-                if (here, there) == (to, from) {
+                let (local, peer) =
+                    (connection.ends[end].lifetime.host, connection.ends[1 - end].lifetime.host);
+                if (local, peer) == (to, from) {
                     // Acknowledgements arrive again.
                     if std::mem::take(&mut connection.pipes[end].unacknowledged) > 0 {
                         wakers.extend(connection.ends[end].write_waker.take());
                     }
                 }
-                if (here, there) != (from, to) {
+                if (local, peer) != (from, to) {
                     continue;
                 }
                 let mut after = now;
@@ -345,21 +345,25 @@ impl Net {
                 }
                 wakers.extend(connection.ends[1 - end].wakers());
             }
-            wakers.extend(self.answer_for_the_gone(id, now));
+            wakers.extend(self.schedule_resets(id, now));
         }
         wakers
     }
 
-    fn forget_if_over(&mut self, id: u64) {
-        if self.connections.get(&id).is_some_and(|c| c.ends.iter().all(|e| e.gone.is_some())) {
+    fn remove_if_closed(&mut self, id: u64) {
+        if self
+            .connections
+            .get(&id)
+            .is_some_and(|c| c.ends.iter().all(|e| e.close_reason.is_some()))
+        {
             self.connections.remove(&id);
         }
     }
 }
 
-impl End {
-    fn new(life: Life) -> Self {
-        Self { life, gone: None, reset_at: None, read_waker: None, write_waker: None }
+impl ConnectionEnd {
+    fn new(lifetime: HostLifetime) -> Self {
+        Self { lifetime, close_reason: None, reset_at: None, read_waker: None, write_waker: None }
     }
 
     fn wakers(&mut self) -> impl Iterator<Item = Waker> {

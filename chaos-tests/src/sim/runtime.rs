@@ -1,6 +1,6 @@
 //! Tasks and monotonic clocks for hosts that crash, pause and drift.
 //!
-//! [`NodeRuntime`] is the async runtime of simulated nodes. Each task belongs to one `Life` of a
+//! [`NodeRuntime`] is the async runtime of simulated nodes. Each task belongs to one `HostLifetime` of a
 //! host. A thread-local holds the life of the task being polled, and spawned tasks inherit it. A
 //! crash ends the life and immediately drops its tasks in that life's context, so their destructors
 //! cannot affect the next life.
@@ -31,7 +31,7 @@ pub use async_runtime::{
     Elapsed, NodeInstant, NodeJoinError, NodeJoinHandle, NodeRuntime, NodeSleep, NodeTimeout,
 };
 pub use host::{Host, UnknownHost};
-use task::{BoxedTask, Shell, Task};
+use task::{BoxedTask, Task, TaskWrapper};
 
 /// Minimum initial value of a host's monotonic clock, large enough for code to subtract a timeout
 /// from the current instant.
@@ -47,7 +47,7 @@ const PPM: i128 = 1_000_000;
 
 /// One lifetime of a host, from a start to a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Life {
+pub struct HostLifetime {
     pub host: Host,
     /// Number of earlier crashes.
     pub generation: u64,
@@ -88,7 +88,7 @@ struct State {
     blocking_cost: Duration,
     streams: u64,
     /// Whether the run has ended, after which no task is polled.
-    over: bool,
+    is_over: bool,
 }
 
 struct HostState {
@@ -129,7 +129,7 @@ impl Clock {
 /// The thread's world and the life that is currently running.
 struct Current {
     world: World,
-    life: Life,
+    lifetime: HostLifetime,
 }
 
 thread_local! {
@@ -137,17 +137,17 @@ thread_local! {
 }
 
 /// Guard that sets the running life until dropped.
-struct Entered(Option<Current>);
+struct EnterGuard(Option<Current>);
 
-impl Entered {
-    fn new(world: &World, life: Life) -> Self {
-        let current = Current { world: world.clone(), life };
+impl EnterGuard {
+    fn new(world: &World, lifetime: HostLifetime) -> Self {
+        let current = Current { world: world.clone(), lifetime };
         system::set_time(virtual_nanos());
         Self(CURRENT.with(|c| c.borrow_mut().replace(current)))
     }
 }
 
-impl Drop for Entered {
+impl Drop for EnterGuard {
     fn drop(&mut self) {
         let before = self.0.take();
         let inner = CURRENT.with(|c| std::mem::replace(&mut *c.borrow_mut(), before));
@@ -174,7 +174,7 @@ impl World {
             fingerprint: seed,
             blocking_cost: Duration::ZERO,
             streams: 0,
-            over: false,
+            is_over: false,
         };
         Self { shared: Arc::new(Shared { seed, state: Mutex::new(state) }) }
     }
@@ -197,9 +197,9 @@ impl World {
     ///
     /// Panics if called outside [`NodeRuntime::block_on`].
     #[track_caller]
-    pub fn current_life() -> Life {
+    pub fn current_lifetime() -> HostLifetime {
         CURRENT
-            .with(|c| c.borrow().as_ref().map(|c| c.life))
+            .with(|c| c.borrow().as_ref().map(|c| c.lifetime))
             .expect("this must be called inside a simulation")
     }
 
@@ -225,21 +225,21 @@ impl World {
     }
 
     /// Returns a host's current life.
-    pub fn life(&self, host: Host) -> Life {
+    pub fn lifetime(&self, host: Host) -> HostLifetime {
         let generation = self.with_host(host, |h| h.generation);
-        Life { host, generation }
+        HostLifetime { host, generation }
     }
 
     /// Returns the life to which an operation on `host` belongs: the running life if it is that
     /// host's, even if it ended during this poll, and otherwise the host's current life.
-    pub(super) fn life_acting_for(&self, host: Host) -> Life {
-        let running = CURRENT.with(|c| c.borrow().as_ref().map(|c| c.life));
-        running.filter(|life| life.host == host).unwrap_or_else(|| self.life(host))
+    pub(super) fn lifetime_for(&self, host: Host) -> HostLifetime {
+        let running = CURRENT.with(|c| c.borrow().as_ref().map(|c| c.lifetime));
+        running.filter(|lifetime| lifetime.host == host).unwrap_or_else(|| self.lifetime(host))
     }
 
     /// Returns whether `life` is still its host's current life.
-    pub fn is_alive(&self, life: Life) -> bool {
-        self.life(life.host) == life
+    pub fn is_alive(&self, lifetime: HostLifetime) -> bool {
+        self.lifetime(lifetime.host) == lifetime
     }
 
     /// Spawns a task in a host's current life.
@@ -248,25 +248,25 @@ impl World {
         F: Future + Send + 'static,
         F::Output: Send + 'static,
     {
-        let _entered = Entered::new(self, self.life(host));
+        let _entered = EnterGuard::new(self, self.lifetime(host));
         NodeRuntime::spawn(future)
     }
 
     /// Runs a closure in a host's current life. Tasks that it spawns belong to that host.
-    pub fn within<T>(&self, host: Host, f: impl FnOnce() -> T) -> T {
-        let _entered = Entered::new(self, self.life(host));
+    pub fn run_on<T>(&self, host: Host, f: impl FnOnce() -> T) -> T {
+        let _entered = EnterGuard::new(self, self.lifetime(host));
         f()
     }
 
     /// Cuts a host's power: its life ends, its tasks are dropped, its connections are reset, and
     /// unsynced writes may be lost. The host may be restarted immediately.
     pub fn crash(&self, host: Host) {
-        self.end_life(host, Crash::Power);
+        self.end_lifetime(host, Crash::Power);
     }
 
     /// Kills a host's process. Like [`crash`](Self::crash), but all writes are kept.
     pub fn kill(&self, host: Host) {
-        self.end_life(host, Crash::Process);
+        self.end_lifetime(host, Crash::Process);
     }
 
     /// Cuts the power of several hosts before any of them can react.
@@ -276,18 +276,18 @@ impl World {
         }
     }
 
-    fn end_life(&self, host: Host, crash: Crash) {
+    fn end_lifetime(&self, host: Host, crash: Crash) {
         assert_ne!(host, Host::Outside, "the test itself cannot crash");
-        self.event(format_args!("{host} ends: {crash:?}"));
-        let (life, tasks, waiters) = self.with_host(host, |h| {
+        self.record_event(format_args!("{host} ends: {crash:?}"));
+        let (lifetime, tasks, waiters) = self.with_host(host, |h| {
             let generation = h.generation;
             h.generation += 1;
             h.paused = false;
-            let life = Life { host, generation };
-            (life, std::mem::take(&mut h.tasks), std::mem::take(&mut h.crash_waiters))
+            let lifetime = HostLifetime { host, generation };
+            (lifetime, std::mem::take(&mut h.tasks), std::mem::take(&mut h.crash_waiters))
         });
         for task in tasks.values() {
-            self.drop_future(life, task);
+            self.drop_future(lifetime, task);
         }
         for task in tasks.values() {
             // The underlying runtime still holds these tasks' shells. One more poll completes them.
@@ -307,10 +307,10 @@ impl World {
 
     /// Drops a task's future in the context of its life. A task that is being polled is dropped
     /// after the poll.
-    fn drop_future(&self, life: Life, task: &Task) {
+    fn drop_future(&self, lifetime: HostLifetime, task: &Task) {
         let future = lock(&task.future).take();
         if let Some(future) = future {
-            let _entered = Entered::new(self, life);
+            let _entered = EnterGuard::new(self, lifetime);
             if let Err(payload) = catch_unwind(AssertUnwindSafe(|| drop(future))) {
                 self.report_panic(task, payload.as_ref());
             }
@@ -318,10 +318,10 @@ impl World {
     }
 
     /// Waits until `life` ends, for any reason.
-    pub async fn ended(&self, life: Life) {
+    pub async fn wait_for_end(&self, lifetime: HostLifetime) {
         poll_fn(|cx| {
-            self.with_host(life.host, |h| {
-                if h.generation != life.generation {
+            self.with_host(lifetime.host, |h| {
+                if h.generation != lifetime.generation {
                     return Poll::Ready(());
                 }
                 if !h.crash_waiters.iter().any(|waiter| waiter.will_wake(cx.waker())) {
@@ -337,13 +337,13 @@ impl World {
     /// keep running.
     pub fn pause(&self, host: Host) {
         assert_ne!(host, Host::Outside, "the test itself cannot pause");
-        self.event(format_args!("{host} pauses"));
+        self.record_event(format_args!("{host} pauses"));
         self.with_host(host, |h| h.paused = true);
     }
 
     /// Resumes a paused host. Tasks woken during the pause run in spawn order.
     pub fn resume(&self, host: Host) {
-        self.event(format_args!("{host} resumes"));
+        self.record_event(format_args!("{host} resumes"));
         let tasks: Vec<_> = self.with_host(host, |h| {
             h.paused = false;
             h.tasks.values().cloned().collect()
@@ -369,7 +369,7 @@ impl World {
     /// Sets the drift of a host's clocks, in parts per million; negative if slow.
     pub fn set_drift_ppm(&self, host: Host, ppm: i64) {
         assert!(ppm > -1_000_000, "a clock does not run backwards");
-        self.event(format_args!("{host} drifts by {ppm} ppm"));
+        self.record_event(format_args!("{host} drifts by {ppm} ppm"));
         let now = virtual_nanos();
         let tasks: Vec<_> = self.with_host(host, |h| {
             let local = h.clock.local(now);
@@ -388,7 +388,7 @@ impl World {
     /// Moves a host's wall clock forwards, or backwards if `by_ms` is negative. The monotonic clock
     /// is unaffected.
     pub fn jump_wall_ms(&self, host: Host, by_ms: i64) {
-        self.event(format_args!("wall clock of {host} jumps by {by_ms} ms"));
+        self.record_event(format_args!("wall clock of {host} jumps by {by_ms} ms"));
         self.with_host(host, |h| h.clock.wall_offset_ms += by_ms);
     }
 
@@ -405,8 +405,8 @@ impl World {
 
     /// Records an event with its virtual time and the running host. Identical runs have identical
     /// events.
-    pub fn event(&self, what: impl fmt::Display) {
-        let host = CURRENT.with(|c| c.borrow().as_ref().map_or(Host::Outside, |c| c.life.host));
+    pub fn record_event(&self, what: impl fmt::Display) {
+        let host = CURRENT.with(|c| c.borrow().as_ref().map_or(Host::Outside, |c| c.lifetime.host));
         let line = format!("{:>13.6} {host}: {what}", self.now().as_secs_f64());
         let mut state = self.state();
         state.fingerprint = xxh3_64_with_seed(line.as_bytes(), state.fingerprint);
@@ -416,7 +416,7 @@ impl World {
     }
 
     /// Starts retaining events for [`take_events`](Self::take_events).
-    pub fn record_events(&self) {
+    pub fn retain_events(&self) {
         self.state().events.get_or_insert_default();
     }
 
@@ -469,7 +469,7 @@ impl World {
         *lock(&task.panic) = Some(message.clone());
         let waker = {
             let mut state = self.state();
-            state.panics.push(format!("a task of {} panicked: {message}", task.life.host));
+            state.panics.push(format!("a task of {} panicked: {message}", task.lifetime.host));
             state.main_waker.take()
         };
         if let Some(waker) = waker {

@@ -51,18 +51,18 @@ mod linux {
     /// The C library's original version of an interposed function.
     struct Original {
         name: &'static CStr,
-        found: AtomicPtr<c_void>,
+        address: AtomicPtr<c_void>,
     }
 
     impl Original {
         const fn new(name: &'static CStr) -> Self {
-            Self { name, found: AtomicPtr::new(null_mut()) }
+            Self { name, address: AtomicPtr::new(null_mut()) }
         }
 
         /// Returns the function's address. Concurrent lookups are harmless, since they yield the
         /// same result.
         fn get(&self) -> *mut c_void {
-            let found = self.found.load(Relaxed);
+            let found = self.address.load(Relaxed);
             if !found.is_null() {
                 return found;
             }
@@ -70,7 +70,7 @@ mod linux {
             // SAFETY: `name` is NUL-terminated.
             let found = unsafe { libc::dlsym(libc::RTLD_NEXT, name) };
             assert!(!found.is_null(), "the C library exports {:?}", self.name);
-            self.found.store(found, Relaxed);
+            self.address.store(found, Relaxed);
             found
         }
     }
@@ -184,7 +184,7 @@ mod tests {
     use crate::sim::clock::START_MS;
     use crate::sim::{NodeRuntime, run};
 
-    fn order_of_a_map(seed: u64) -> Vec<u32> {
+    fn hash_map_order(seed: u64) -> Vec<u32> {
         run(seed, |_| async {
             let map: HashMap<u32, ()> = (0..100).map(|n| (n, ())).collect();
             map.into_keys().collect()
@@ -193,8 +193,8 @@ mod tests {
 
     #[test]
     fn map_iteration_order_is_determined_by_seed() {
-        assert_eq!(order_of_a_map(1), order_of_a_map(1));
-        assert_ne!(order_of_a_map(1), order_of_a_map(2));
+        assert_eq!(hash_map_order(1), hash_map_order(1));
+        assert_ne!(hash_map_order(1), hash_map_order(2));
     }
 
     #[test]

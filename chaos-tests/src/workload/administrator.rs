@@ -17,10 +17,13 @@ impl<T: Transport> Administrator<T> {
     }
 
     /// Submits a command, trying each node in turn. Returns `None` if it gives up without a reply.
-    pub async fn act<RT: AsyncRuntime>(&mut self, command: impl Into<Command>) -> Option<Outcome> {
+    pub async fn submit<RT: AsyncRuntime>(
+        &mut self,
+        command: impl Into<Command>,
+    ) -> Option<Outcome> {
         let admin = self.client.plan.admin.clone();
-        let submission = self.client.administer(&admin, command);
-        let at = self.client.dice.below(64) as usize;
-        self.client.insist::<RT>(at, &submission).await
+        let submission = self.client.admin_submission(&admin, command);
+        let at = self.client.rng.below(64) as usize;
+        self.client.submit_with_retry::<RT>(at, &submission).await
     }
 }

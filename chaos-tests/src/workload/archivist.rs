@@ -16,28 +16,31 @@ use super::{Phase, Transport, setup};
 const KEY: u128 = 7;
 
 /// Runs until the end of the busy phase.
-pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
+pub(super) async fn run_archivist<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
     // Nodes erase only what their record files cover, so leave plenty of activity after the last
     // erasure.
-    let half_ms = u64::try_from(client.plan.busy.as_millis() / 2).unwrap_or(u64::MAX);
+    let half_ms = u64::try_from(client.plan.busy_phase.as_millis() / 2).unwrap_or(u64::MAX);
     let erases_until = client.now().saturating_add(half_ms);
     while client.phase() == Phase::Busy {
         client.pause::<RT>(800, 3_000).await;
         let may_erase = client.now() < erases_until;
-        let Some((principal, command)) = decide(&mut client, may_erase) else { continue };
-        let submission = client.administer(&principal, command);
-        let at = client.dice.below(64) as usize;
+        let Some((principal, command)) = random_command(&mut client, may_erase) else { continue };
+        let submission = client.admin_submission(&principal, command);
+        let at = client.rng.below(64) as usize;
         // No retry, since the next command follows soon.
-        let _ = client.ask::<RT>(at, submission).await;
+        let _ = client.submit_once::<RT>(at, submission).await;
     }
 }
 
 /// Returns a random command and its principal.
-fn decide<T: Transport>(client: &mut Client<T>, may_erase: bool) -> Option<(PrincipalId, Command)> {
+fn random_command<T: Transport>(
+    client: &mut Client<T>,
+    may_erase: bool,
+) -> Option<(PrincipalId, Command)> {
     let admin = client.plan.admin.clone();
-    let roll = client.dice.below(100);
+    let roll = client.rng.below(100);
     if roll < 60 && may_erase {
-        let customers = vec![hashed(KEY, &setup::regular(&mut client.dice))];
+        let customers = vec![hashed(KEY, &setup::repeat_customer(&mut client.rng))];
         let recordings = vec![setup::recording(&contact(client)?).ok()?];
         let erase = ClusterCommand::Erase { key: KEY, customers, recordings, contacts: Vec::new() };
         return Some((admin, erase.into()));
@@ -46,12 +49,12 @@ fn decide<T: Transport>(client: &mut Client<T>, may_erase: bool) -> Option<(Prin
         let contact = contact(client)?;
         let recording = setup::recording(&contact).ok()?;
         let desks = setup::agents(&client.plan);
-        let phone = setup::phone(&client.dice.pick(&desks)?.config);
+        let phone = setup::phone(&client.rng.pick(&desks)?.config);
         let play = ContactCommand::PlayRecording { contact, recording, phone };
         return Some((PrincipalId::new(setup::LISTENER).ok()?, play.into()));
     }
     // No run lasts a day, so this retention never deletes anything.
-    let days = client.dice.between(1, 30);
+    let days = client.rng.between(1, 30);
     let contacts = Some(Millis::days(days));
     let keep = Retention { contacts, audit: None, counters: None };
     Some((admin, ConfigCommand::PutRetention { keep, expected: None }.into()))
@@ -60,7 +63,7 @@ fn decide<T: Transport>(client: &mut Client<T>, may_erase: bool) -> Option<(Prin
 /// Returns the ID of a random contact that should have arrived by now.
 fn contact<T: Transport>(client: &mut Client<T>) -> Option<ContactId> {
     let sites = setup::sites(&client.plan);
-    let (site, _) = client.dice.pick(&sites)?;
-    let arrived = client.now() / client.plan.pace.max(1);
-    ContactId::new(&format!("edge-{site}:{}", client.dice.between(1, arrived.max(1)))).ok()
+    let (site, _) = client.rng.pick(&sites)?;
+    let arrived = client.now() / client.plan.arrival_interval_ms.max(1);
+    ContactId::new(&format!("edge-{site}:{}", client.rng.between(1, arrived.max(1)))).ok()
 }

@@ -9,20 +9,20 @@ use acd::ids::{PrincipalId, RequestId};
 use acd::text::Label;
 use openraft_rt::AsyncRuntime;
 
-use super::dice::Dice;
-use super::{Phase, Phases, Plan, Transport};
+use super::rng::SplitMix64;
+use super::{Phase, Plan, SharedPhase, Transport};
 use crate::history::{Outcome, Recorder};
 
 /// Number of attempts before a client gives up on a command.
-const TRIES: u32 = 40;
+const ATTEMPTS_MAX: u32 = 40;
 
 pub(crate) struct Client<T> {
     pub(crate) name: String,
     pub(crate) plan: Arc<Plan>,
     pub(crate) transport: Arc<T>,
     pub(crate) recorder: Recorder,
-    pub(crate) dice: Dice,
-    phases: Phases,
+    pub(crate) rng: SplitMix64,
+    phases: SharedPhase,
 }
 
 impl<T: Transport> Client<T> {
@@ -31,11 +31,11 @@ impl<T: Transport> Client<T> {
         plan: Arc<Plan>,
         transport: Arc<T>,
         recorder: &Recorder,
-        phases: &Phases,
+        phases: &SharedPhase,
     ) -> Self {
-        let dice = Dice::new(plan.seed, name);
+        let rng = SplitMix64::new(plan.seed, name);
         let (recorder, phases) = (recorder.clone(), phases.clone());
-        Self { name: name.to_owned(), plan, transport, recorder, dice, phases }
+        Self { name: name.to_owned(), plan, transport, recorder, rng, phases }
     }
 
     /// Clones the client for another task, with an independent random stream.
@@ -45,13 +45,13 @@ impl<T: Transport> Client<T> {
             plan: self.plan.clone(),
             transport: self.transport.clone(),
             recorder: self.recorder.clone(),
-            dice: Dice::new(self.dice.next(), ""),
+            rng: SplitMix64::new(self.rng.next(), ""),
             phases: self.phases.clone(),
         }
     }
 
     pub(crate) fn phase(&self) -> Phase {
-        self.phases.now()
+        self.phases.current()
     }
 
     pub(crate) fn now(&self) -> u64 {
@@ -64,31 +64,35 @@ impl<T: Transport> Client<T> {
     }
 
     pub(crate) async fn pause<RT: AsyncRuntime>(&mut self, low: u64, high: u64) {
-        let ms = self.dice.between(low, high);
+        let ms = self.rng.between(low, high);
         RT::sleep(Duration::from_millis(ms)).await;
     }
 
     /// Submits a command to one node, without retrying.
-    pub(crate) async fn ask<RT: AsyncRuntime>(&self, at: usize, submission: Submission) -> Outcome {
+    pub(crate) async fn submit_once<RT: AsyncRuntime>(
+        &self,
+        at: usize,
+        submission: Submission,
+    ) -> Outcome {
         let node = self.node(at);
-        let operation = self.recorder.called(&self.name, node, submission.clone());
+        let operation = self.recorder.record_invocation(&self.name, node, submission.clone());
         let answer = self.transport.submit(node, submission);
-        let outcome = RT::timeout(self.plan.patience, answer).await.unwrap_or(Outcome::Unknown);
-        self.recorder.returned(operation, outcome.clone());
+        let outcome = RT::timeout(self.plan.timeout, answer).await.unwrap_or(Outcome::Unknown);
+        self.recorder.record_return(operation, outcome.clone());
         outcome
     }
 
     /// Tries each node in turn until one replies. Returns `None` if it gives up.
-    pub(crate) async fn insist<RT: AsyncRuntime>(
+    pub(crate) async fn submit_with_retry<RT: AsyncRuntime>(
         &mut self,
         at: usize,
         submission: &Submission,
     ) -> Option<Outcome> {
-        for turn in 0..TRIES {
+        for turn in 0..ATTEMPTS_MAX {
             if self.phase() == Phase::Over {
                 return None;
             }
-            let outcome = self.ask::<RT>(at + turn as usize, submission.clone()).await;
+            let outcome = self.submit_once::<RT>(at + turn as usize, submission.clone()).await;
             if outcome.index().is_some() {
                 return Some(outcome);
             }
@@ -97,22 +101,26 @@ impl<T: Transport> Client<T> {
         None
     }
 
-    /// Like [`insist`](Self::insist), but in a background task.
-    pub(crate) fn insist_aside<RT: AsyncRuntime>(&mut self, at: usize, submission: Submission) {
+    /// Like [`submit_with_retry`](Self::submit_with_retry), but in a background task.
+    pub(crate) fn submit_in_background<RT: AsyncRuntime>(
+        &mut self,
+        at: usize,
+        submission: Submission,
+    ) {
         let mut client = self.fork();
         let _detached = RT::spawn(async move {
             // The outcome is observed through the watch.
-            let _ = client.insist::<RT>(at, &submission).await;
+            let _ = client.submit_with_retry::<RT>(at, &submission).await;
         });
     }
 
     /// Builds an administrative submission with a new request ID.
-    pub(crate) fn administer(
+    pub(crate) fn admin_submission(
         &mut self,
         principal: &PrincipalId,
         command: impl Into<Command>,
     ) -> Submission {
-        let id = RequestId(u128::from(self.dice.next()) << 64 | u128::from(self.dice.next()));
+        let id = RequestId(u128::from(self.rng.next()) << 64 | u128::from(self.rng.next()));
         let issued_at = self.recorder.log_time();
         let reason = Label::new("fault test").ok();
         Submission {

@@ -5,7 +5,7 @@ use std::fmt;
 
 use acd::event::{ContactEvent, Event};
 
-use crate::history::{Answer, Log};
+use crate::history::{AgreedLog, Answer};
 
 /// Counts of each kind of command, rejection and event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -13,20 +13,20 @@ pub struct Coverage {
     /// Counts by command kind.
     pub commands: BTreeMap<String, u64>,
     /// Counts by rejection code.
-    pub refusals: BTreeMap<String, u64>,
+    pub rejections: BTreeMap<String, u64>,
     /// Counts by event kind.
     pub events: BTreeMap<String, u64>,
 }
 
 impl Coverage {
     /// Adds the contents of a log to the counts.
-    pub fn add(&mut self, log: &Log) {
+    pub fn add(&mut self, log: &AgreedLog) {
         for entry in log.entries.values() {
             for submission in &entry.submissions {
                 count(&mut self.commands, kind(&submission.command, 2));
             }
             for answer in &entry.answers {
-                self.add_answer(answer);
+                self.add_result(answer);
             }
             for event in &entry.events {
                 let name = match event {
@@ -45,9 +45,9 @@ impl Coverage {
         }
     }
 
-    fn add_answer(&mut self, answer: &Answer) {
+    fn add_result(&mut self, answer: &Answer) {
         if let Err(rejection) = answer {
-            count(&mut self.refusals, rejection.code().to_owned());
+            count(&mut self.rejections, rejection.code().to_owned());
         }
     }
 }
@@ -66,8 +66,11 @@ fn kind(value: &dyn fmt::Debug, names: usize) -> String {
 
 impl fmt::Display for Coverage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let groups =
-            [("commands", &self.commands), ("refusals", &self.refusals), ("events", &self.events)];
+        let groups = [
+            ("commands", &self.commands),
+            ("refusals", &self.rejections),
+            ("events", &self.events),
+        ];
         for (name, counts) in groups {
             let all: Vec<String> = counts.iter().map(|(what, n)| format!("{what} {n}")).collect();
             writeln!(f, "{name}: {}", all.join(", "))?;

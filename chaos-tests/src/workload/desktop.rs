@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use acd::channel::Medium;
 use acd::command::{
-    AgentCommand, Command, ContactCommand, Overhearing, Submission, TransferTarget, WorkCommand,
+    AgentCommand, Command, ContactCommand, MonitorMode, Submission, TransferTarget, WorkCommand,
 };
 use acd::config::{Phone, PhoneName, PhoneNumber};
 use acd::event::{AgentEvent, ContactEvent, Event, NotReadyReason};
@@ -16,17 +16,17 @@ use acd::time::Millis;
 use openraft_rt::AsyncRuntime;
 
 use super::client::Client;
-use super::setup::{self, Desk};
+use super::resuming_watch::ResumingWatch;
+use super::setup::{self, AgentPlacement};
 use super::timeline::{Next, Timeline};
-use super::view::View;
-use super::{Phase, Seen, Transport};
+use super::{Phase, Transport, WatchUpdate};
 use crate::history::{ContactPlace, Outcome};
 
 /// Number of recent commands kept for replaying.
-const KEPT: usize = 64;
+const REPLAY_BUFFER_MAX: usize = 64;
 
 #[derive(Clone, Debug)]
-enum Act {
+enum DesktopAction {
     Ready,
     Break,
     Open(Medium),
@@ -41,11 +41,11 @@ enum Act {
     Complete(ContactId, OfferToken),
     Call,
     /// Cancels an unanswered outbound call.
-    GiveUp(ContactId, OfferToken),
+    CancelCall(ContactId, OfferToken),
     /// Turns a consultation into a conference, or ends it.
     Join(ContactId, OfferToken, ContactId),
     /// Sends a stale or duplicate command.
-    Nuisance,
+    SendStale,
     /// Logs in elsewhere or, at the end of the run, logs in again to check for remaining contacts.
     LogIn,
 }
@@ -56,81 +56,81 @@ struct Desktop<T: Transport> {
     agent: AgentId,
     phone: Phone,
     /// Whether a gateway acts for the agent. The gateway separates sessions itself.
-    by_gateway: bool,
-    view: View<T>,
+    via_gateway: bool,
+    view: ResumingWatch<T>,
     epoch: Option<SessionEpoch>,
     jobs: BTreeMap<ContactId, OfferToken>,
-    timeline: Timeline<Act>,
+    timeline: Timeline<DesktopAction>,
     /// Number of contacts that the agent has derived from other contacts.
-    made: u64,
+    derived_contacts: u64,
     calls: u64,
-    past: Vec<Submission>,
+    recent_commands: Vec<Submission>,
     is_finishing: bool,
 }
 
 /// Runs the desktop until the run ends.
-pub(super) async fn work<T: Transport, RT: AsyncRuntime>(
+pub(super) async fn run_desktop<T: Transport, RT: AsyncRuntime>(
     client: Client<T>,
-    Desk { config, node: at }: Desk,
-    by_gateway: bool,
+    AgentPlacement { config, node: at }: AgentPlacement,
+    via_gateway: bool,
 ) {
     let (agent, phone) = (config.id.clone(), setup::phone(&config));
-    let who = if by_gateway { "desk" } else { agent.as_str() };
+    let who = if via_gateway { "desk" } else { agent.as_str() };
     // Cannot fail: agent IDs are slugs, and every slug is a valid principal name.
     let principal = PrincipalId::new(who).expect("an agent's name is a slug");
-    let view = View::new(&client, &client.name, at);
+    let view = ResumingWatch::new(&client, &client.name, at);
     let mut desktop = Desktop {
         client,
         principal,
         agent,
         phone,
-        by_gateway,
+        via_gateway,
         view,
         epoch: None,
         jobs: BTreeMap::new(),
         timeline: Timeline::new(),
-        made: 0,
+        derived_contacts: 0,
         calls: 0,
-        past: Vec::new(),
+        recent_commands: Vec::new(),
         is_finishing: false,
     };
     desktop.client.pause::<RT>(0, 800).await;
-    desktop.note_between(2_000, 6_000, Act::Nuisance);
-    desktop.note_between(8_000, 30_000, Act::LogIn);
-    desktop.note_between(5_000, 25_000, Act::Break);
-    desktop.note_between(2_000, 15_000, Act::Call);
-    if by_gateway {
-        desktop.note_between(2_000, 12_000, Act::OtherCall(true));
+    desktop.schedule_between(2_000, 6_000, DesktopAction::SendStale);
+    desktop.schedule_between(8_000, 30_000, DesktopAction::LogIn);
+    desktop.schedule_between(5_000, 25_000, DesktopAction::Break);
+    desktop.schedule_between(2_000, 15_000, DesktopAction::Call);
+    if via_gateway {
+        desktop.schedule_between(2_000, 12_000, DesktopAction::OtherCall(true));
     }
     desktop.run::<RT>().await;
-    let patience = desktop.client.plan.patience;
-    desktop.view.follow::<RT>(patience).await;
+    let timeout = desktop.client.plan.timeout;
+    desktop.view.follow::<RT>(timeout).await;
 }
 
 impl<T: Transport> Desktop<T> {
-    fn note_between(&mut self, low: u64, high: u64, act: Act) {
-        let after = self.client.dice.between(low, high);
-        self.timeline.note(self.client.now() + after, act);
+    fn schedule_between(&mut self, low: u64, high: u64, action: DesktopAction) {
+        let after = self.client.rng.between(low, high);
+        self.timeline.schedule(self.client.now() + after, action);
     }
 
     async fn run<RT: AsyncRuntime>(&mut self) {
         while self.client.phase() != Phase::Over {
             if self.client.phase() == Phase::Finishing && !self.is_finishing {
                 self.is_finishing = true;
-                self.timeline.keep(|_| false);
-                self.note_between(50, 500, Act::LogIn);
+                self.timeline.retain_actions(|_| false);
+                self.schedule_between(50, 500, DesktopAction::LogIn);
             }
             if self.epoch.is_none() && !self.log_in::<RT>().await {
                 self.client.pause::<RT>(100, 600).await;
                 continue;
             }
-            if !self.view.ready::<RT>(self.client.plan.patience).await {
-                self.see::<RT>(Seen::Ended).await;
+            if !self.view.ensure_open::<RT>(self.client.plan.timeout).await {
+                self.on_watch_update::<RT>(WatchUpdate::Ended).await;
                 continue;
             }
             match self.timeline.next::<T, RT>(&self.client, &mut self.view).await {
-                Next::Seen(seen) => self.see::<RT>(seen).await,
-                Next::Due(act) => self.act::<RT>(act).await,
+                Next::Update(seen) => self.on_watch_update::<RT>(seen).await,
+                Next::Due(action) => self.perform::<RT>(action).await,
                 Next::Nothing => {}
             }
         }
@@ -138,7 +138,7 @@ impl<T: Transport> Desktop<T> {
 
     fn submission(&self, command: impl Into<Command>) -> Submission {
         let command = command.into();
-        let fenced = matches!(command, Command::Work(_)) && !self.by_gateway;
+        let fenced = matches!(command, Command::Work(_)) && !self.via_gateway;
         let session = self.epoch.filter(|_| fenced);
         Submission { session, ..Submission::new(self.principal.clone(), command) }
     }
@@ -146,12 +146,12 @@ impl<T: Transport> Desktop<T> {
     /// Retries a command until it gets a reply.
     async fn send<RT: AsyncRuntime>(&mut self, command: impl Into<Command>) -> Option<Outcome> {
         let submission = self.submission(command);
-        if self.past.len() == KEPT {
-            self.past.remove(0);
+        if self.recent_commands.len() == REPLAY_BUFFER_MAX {
+            self.recent_commands.remove(0);
         }
-        self.past.push(submission.clone());
-        let outcome = self.client.insist::<RT>(self.view.at, &submission).await;
-        if let Some(Outcome::Refused { code, .. }) = &outcome
+        self.recent_commands.push(submission.clone());
+        let outcome = self.client.submit_with_retry::<RT>(self.view.at, &submission).await;
+        if let Some(Outcome::Rejected { code, .. }) = &outcome
             && code == "stale-session"
         {
             self.epoch = None;
@@ -179,125 +179,125 @@ impl<T: Transport> Desktop<T> {
                 WorkState::Held => "held",
                 WorkState::WrapUp => "wrap-up",
             };
-            self.take_up(item.contact, item.token, stage);
+            self.schedule_next(item.contact, item.token, stage);
         }
         if self.is_finishing {
             for medium in Medium::ALL {
-                self.note_between(10, 100, Act::Open(medium));
+                self.schedule_between(10, 100, DesktopAction::Open(medium));
             }
-            if self.by_gateway {
+            if self.via_gateway {
                 // An earlier phone state report may have been applied late.
-                self.note_between(1, 9, Act::OtherCall(false));
+                self.schedule_between(1, 9, DesktopAction::OtherCall(false));
             }
-            self.note_between(2_500, 4_500, Act::LogIn);
+            self.schedule_between(2_500, 4_500, DesktopAction::LogIn);
         } else {
-            self.note_between(20, 900, Act::UsePhone);
+            self.schedule_between(20, 900, DesktopAction::UsePhone);
         }
-        self.note_between(50, 600, Act::Ready);
+        self.schedule_between(50, 600, DesktopAction::Ready);
         true
     }
 
     /// Schedules the next action for a contact, based on its stage.
-    fn take_up(&mut self, contact: ContactId, token: OfferToken, stage: &str) {
+    fn schedule_next(&mut self, contact: ContactId, token: OfferToken, stage: &str) {
         if self.jobs.insert(contact.clone(), token) == Some(token) {
             return;
         }
         match stage {
-            "offered" => self.note_between(80, 500, Act::Accept(contact, token)),
-            "connected" => self.note_between(200, 900, Act::Talk(contact, token)),
-            "held" => self.note_between(200, 600, Act::Retrieve(contact, token)),
-            "wrap-up" => self.note_between(100, 500, Act::Complete(contact, token)),
+            "offered" => self.schedule_between(80, 500, DesktopAction::Accept(contact, token)),
+            "connected" => self.schedule_between(200, 900, DesktopAction::Talk(contact, token)),
+            "held" => self.schedule_between(200, 600, DesktopAction::Retrieve(contact, token)),
+            "wrap-up" => self.schedule_between(100, 500, DesktopAction::Complete(contact, token)),
             _ => {}
         }
     }
 
-    fn is_mine(&self, contact: &ContactId, token: OfferToken) -> bool {
+    fn is_assigned(&self, contact: &ContactId, token: OfferToken) -> bool {
         self.jobs.get(contact) == Some(&token)
     }
 
-    async fn act<RT: AsyncRuntime>(&mut self, act: Act) {
+    async fn perform<RT: AsyncRuntime>(&mut self, action: DesktopAction) {
         let Some(epoch) = self.epoch else { return };
         let agent = self.agent.clone();
-        match act {
-            Act::Ready => {
+        match action {
+            DesktopAction::Ready => {
                 let _ = self.send::<RT>(AgentCommand::Ready { agent, epoch }).await;
             }
-            Act::Break => {
+            DesktopAction::Break => {
                 if let Ok(reason) = Label::new("lunch") {
                     let _ = self.send::<RT>(AgentCommand::NotReady { agent, epoch, reason }).await;
                 }
-                self.note_between(500, 3_000, Act::Ready);
-                self.note_between(9_000, 25_000, Act::Break);
+                self.schedule_between(500, 3_000, DesktopAction::Ready);
+                self.schedule_between(9_000, 25_000, DesktopAction::Break);
             }
-            Act::Open(medium) => {
+            DesktopAction::Open(medium) => {
                 let _ = self.send::<RT>(AgentCommand::OpenMedium { agent, epoch, medium }).await;
             }
-            Act::UsePhone => {
-                let phone = Some(self.phone.clone()).filter(|_| self.client.dice.percent(70));
-                let alone = self.client.dice.percent(40);
+            DesktopAction::UsePhone => {
+                let phone = Some(self.phone.clone()).filter(|_| self.client.rng.percent(70));
+                let alone = self.client.rng.percent(40);
                 let _ =
                     self.send::<RT>(AgentCommand::UsePhone { agent, epoch, phone, alone }).await;
             }
-            Act::OtherCall(in_use) => {
+            DesktopAction::OtherCall(in_use) => {
                 // Not kept for replay: after a duplicate, nothing would report the end of the call.
                 let submission = self.submission(AgentCommand::PhoneInUse { agent, in_use });
-                let _ = self.client.insist::<RT>(self.view.at, &submission).await;
+                let _ = self.client.submit_with_retry::<RT>(self.view.at, &submission).await;
                 if in_use {
-                    self.note_between(500, 2_500, Act::OtherCall(false));
+                    self.schedule_between(500, 2_500, DesktopAction::OtherCall(false));
                 } else if !self.is_finishing {
-                    self.note_between(8_000, 20_000, Act::OtherCall(true));
+                    self.schedule_between(8_000, 20_000, DesktopAction::OtherCall(true));
                 }
             }
-            Act::Accept(contact, token) if self.is_mine(&contact, token) => {
+            DesktopAction::Accept(contact, token) if self.is_assigned(&contact, token) => {
                 let _ = self.send::<RT>(WorkCommand::Accept { contact, token }).await;
             }
-            Act::Decline(contact, token) if self.is_mine(&contact, token) => {
+            DesktopAction::Decline(contact, token) if self.is_assigned(&contact, token) => {
                 let _ = self.send::<RT>(WorkCommand::Decline { contact, token }).await;
             }
-            Act::Talk(contact, token) if self.is_mine(&contact, token) => {
+            DesktopAction::Talk(contact, token) if self.is_assigned(&contact, token) => {
                 self.talk::<RT>(contact, token).await;
             }
-            Act::Retrieve(contact, token) if self.is_mine(&contact, token) => {
+            DesktopAction::Retrieve(contact, token) if self.is_assigned(&contact, token) => {
                 let command = WorkCommand::Retrieve { contact: contact.clone(), token };
                 let _ = self.send::<RT>(command).await;
-                self.note_between(100, 500, Act::Complete(contact, token));
+                self.schedule_between(100, 500, DesktopAction::Complete(contact, token));
             }
-            Act::Complete(contact, token) if self.is_mine(&contact, token) => {
+            DesktopAction::Complete(contact, token) if self.is_assigned(&contact, token) => {
                 self.complete::<RT>(contact, token).await;
             }
-            Act::Call => {
+            DesktopAction::Call => {
                 self.call::<RT>(agent, epoch).await;
-                self.note_between(6_000, 15_000, Act::Call);
+                self.schedule_between(6_000, 15_000, DesktopAction::Call);
             }
-            Act::GiveUp(contact, token) if self.is_mine(&contact, token) => {
+            DesktopAction::CancelCall(contact, token) if self.is_assigned(&contact, token) => {
                 let _ = self.send::<RT>(WorkCommand::End { contact, token }).await;
             }
-            Act::Join(contact, token, consult) if self.is_mine(&contact, token) => {
-                let command = match self.client.dice.percent(20) {
+            DesktopAction::Join(contact, token, consult) if self.is_assigned(&contact, token) => {
+                let command = match self.client.rng.percent(20) {
                     true => WorkCommand::EndConsult { contact, token, consult },
                     false => WorkCommand::Conference { contact, token, consult },
                 };
                 let _ = self.send::<RT>(command).await;
             }
-            Act::GiveUp(..)
-            | Act::Join(..)
-            | Act::Accept(..)
-            | Act::Decline(..)
-            | Act::Talk(..)
-            | Act::Retrieve(..)
-            | Act::Complete(..) => {} // The contact has ended meanwhile.
-            Act::Nuisance => {
-                self.annoy::<RT>(epoch).await;
-                self.note_between(600, 3_000, Act::Nuisance);
+            DesktopAction::CancelCall(..)
+            | DesktopAction::Join(..)
+            | DesktopAction::Accept(..)
+            | DesktopAction::Decline(..)
+            | DesktopAction::Talk(..)
+            | DesktopAction::Retrieve(..)
+            | DesktopAction::Complete(..) => {} // The contact has ended meanwhile.
+            DesktopAction::SendStale => {
+                self.replay_stale_command::<RT>(epoch).await;
+                self.schedule_between(600, 3_000, DesktopAction::SendStale);
             }
-            Act::LogIn => {
-                if self.client.dice.percent(60) {
+            DesktopAction::LogIn => {
+                if self.client.rng.percent(60) {
                     self.view.move_to(self.view.at + 1);
                 }
                 if !self.log_in::<RT>().await {
-                    self.note_between(200, 900, Act::LogIn);
+                    self.schedule_between(200, 900, DesktopAction::LogIn);
                 } else if !self.is_finishing {
-                    self.note_between(12_000, 40_000, Act::LogIn);
+                    self.schedule_between(12_000, 40_000, DesktopAction::LogIn);
                 }
             }
         }
@@ -308,7 +308,7 @@ impl<T: Transport> Desktop<T> {
         let site = &self.phone.site;
         self.calls += 1;
         let id = format!("edge-{site}:{agent}.{}", self.calls);
-        let queue = self.client.dice.pick(&["sales", "service", "vip"]).copied();
+        let queue = self.client.rng.pick(&["sales", "service", "vip"]).copied();
         let parts = (ContactId::new(&id), queue.map(QueueId::new), PhoneNumber::new("0441234567"));
         if let (Ok(contact), Some(Ok(queue)), Ok(number)) = parts {
             let (epoch, attributes) = (Some(epoch), Attributes::default());
@@ -318,51 +318,53 @@ impl<T: Transport> Desktop<T> {
     }
 
     async fn complete<RT: AsyncRuntime>(&mut self, contact: ContactId, token: OfferToken) {
-        let disposition = Label::new("solved").ok().filter(|_| self.client.dice.percent(50));
-        let resolved = self.client.dice.percent(50).then_some(true);
+        let disposition = Label::new("solved").ok().filter(|_| self.client.rng.percent(50));
+        let resolved = self.client.rng.percent(50).then_some(true);
         let command = WorkCommand::Complete { contact, token, disposition, resolved };
         let _ = self.send::<RT>(command).await;
     }
 
     /// Continues the conversation, transfers it, or ends it.
     async fn talk<RT: AsyncRuntime>(&mut self, contact: ContactId, token: OfferToken) {
-        let roll = if self.is_finishing { 0 } else { self.client.dice.below(100) };
+        let roll = if self.is_finishing { 0 } else { self.client.rng.below(100) };
         match roll {
             0..40 => self.complete::<RT>(contact, token).await,
             40..64 => {
                 let _ = self.send::<RT>(WorkCommand::End { contact, token }).await;
             }
             64..66 => {
-                self.promise::<RT>(contact.clone(), token).await;
-                self.note_between(100, 900, Act::Complete(contact, token));
+                self.schedule_callback::<RT>(contact.clone(), token).await;
+                self.schedule_between(100, 900, DesktopAction::Complete(contact, token));
             }
             66..68 => {
-                self.be_overheard::<RT>(contact.clone());
-                self.note_between(200, 900, Act::Complete(contact, token));
+                self.start_monitoring::<RT>(contact.clone());
+                self.schedule_between(200, 900, DesktopAction::Complete(contact, token));
             }
             68..82 => {
                 let command = WorkCommand::Hold { contact: contact.clone(), token };
                 let _ = self.send::<RT>(command).await;
-                self.note_between(100, 900, Act::Retrieve(contact, token));
+                self.schedule_between(100, 900, DesktopAction::Retrieve(contact, token));
             }
             82..90 => {
-                let Some(to) = self.target() else { return };
+                let Some(to) = self.transfer_target() else { return };
                 let command = WorkCommand::Transfer { contact: contact.clone(), token, to };
                 let refused =
                     !matches!(self.send::<RT>(command).await, Some(Outcome::Committed { .. }));
                 if refused {
-                    self.note_between(100, 500, Act::Complete(contact, token));
+                    self.schedule_between(100, 500, DesktopAction::Complete(contact, token));
                 }
             }
             90..95 => {
-                if let (Some(consult), Some(to)) = (self.second(&contact), self.whom_to_ask()) {
+                if let (Some(consult), Some(to)) =
+                    (self.related_contact_id(&contact), self.consult_target())
+                {
                     let customer = contact.clone();
-                    let join = Act::Join(contact.clone(), token, consult.clone());
+                    let join = DesktopAction::Join(contact.clone(), token, consult.clone());
                     let command = WorkCommand::Consult { contact: customer, token, consult, to };
                     let _ = self.send::<RT>(command).await;
-                    self.note_between(600, 1_800, join);
+                    self.schedule_between(600, 1_800, join);
                 }
-                self.note_between(300, 2_500, Act::Complete(contact, token));
+                self.schedule_between(300, 2_500, DesktopAction::Complete(contact, token));
             }
             95..97 => {
                 let about = contact.clone();
@@ -373,7 +375,7 @@ impl<T: Transport> Desktop<T> {
                     }
                 };
                 let _ = self.send::<RT>(command).await;
-                self.note_between(100, 900, Act::Complete(contact, token));
+                self.schedule_between(100, 900, DesktopAction::Complete(contact, token));
             }
             _ => {
                 if let Ok(notes) = Notes::new("asked\ncall back") {
@@ -389,71 +391,71 @@ impl<T: Transport> Desktop<T> {
                     };
                     let _ = self.send::<RT>(command).await;
                 }
-                self.note_between(100, 600, Act::Complete(contact, token));
+                self.schedule_between(100, 600, DesktopAction::Complete(contact, token));
             }
         }
     }
 
     /// Returns an ID for a related contact with the same customer. The ingress recognises it by its
     /// prefix.
-    fn second(&mut self, contact: &ContactId) -> Option<ContactId> {
-        self.made += 1;
-        ContactId::new(&format!("{contact}+{}.{}", self.agent, self.made)).ok()
+    fn related_contact_id(&mut self, contact: &ContactId) -> Option<ContactId> {
+        self.derived_contacts += 1;
+        ContactId::new(&format!("{contact}+{}.{}", self.agent, self.derived_contacts)).ok()
     }
 
     /// Schedules an imminent callback, possibly to another number. A callback to the current number
     /// is delayed, since that number is in use.
-    async fn promise<RT: AsyncRuntime>(&mut self, contact: ContactId, token: OfferToken) {
-        let Some(callback) = self.second(&contact) else { return };
+    async fn schedule_callback<RT: AsyncRuntime>(&mut self, contact: ContactId, token: OfferToken) {
+        let Some(callback) = self.related_contact_id(&contact) else { return };
         let at = self.client.recorder.log_time().plus(Millis(2_000));
-        let other = self.client.dice.percent(50).then(|| setup::customer(&mut self.client.dice));
+        let other = self.client.rng.percent(50).then(|| setup::customer(&mut self.client.rng));
         let number = other.and_then(|number| PhoneNumber::new(&number).ok());
         let command = WorkCommand::CallBackAt { contact, token, callback, at, number };
         let _ = self.send::<RT>(command).await;
     }
 
     /// Has a supervisor monitor the conversation.
-    fn be_overheard<RT: AsyncRuntime>(&mut self, contact: ContactId) {
-        let ways = [Overhearing::Listen, Overhearing::Whisper, Overhearing::Barge];
-        let Some(how) = self.client.dice.pick(&ways).copied() else { return };
+    fn start_monitoring<RT: AsyncRuntime>(&mut self, contact: ContactId) {
+        let modes = [MonitorMode::Listen, MonitorMode::Whisper, MonitorMode::Barge];
+        let Some(how) = self.client.rng.pick(&modes).copied() else { return };
         let Ok(name) = PhoneName::new("supervisor") else { return };
         let phone = Phone { name, site: self.phone.site.clone() };
         let supervisor = self.client.plan.admin.clone();
         let listen = ContactCommand::Overhear { contact, phone, how };
-        let listen = self.client.administer(&supervisor, listen);
-        self.client.insist_aside::<RT>(self.view.at, listen);
+        let listen = self.client.admin_submission(&supervisor, listen);
+        self.client.submit_in_background::<RT>(self.view.at, listen);
     }
 
     /// Picks a consultation target: an external number or any transfer target.
-    fn whom_to_ask(&mut self) -> Option<TransferTarget> {
-        match self.client.dice.percent(35) {
+    fn consult_target(&mut self) -> Option<TransferTarget> {
+        match self.client.rng.percent(35) {
             true => PhoneNumber::new("0447654321").ok().map(TransferTarget::Number),
-            false => self.target(),
+            false => self.transfer_target(),
         }
     }
 
     /// Picks a transfer target: a queue or a colleague.
-    fn target(&mut self) -> Option<TransferTarget> {
+    fn transfer_target(&mut self) -> Option<TransferTarget> {
         let desks = setup::agents(&self.client.plan);
-        if self.client.dice.percent(40) {
-            let colleague = self.client.dice.pick(&desks)?;
+        if self.client.rng.percent(40) {
+            let colleague = self.client.rng.pick(&desks)?;
             return Some(TransferTarget::Agent(colleague.config.id.clone()));
         }
-        let queue = self.client.dice.pick(&["sales", "service", "vip"]).copied()?;
+        let queue = self.client.rng.pick(&["sales", "service", "vip"]).copied()?;
         QueueId::new(queue).ok().map(TransferTarget::Queue)
     }
 
     /// Replays an earlier command whose session or token may have expired.
-    async fn annoy<RT: AsyncRuntime>(&mut self, epoch: SessionEpoch) {
-        let at = self.view.at + self.client.dice.below(3) as usize;
+    async fn replay_stale_command<RT: AsyncRuntime>(&mut self, epoch: SessionEpoch) {
+        let at = self.view.at + self.client.rng.below(3) as usize;
         let agent = self.agent.clone();
-        let Some(mut past) = self.client.dice.pick(&self.past).cloned() else { return };
-        if self.client.dice.percent(30) {
+        let Some(mut past) = self.client.rng.pick(&self.recent_commands).cloned() else { return };
+        if self.client.rng.percent(30) {
             // Use the same token with a different command: a stale token must not pass as the
             // current one.
             if let Command::Work(work) = &past.command {
                 let (contact, token) = (work.subject().0.clone(), work.subject().1);
-                past.command = match self.client.dice.below(3) {
+                past.command = match self.client.rng.below(3) {
                     0 => WorkCommand::Accept { contact, token },
                     1 => WorkCommand::Decline { contact, token },
                     _ => {
@@ -462,35 +464,35 @@ impl<T: Transport> Desktop<T> {
                 }
                 .into();
             }
-        } else if self.client.dice.percent(20) {
-            let old = SessionEpoch(epoch.0.saturating_sub(self.client.dice.between(1, 9)));
+        } else if self.client.rng.percent(20) {
+            let old = SessionEpoch(epoch.0.saturating_sub(self.client.rng.between(1, 9)));
             past = self.submission(AgentCommand::LogOut { agent, epoch: old });
         }
         // Do not replay logins, which would take over the session.
         if !matches!(past.command, Command::Agent(AgentCommand::LogIn { .. })) {
-            let _ = self.client.ask::<RT>(at, past).await;
+            let _ = self.client.submit_once::<RT>(at, past).await;
         }
     }
 
-    async fn see<RT: AsyncRuntime>(&mut self, seen: Seen) {
+    async fn on_watch_update<RT: AsyncRuntime>(&mut self, seen: WatchUpdate) {
         match seen {
-            Seen::Entry { events, .. } => {
+            WatchUpdate::Entry { events, .. } => {
                 for event in events.iter() {
-                    self.see_event(event);
+                    self.on_event(event);
                 }
             }
-            Seen::Listed { contacts, .. } => {
+            WatchUpdate::Listed { contacts, .. } => {
                 for (contact, place) in contacts {
                     match place {
                         ContactPlace::WithAgent { agent, token, stage } if agent == self.agent => {
-                            self.take_up(contact, token, stage);
+                            self.schedule_next(contact, token, stage);
                         }
                         _ => {}
                     }
                 }
             }
-            Seen::Compacted => {}
-            Seen::Ended => {
+            WatchUpdate::Compacted => {}
+            WatchUpdate::Ended => {
                 // The session was lost with the node.
                 self.epoch = None;
                 self.client.pause::<RT>(50, 400).await;
@@ -498,19 +500,19 @@ impl<T: Transport> Desktop<T> {
         }
     }
 
-    fn see_event(&mut self, event: &Event) {
+    fn on_event(&mut self, event: &Event) {
         match event {
-            Event::Contact { contact, what } => self.see_contact(contact.clone(), what),
+            Event::Contact { contact, what } => self.on_contact_event(contact.clone(), what),
             Event::Agent { agent, what } if *agent == self.agent => match what {
                 AgentEvent::NotReady {
                     reason:
                         NotReadyReason::Rona | NotReadyReason::PhoneOff | NotReadyReason::Supervisor(_),
-                } => self.note_between(300, 1_800, Act::Ready),
+                } => self.schedule_between(300, 1_800, DesktopAction::Ready),
                 AgentEvent::MediumClosed { medium } => {
-                    self.note_between(300, 1_500, Act::Open(*medium));
+                    self.schedule_between(300, 1_500, DesktopAction::Open(*medium));
                 }
                 AgentEvent::Unreachable | AgentEvent::Offline | AgentEvent::LoggedOut => {
-                    self.note_between(100, 1_200, Act::LogIn);
+                    self.schedule_between(100, 1_200, DesktopAction::LogIn);
                 }
                 _ => {}
             },
@@ -518,30 +520,36 @@ impl<T: Transport> Desktop<T> {
         }
     }
 
-    fn see_contact(&mut self, contact: ContactId, what: &ContactEvent) {
+    fn on_contact_event(&mut self, contact: ContactId, what: &ContactEvent) {
         match what {
             ContactEvent::Offered { token, agent, .. } if *agent == self.agent => {
                 let token = *token;
                 self.jobs.insert(contact.clone(), token);
                 let called = format!(":{}.", self.agent);
                 if !self.is_finishing && contact.as_str().contains(&called) {
-                    return self.note_between(2_000, 4_000, Act::GiveUp(contact, token));
+                    return self.schedule_between(
+                        2_000,
+                        4_000,
+                        DesktopAction::CancelCall(contact, token),
+                    );
                 }
-                match if self.is_finishing { 0 } else { self.client.dice.below(100) } {
-                    0..82 => self.note_between(60, 700, Act::Accept(contact, token)),
-                    82..91 => self.note_between(60, 700, Act::Decline(contact, token)),
+                match if self.is_finishing { 0 } else { self.client.rng.below(100) } {
+                    0..82 => self.schedule_between(60, 700, DesktopAction::Accept(contact, token)),
+                    82..91 => {
+                        self.schedule_between(60, 700, DesktopAction::Decline(contact, token))
+                    }
                     _ => {} // Let the offer time out.
                 }
             }
             ContactEvent::Connected { token, agent, .. } if *agent == self.agent => {
                 self.jobs.insert(contact.clone(), *token);
-                self.note_between(200, 1_600, Act::Talk(contact, *token));
+                self.schedule_between(200, 1_600, DesktopAction::Talk(contact, *token));
             }
             ContactEvent::WrapUpStarted { agent } if *agent == self.agent => {
                 if let Some(token) = self.jobs.get(&contact).copied()
-                    && self.client.dice.percent(75)
+                    && self.client.rng.percent(75)
                 {
-                    self.note_between(100, 800, Act::Complete(contact, token));
+                    self.schedule_between(100, 800, DesktopAction::Complete(contact, token));
                 }
             }
             ContactEvent::OfferEnded { agent, .. } if *agent == self.agent => {

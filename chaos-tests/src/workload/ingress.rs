@@ -16,9 +16,9 @@ use acd::time::Millis;
 use openraft_rt::AsyncRuntime;
 
 use super::client::Client;
+use super::resuming_watch::ResumingWatch;
 use super::timeline::{Next, Timeline};
-use super::view::View;
-use super::{Phase, Seen, Transport, setup};
+use super::{Phase, Transport, WatchUpdate, setup};
 use crate::history::ContactPlace;
 
 /// Bridge failure reasons. Omits those after which the cluster waits a minute before retrying the
@@ -32,7 +32,7 @@ const REASONS: [BridgeFailure; 5] = [
 ];
 
 #[derive(Clone, Debug)]
-enum Act {
+enum IngressAction {
     Arrive,
     HangUp(ContactId),
     CallBack(ContactId),
@@ -42,76 +42,76 @@ enum Act {
     PickUp(ContactId, OfferToken),
     Bridge(ContactId, OfferToken),
     BridgeFails(ContactId, OfferToken),
-    Opinion(ContactId),
+    Survey(ContactId),
     /// Breaks or moves the stream.
     Detach,
     Attach,
     /// At the end of the run, checks which contacts are left.
-    LookAgain,
+    Recheck,
 }
 
-struct FrontEnd<T: Transport> {
+struct SimIngress<T: Transport> {
     client: Client<T>,
     principal: PrincipalId,
-    view: View<T>,
+    view: ResumingWatch<T>,
     /// Contacts that the ingress believes to be live.
     live: BTreeSet<ContactId>,
-    timeline: Timeline<Act>,
-    arrived: u64,
-    past: Vec<Submission>,
+    timeline: Timeline<IngressAction>,
+    arrivals: u64,
+    recent_commands: Vec<Submission>,
     is_finishing: bool,
 }
 
 /// Runs the ingress until the run ends.
-pub(super) async fn work<T: Transport, RT: AsyncRuntime>(client: Client<T>, at: usize) {
+pub(super) async fn run_ingress<T: Transport, RT: AsyncRuntime>(client: Client<T>, at: usize) {
     // Cannot fail: ingresses are named after sites, which are slugs.
     let principal = PrincipalId::new(&client.name).expect("an ingress name is a slug");
-    let view = View::new(&client, &client.name, at);
-    let mut front_end = FrontEnd {
+    let view = ResumingWatch::new(&client, &client.name, at);
+    let mut ingress = SimIngress {
         client,
         principal,
         view,
         live: BTreeSet::new(),
         timeline: Timeline::new(),
-        arrived: 0,
-        past: Vec::new(),
+        arrivals: 0,
+        recent_commands: Vec::new(),
         is_finishing: false,
     };
-    front_end.attach::<RT>();
-    front_end.note(100, Act::Arrive);
-    let first = front_end.client.dice.between(6_000, 12_000);
-    front_end.note(first, Act::Detach);
-    front_end.run::<RT>().await;
-    let patience = front_end.client.plan.patience;
-    front_end.view.follow::<RT>(patience).await;
+    ingress.attach::<RT>();
+    ingress.schedule(100, IngressAction::Arrive);
+    let first = ingress.client.rng.between(6_000, 12_000);
+    ingress.schedule(first, IngressAction::Detach);
+    ingress.run::<RT>().await;
+    let timeout = ingress.client.plan.timeout;
+    ingress.view.follow::<RT>(timeout).await;
 }
 
-impl<T: Transport> FrontEnd<T> {
-    fn note(&mut self, after: u64, act: Act) {
-        self.timeline.note(self.client.now() + after, act);
+impl<T: Transport> SimIngress<T> {
+    fn schedule(&mut self, after: u64, action: IngressAction) {
+        self.timeline.schedule(self.client.now() + after, action);
     }
 
     /// Schedules an action after a random delay between `low` and `high`.
-    fn note_between(&mut self, low: u64, high: u64, act: Act) {
-        let after = self.client.dice.between(low, high);
-        self.note(after, act);
+    fn schedule_between(&mut self, low: u64, high: u64, action: IngressAction) {
+        let after = self.client.rng.between(low, high);
+        self.schedule(after, action);
     }
 
     async fn run<RT: AsyncRuntime>(&mut self) {
         while self.client.phase() != Phase::Over {
             if self.client.phase() == Phase::Finishing && !self.is_finishing {
                 self.is_finishing = true;
-                self.timeline.keep(|act| matches!(act, Act::Bridge(..)));
-                self.note(10, Act::Attach);
-                self.note(500, Act::LookAgain);
+                self.timeline.retain_actions(|action| matches!(action, IngressAction::Bridge(..)));
+                self.schedule(10, IngressAction::Attach);
+                self.schedule(500, IngressAction::Recheck);
             }
-            if !self.view.ready::<RT>(self.client.plan.patience).await {
-                self.see::<RT>(Seen::Ended).await;
+            if !self.view.ensure_open::<RT>(self.client.plan.timeout).await {
+                self.on_watch_update::<RT>(WatchUpdate::Ended).await;
                 continue;
             }
             match self.timeline.next::<T, RT>(&self.client, &mut self.view).await {
-                Next::Seen(seen) => self.see::<RT>(seen).await,
-                Next::Due(act) => self.act::<RT>(act),
+                Next::Update(seen) => self.on_watch_update::<RT>(seen).await,
+                Next::Due(action) => self.perform::<RT>(action),
                 Next::Nothing => {}
             }
         }
@@ -119,67 +119,67 @@ impl<T: Transport> FrontEnd<T> {
 
     fn send<RT: AsyncRuntime>(&mut self, command: impl Into<Command>) {
         let submission = Submission::new(self.principal.clone(), command.into());
-        self.past.push(submission.clone());
-        self.client.insist_aside::<RT>(self.view.at, submission);
+        self.recent_commands.push(submission.clone());
+        self.client.submit_in_background::<RT>(self.view.at, submission);
     }
 
-    fn act<RT: AsyncRuntime>(&mut self, act: Act) {
-        match act {
-            Act::Arrive => {
+    fn perform<RT: AsyncRuntime>(&mut self, action: IngressAction) {
+        match action {
+            IngressAction::Arrive => {
                 self.arrive::<RT>();
-                let pace = self.client.plan.pace;
-                self.note_between(pace / 2, pace + pace / 2, Act::Arrive);
+                let pace = self.client.plan.arrival_interval_ms;
+                self.schedule_between(pace / 2, pace + pace / 2, IngressAction::Arrive);
             }
-            Act::HangUp(contact) => self.send::<RT>(ContactCommand::HangUp { contact }),
-            Act::CallBack(contact) => {
-                let later = self.client.dice.percent(40);
+            IngressAction::HangUp(contact) => self.send::<RT>(ContactCommand::HangUp { contact }),
+            IngressAction::CallBack(contact) => {
+                let later = self.client.rng.percent(40);
                 let at = self.client.recorder.log_time().plus(Millis(2_000));
                 let not_before = later.then_some(at);
-                if self.client.dice.percent(40) {
-                    self.note_between(200, 4_000, Act::Withdraw(contact.clone()));
+                if self.client.rng.percent(40) {
+                    self.schedule_between(200, 4_000, IngressAction::Withdraw(contact.clone()));
                 }
                 self.send::<RT>(ContactCommand::RequestCallback { contact, not_before });
             }
-            Act::Withdraw(contact) => {
+            IngressAction::Withdraw(contact) => {
                 self.send::<RT>(ContactCommand::WithdrawCallback { contact });
             }
-            Act::PickUp(contact, token) => {
+            IngressAction::PickUp(contact, token) => {
                 self.send::<RT>(WorkCommand::Accept { contact, token });
             }
-            Act::Bridge(contact, token) => {
+            IngressAction::Bridge(contact, token) => {
                 self.send::<RT>(ContactCommand::Bridged { contact, token });
             }
-            Act::BridgeFails(contact, token) => {
-                let command = match self.client.dice.pick(&REASONS) {
-                    Some(why) if self.client.dice.percent(80) => {
+            IngressAction::BridgeFails(contact, token) => {
+                let command = match self.client.rng.pick(&REASONS) {
+                    Some(why) if self.client.rng.percent(80) => {
                         ContactCommand::BridgeFailedBecause { contact, token, why: *why }
                     }
                     _ => ContactCommand::BridgeFailed { contact, token },
                 };
                 self.send::<RT>(command);
             }
-            Act::Opinion(contact) => {
-                let score = self.client.dice.below(101) as u8;
+            IngressAction::Survey(contact) => {
+                let score = self.client.rng.below(101) as u8;
                 self.send::<RT>(ContactCommand::RecordCsat { contact: contact.clone(), score });
                 if let Ok(reference) = setup::recording(&contact) {
                     self.send::<RT>(ContactCommand::SetRecording { contact, reference });
                 }
             }
-            Act::Detach => {
+            IngressAction::Detach => {
                 let (ingress, node) = (self.principal.clone(), self.node());
                 self.send::<RT>(ContactCommand::Detach { ingress, node });
-                self.note_between(300, 3_500, Act::Attach);
-                self.note_between(9_000, 20_000, Act::Detach);
+                self.schedule_between(300, 3_500, IngressAction::Attach);
+                self.schedule_between(9_000, 20_000, IngressAction::Detach);
             }
-            Act::Attach => {
-                if self.client.dice.percent(50) {
+            IngressAction::Attach => {
+                if self.client.rng.percent(50) {
                     self.view.move_to(self.view.at + 1);
                 }
                 self.attach::<RT>();
             }
-            Act::LookAgain => {
-                self.view = View::new(&self.client, &self.client.name, self.view.at);
-                self.note(1_500, Act::LookAgain);
+            IngressAction::Recheck => {
+                self.view = ResumingWatch::new(&self.client, &self.client.name, self.view.at);
+                self.schedule(1_500, IngressAction::Recheck);
             }
         }
     }
@@ -201,33 +201,33 @@ impl<T: Transport> FrontEnd<T> {
 
     fn arrive<RT: AsyncRuntime>(&mut self) {
         // Occasionally replay an earlier command, or enqueue a different contact with the same ID.
-        if self.client.dice.percent(12)
-            && let Some(past) = self.client.dice.pick(&self.past).cloned()
+        if self.client.rng.percent(12)
+            && let Some(past) = self.client.rng.pick(&self.recent_commands).cloned()
         {
-            self.client.insist_aside::<RT>(self.view.at + 1, past);
+            self.client.submit_in_background::<RT>(self.view.at + 1, past);
         }
         let Some(enqueue) = self.contact() else { return };
         let contact = enqueue.contact.clone();
         self.live.insert(contact.clone());
-        if self.client.dice.percent(4) {
+        if self.client.rng.percent(4) {
             let priority = Priority::new(1).unwrap_or_default();
             let other = Enqueue { priority, ..enqueue.clone() };
             self.send::<RT>(ContactCommand::Enqueue(other));
         }
         self.send::<RT>(ContactCommand::Enqueue(enqueue));
-        match self.client.dice.below(100) {
-            0..12 => self.note_between(500, 9_000, Act::HangUp(contact)),
-            12..18 => self.note_between(300, 5_000, Act::CallBack(contact)),
-            18..26 => self.note_between(2_000, 12_000, Act::Opinion(contact)),
+        match self.client.rng.below(100) {
+            0..12 => self.schedule_between(500, 9_000, IngressAction::HangUp(contact)),
+            12..18 => self.schedule_between(300, 5_000, IngressAction::CallBack(contact)),
+            18..26 => self.schedule_between(2_000, 12_000, IngressAction::Survey(contact)),
             _ => {}
         }
     }
 
     fn contact(&mut self) -> Option<Enqueue> {
-        self.arrived += 1;
-        let contact = ContactId::new(&format!("{}:{}", self.client.name, self.arrived)).ok()?;
-        let dice = &mut self.client.dice;
-        let (queue, channel) = match dice.below(100) {
+        self.arrivals += 1;
+        let contact = ContactId::new(&format!("{}:{}", self.client.name, self.arrivals)).ok()?;
+        let rng = &mut self.client.rng;
+        let (queue, channel) = match rng.below(100) {
             0..34 => ("sales", Channel::Voice),
             34..54 => ("service", Channel::Voice),
             54..66 => ("vip", Channel::Voice),
@@ -236,21 +236,22 @@ impl<T: Transport> FrontEnd<T> {
             86..92 => ("mail", Channel::Message),
             _ => ("sales", Channel::Callback),
         };
-        let priority = [0, 0, 0, 5, 9][dice.below(5) as usize];
-        let later = channel == Channel::Callback && dice.percent(50);
-        let at = self.client.recorder.log_time().plus(Millis(1_000 + dice.below(2_000)));
-        let picky = queue == "vip" && dice.percent(30);
+        let priority = [0, 0, 0, 5, 9][rng.below(5) as usize];
+        let later = channel == Channel::Callback && rng.percent(50);
+        let at = self.client.recorder.log_time().plus(Millis(1_000 + rng.below(2_000)));
+        let picky = queue == "vip" && rng.percent(30);
         let desks = setup::agents(&self.client.plan);
-        let named = dice.percent(8).then(|| dice.pick(&desks)).flatten();
+        let named = rng.percent(8).then(|| rng.pick(&desks)).flatten();
         let preferred: Option<AgentId> = named.map(|desk| desk.config.id.clone());
-        let attributes = Attributes::default().behind("from", &setup::customer(dice)).ok()?;
+        let attributes =
+            Attributes::default().with_prepended("from", &setup::customer(rng)).ok()?;
         Some(Enqueue {
             contact,
             queue: QueueId::new(queue).ok()?,
             channel,
             priority: Priority::new(priority).ok()?,
             site: None,
-            requirements: if picky { setup::speaks(5) } else { Requirements::from([]) },
+            requirements: if picky { setup::vip_requirements(5) } else { Requirements::from([]) },
             preferred,
             preferred_wait: None,
             not_before: later.then_some(at),
@@ -259,10 +260,10 @@ impl<T: Transport> FrontEnd<T> {
         })
     }
 
-    async fn see<RT: AsyncRuntime>(&mut self, seen: Seen) {
+    async fn on_watch_update<RT: AsyncRuntime>(&mut self, seen: WatchUpdate) {
         match seen {
-            Seen::Entry { events, .. } => self.see_events(&events),
-            Seen::Listed { contacts, .. } => {
+            WatchUpdate::Entry { events, .. } => self.on_events(&events),
+            WatchUpdate::Listed { contacts, .. } => {
                 let prefix = format!("{}:", self.client.name);
                 for (contact, place) in contacts {
                     if !contact.as_str().starts_with(&prefix) {
@@ -270,16 +271,16 @@ impl<T: Transport> FrontEnd<T> {
                     }
                     match place {
                         ContactPlace::WithAgent { token, stage: "accepted", .. } => {
-                            self.note(50, Act::Bridge(contact, token));
+                            self.schedule(50, IngressAction::Bridge(contact, token));
                         }
                         // Some callbacks are delayed until minutes after the customer's last call,
                         // which is beyond the end of the run.
                         ContactPlace::Scheduled if self.is_finishing => {
-                            self.note(50, Act::Withdraw(contact));
+                            self.schedule(50, IngressAction::Withdraw(contact));
                         }
                         ContactPlace::Stranded if self.is_finishing => {
                             self.live.insert(contact);
-                            self.note(50, Act::Attach);
+                            self.schedule(50, IngressAction::Attach);
                         }
                         _ => {
                             self.live.insert(contact);
@@ -287,15 +288,15 @@ impl<T: Transport> FrontEnd<T> {
                     }
                 }
             }
-            Seen::Compacted => {}
-            Seen::Ended => {
+            WatchUpdate::Compacted => {}
+            WatchUpdate::Ended => {
                 self.client.pause::<RT>(50, 250).await;
                 self.attach::<RT>();
             }
         }
     }
 
-    fn see_events(&mut self, events: &Arc<Vec<Event>>) {
+    fn on_events(&mut self, events: &Arc<Vec<Event>>) {
         let prefix = format!("{}:", self.client.name);
         for event in events.iter() {
             let Event::Contact { contact, what } = event else { continue };
@@ -305,26 +306,38 @@ impl<T: Transport> FrontEnd<T> {
             match what {
                 ContactEvent::Ring { token, answers: true, .. } => {
                     let (contact, token) = (contact.clone(), *token);
-                    let roll = if self.is_finishing { 0 } else { self.client.dice.below(100) };
+                    let roll = if self.is_finishing { 0 } else { self.client.rng.below(100) };
                     match roll {
-                        0..70 => self.note_between(100, 900, Act::PickUp(contact, token)),
-                        70..85 => self.note_between(100, 900, Act::BridgeFails(contact, token)),
+                        0..70 => {
+                            self.schedule_between(100, 900, IngressAction::PickUp(contact, token))
+                        }
+                        70..85 => self.schedule_between(
+                            100,
+                            900,
+                            IngressAction::BridgeFails(contact, token),
+                        ),
                         _ => {} // The phone is not answered, or the agent answers in the workspace.
                     }
                 }
                 ContactEvent::Accepted { token, .. } => {
                     let (contact, token) = (contact.clone(), *token);
-                    let roll = if self.is_finishing { 0 } else { self.client.dice.below(100) };
+                    let roll = if self.is_finishing { 0 } else { self.client.rng.below(100) };
                     match roll {
-                        0..86 => self.note_between(40, 300, Act::Bridge(contact, token)),
-                        86..93 => self.note_between(40, 300, Act::BridgeFails(contact, token)),
+                        0..86 => {
+                            self.schedule_between(40, 300, IngressAction::Bridge(contact, token))
+                        }
+                        86..93 => self.schedule_between(
+                            40,
+                            300,
+                            IngressAction::BridgeFails(contact, token),
+                        ),
                         _ => {} // The outcome is never reported.
                     }
                 }
                 ContactEvent::Connected { .. }
-                    if !self.is_finishing && self.client.dice.percent(6) =>
+                    if !self.is_finishing && self.client.rng.percent(6) =>
                 {
-                    self.note_between(200, 1_500, Act::HangUp(contact.clone()));
+                    self.schedule_between(200, 1_500, IngressAction::HangUp(contact.clone()));
                 }
                 ContactEvent::Enqueued { .. } => {
                     self.live.insert(contact.clone());

@@ -14,12 +14,12 @@ mod archivist;
 mod client;
 mod coverage;
 mod desktop;
-mod dice;
 mod ingress;
+mod resuming_watch;
+mod rng;
 mod setup;
 mod supervisor;
 mod timeline;
-mod view;
 
 use std::future::Future;
 use std::sync::Arc;
@@ -33,15 +33,15 @@ use openraft_rt::AsyncRuntime;
 
 use crate::history::{Contacts, Outcome, Recorder, ResumeToken};
 use client::Client;
-use view::View;
+use resuming_watch::ResumingWatch;
 
 pub use administrator::Administrator;
 pub use coverage::Coverage;
-pub(crate) use dice::Dice;
+pub(crate) use rng::SplitMix64;
 
 /// A message from a watch.
 #[derive(Clone, Debug)]
-pub enum Seen {
+pub enum WatchUpdate {
     /// The complete list as of `token`. A watch opened without a token starts with this message.
     Listed {
         /// The position to resume from.
@@ -63,7 +63,7 @@ pub enum Seen {
 /// An open watch, closed on drop.
 pub trait Watch: Send + 'static {
     /// Receives the next message. This method is cancel safe.
-    fn next(&mut self) -> impl Future<Output = Seen> + Send;
+    fn next(&mut self) -> impl Future<Output = WatchUpdate> + Send;
 }
 
 /// Connects clients to a cluster under test.
@@ -71,7 +71,7 @@ pub trait Transport: Send + Sync + 'static {
     type Watch: Watch;
 
     /// Sends a submission to a node and waits for the outcome. The caller gives up after
-    /// [`Plan::patience`] and treats the outcome as unknown.
+    /// [`Plan::timeout`] and treats the outcome as unknown.
     fn submit(&self, node: u64, submission: Submission) -> impl Future<Output = Outcome> + Send;
 
     /// Opens a watch on a node. Returns `None` if the node is unreachable.
@@ -91,19 +91,19 @@ pub struct Plan {
     /// A principal with the roles admin, operator and supervisor.
     pub admin: PrincipalId,
     /// Duration of the busy phase.
-    pub busy: Duration,
+    pub busy_phase: Duration,
     /// Mean interval between arrivals at an ingress, in milliseconds. Each interval is between 0.5
     /// and 1.5 times this.
-    pub pace: u64,
+    pub arrival_interval_ms: u64,
     /// Request timeout.
-    pub patience: Duration,
+    pub timeout: Duration,
 }
 
 impl Plan {
     /// Creates a plan with a 40 s busy phase and about 2,000 commands.
     pub fn new(seed: u64, nodes: Vec<(NodeId, SiteId)>, admin: PrincipalId) -> Self {
-        let (busy, patience) = (Duration::from_secs(40), Duration::from_secs(2));
-        Self { seed, nodes, admin, busy, pace: 550, patience }
+        let (busy_phase, timeout) = (Duration::from_secs(40), Duration::from_secs(2));
+        Self { seed, nodes, admin, busy_phase, arrival_interval_ms: 550, timeout }
     }
 }
 
@@ -116,10 +116,10 @@ enum Phase {
 
 /// The current phase, shared by all clients.
 #[derive(Clone, Debug, Default)]
-struct Phases(Arc<AtomicU8>);
+struct SharedPhase(Arc<AtomicU8>);
 
-impl Phases {
-    fn now(&self) -> Phase {
+impl SharedPhase {
+    fn current(&self) -> Phase {
         match self.0.load(Ordering::Relaxed) {
             0 => Phase::Busy,
             1 => Phase::Finishing,
@@ -133,17 +133,17 @@ impl Phases {
 }
 
 /// A simulated contact centre workload.
-pub struct Floor<T> {
+pub struct Workload<T> {
     plan: Arc<Plan>,
     transport: Arc<T>,
     recorder: Recorder,
-    phases: Phases,
+    phases: SharedPhase,
 }
 
-impl<T: Transport> Floor<T> {
+impl<T: Transport> Workload<T> {
     /// Creates the workload without starting its clients.
     pub fn open(plan: Plan, transport: Arc<T>, recorder: Recorder) -> Self {
-        Self { plan: Arc::new(plan), transport, recorder, phases: Phases::default() }
+        Self { plan: Arc::new(plan), transport, recorder, phases: SharedPhase::default() }
     }
 
     fn client(&self, name: &str) -> Client<T> {
@@ -164,7 +164,7 @@ impl<T: Transport> Floor<T> {
         setup::configure::<T, RT>(&mut self.client("administrator")).await
     }
 
-    /// Starts all clients and runs them for [`Plan::busy`].
+    /// Starts all clients and runs them for [`Plan::busy_phase`].
     pub async fn serve<RT: AsyncRuntime>(&self) {
         for (at, (_, site)) in self.plan.nodes.iter().enumerate() {
             let name = format!("edge-{site}");
@@ -172,15 +172,16 @@ impl<T: Transport> Floor<T> {
             if self.plan.nodes[..at].iter().any(|(_, earlier)| earlier == site) {
                 continue;
             }
-            let _detached = RT::spawn(ingress::work::<T, RT>(self.client(&name), at));
+            let _detached = RT::spawn(ingress::run_ingress::<T, RT>(self.client(&name), at));
         }
         for (number, agent) in setup::agents(&self.plan).into_iter().enumerate() {
             let client = self.client(agent.config.id.as_str());
-            let _detached = RT::spawn(desktop::work::<T, RT>(client, agent, number % 2 == 0));
+            let _detached =
+                RT::spawn(desktop::run_desktop::<T, RT>(client, agent, number % 2 == 0));
         }
-        let _detached = RT::spawn(supervisor::work::<T, RT>(self.client("supervisor")));
-        let _detached = RT::spawn(archivist::work::<T, RT>(self.client("archivist")));
-        RT::sleep(self.plan.busy).await;
+        let _detached = RT::spawn(supervisor::run_supervisor::<T, RT>(self.client("supervisor")));
+        let _detached = RT::spawn(archivist::run_archivist::<T, RT>(self.client("archivist")));
+        RT::sleep(self.plan.busy_phase).await;
     }
 
     /// Stops arrivals and serves the remaining contacts. Returns whether they all closed within
@@ -195,11 +196,12 @@ impl<T: Transport> Floor<T> {
         let mut emptied = false;
         while !emptied && self.recorder.now() < until {
             RT::sleep(Duration::from_millis(500)).await;
-            let at = client.dice.below(64) as usize;
-            let mut view = View::new(&client, "closer", at);
-            if view.ready::<RT>(self.plan.patience).await {
-                let seen = RT::timeout(self.plan.patience, view.next()).await;
-                emptied = matches!(seen, Ok(Seen::Listed { contacts, .. }) if contacts.is_empty());
+            let at = client.rng.below(64) as usize;
+            let mut view = ResumingWatch::new(&client, "closer", at);
+            if view.ensure_open::<RT>(self.plan.timeout).await {
+                let seen = RT::timeout(self.plan.timeout, view.next()).await;
+                emptied =
+                    matches!(seen, Ok(WatchUpdate::Listed { contacts, .. }) if contacts.is_empty());
             }
             view.close();
         }

@@ -15,18 +15,18 @@ use acd::time::Millis;
 use openraft_rt::AsyncRuntime;
 
 use super::client::Client;
-use super::dice::Dice;
+use super::rng::SplitMix64;
 use super::{Plan, Transport};
 use crate::history::Outcome;
 
 const AGENTS_PER_SITE: usize = 3;
 /// Number of repeat customers.
-const REGULARS: u64 = 8;
+const REPEAT_CUSTOMERS: u64 = 8;
 /// Principal that plays recordings.
 pub(super) const LISTENER: &str = "listener";
 
 /// An agent, with the plan index of the node that they use first.
-pub(super) struct Desk {
+pub(super) struct AgentPlacement {
     pub(super) config: AgentConfig,
     pub(super) node: usize,
 }
@@ -35,20 +35,20 @@ pub(super) struct Desk {
 pub(super) fn sites(plan: &Plan) -> Vec<(SiteId, usize)> {
     let mut sites: Vec<(SiteId, usize)> = Vec::new();
     for (at, (_, site)) in plan.nodes.iter().enumerate() {
-        if sites.iter().all(|(known, _)| known != site) {
+        if sites.iter().all(|(listed, _)| listed != site) {
             sites.push((site.clone(), at));
         }
     }
     sites
 }
 
-pub(super) fn agents(plan: &Plan) -> Vec<Desk> {
+pub(super) fn agents(plan: &Plan) -> Vec<AgentPlacement> {
     let mut desks = Vec::new();
     for (site, node) in sites(plan) {
         for number in 0..AGENTS_PER_SITE {
             // Cannot fail: the configuration consists of constants in this file.
             let config = agent(&site, number).expect("the roster is well formed");
-            desks.push(Desk { config, node });
+            desks.push(AgentPlacement { config, node });
         }
     }
     desks
@@ -84,16 +84,16 @@ pub(super) fn phone(agent: &AgentConfig) -> Phone {
 }
 
 /// Returns the number of a repeat customer.
-pub(super) fn regular(dice: &mut Dice) -> String {
-    format!("+38044100000{}", dice.below(REGULARS))
+pub(super) fn repeat_customer(rng: &mut SplitMix64) -> String {
+    format!("+38044100000{}", rng.below(REPEAT_CUSTOMERS))
 }
 
 /// Returns a random customer's number. Most customers call only once, because one who is always on
 /// a call is never called back.
-pub(super) fn customer(dice: &mut Dice) -> String {
-    match dice.percent(35) {
-        true => regular(dice),
-        false => format!("+38050{:07}", dice.below(10_000_000)),
+pub(super) fn customer(rng: &mut SplitMix64) -> String {
+    match rng.percent(35) {
+        true => repeat_customer(rng),
+        false => format!("+38050{:07}", rng.below(10_000_000)),
     }
 }
 
@@ -103,7 +103,7 @@ pub(super) fn recording(contact: &ContactId) -> Result<Label, Rejection> {
 }
 
 /// Returns the skill requirements of contacts in the queue `vip`.
-pub(super) fn speaks(level: u32) -> Requirements {
+pub(super) fn vip_requirements(level: u32) -> Requirements {
     let requirement = |level| -> Result<Requirement, Rejection> {
         Ok(Requirement { skill: SkillId::new("ukrainian")?, level: SkillLevel::new(level)? })
     };
@@ -151,7 +151,7 @@ pub(super) fn queues(plan: &Plan) -> Result<Vec<QueueConfig>, Rejection> {
     vip.site_policy =
         SitePolicy::Shares(shares.map(|(at, (site, _))| (site, 1 + at as u32)).collect());
     vip.strategy = Strategy::MostSkilled;
-    vip.steps[0].skills = speaks(6);
+    vip.steps[0].skills = vip_requirements(6);
     vip.steps.push(Step { after: Millis(2_500), ..Step::default() });
     vip.length_max = 2;
     vip.overflow = Overflow::Callback;
@@ -196,7 +196,7 @@ fn commands(plan: &Plan) -> Result<Vec<Command>, Rejection> {
         all.push(ConfigCommand::PutQueue { config, expected: None }.into());
         all.push(ConfigCommand::PutCallbacks { queue, rules, expected: None }.into());
     }
-    for (number, Desk { config, .. }) in agents(plan).into_iter().enumerate() {
+    for (number, AgentPlacement { config, .. }) in agents(plan).into_iter().enumerate() {
         let (agent, phone) = (config.id.clone(), phone(&config));
         all.push(ConfigCommand::PutAgent { config, expected: None }.into());
         // One agent per site has no configured phone and selects one per session.
@@ -221,8 +221,8 @@ pub(super) async fn configure<T: Transport, RT: AsyncRuntime>(
     let commands = commands(&client.plan).map_err(|rejection| rejection.to_string())?;
     let admin = client.plan.admin.clone();
     for command in commands {
-        let submission = client.administer(&admin, command);
-        match client.insist::<RT>(0, &submission).await {
+        let submission = client.admin_submission(&admin, command);
+        match client.submit_with_retry::<RT>(0, &submission).await {
             Some(Outcome::Committed { .. }) => {}
             other => return Err(format!("{:?}: {other:?}", submission.command)),
         }
@@ -241,16 +241,16 @@ pub(super) async fn reopen<T: Transport, RT: AsyncRuntime>(client: &mut Client<T
         all.push(SiteCommand::CancelDrain { site: site.clone(), expected: None }.into());
         all.push(SiteCommand::Return { site, expected: None }.into());
     }
-    for Desk { config, .. } in agents(&client.plan) {
+    for AgentPlacement { config, .. } in agents(&client.plan) {
         let agent = config.id;
         all.push(ConfigCommand::EndMove { agent: agent.clone(), expected: None }.into());
         all.push(AgentCommand::SetReady { agent }.into());
     }
     let admin = client.plan.admin.clone();
     for command in all {
-        let submission = client.administer(&admin, command);
-        let at = client.dice.below(64) as usize;
+        let submission = client.admin_submission(&admin, command);
+        let at = client.rng.below(64) as usize;
         // Most of these commands are unnecessary and are rejected.
-        let _ = client.insist::<RT>(at, &submission).await;
+        let _ = client.submit_with_retry::<RT>(at, &submission).await;
     }
 }

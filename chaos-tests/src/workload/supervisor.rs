@@ -12,17 +12,17 @@ use super::client::Client;
 use super::{Phase, Transport, setup};
 
 /// Runs until the end of the busy phase.
-pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
+pub(super) async fn run_supervisor<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
     let admin = client.plan.admin.clone();
     while client.phase() == Phase::Busy {
         client.pause::<RT>(150, 800).await;
-        for command in decide(&mut client) {
-            let submission = client.administer(&admin, command);
-            let at = client.dice.below(64) as usize;
-            let _ = client.insist::<RT>(at, &submission).await;
-            if client.dice.percent(40) {
+        for command in random_commands(&mut client) {
+            let submission = client.admin_submission(&admin, command);
+            let at = client.rng.below(64) as usize;
+            let _ = client.submit_with_retry::<RT>(at, &submission).await;
+            if client.rng.percent(40) {
                 // A repeated request must get the same reply.
-                let _ = client.insist::<RT>(at + 1, &submission).await;
+                let _ = client.submit_with_retry::<RT>(at + 1, &submission).await;
             }
             client.pause::<RT>(50, 900).await;
         }
@@ -30,32 +30,32 @@ pub(super) async fn work<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) 
 }
 
 /// Returns a random command, optionally followed by its inverse.
-fn decide<T: Transport>(client: &mut Client<T>) -> Vec<Command> {
+fn random_commands<T: Transport>(client: &mut Client<T>) -> Vec<Command> {
     let desks = setup::agents(&client.plan);
     let sites = setup::sites(&client.plan);
     let queues = setup::queues(&client.plan).unwrap_or_default();
     // A recent contact, assuming that arrivals have kept to the planned pace.
-    let arrived = client.now() / client.plan.pace.max(1);
+    let arrived = client.now() / client.plan.arrival_interval_ms.max(1);
     let contact = format!(
         "edge-{}:{}",
-        client.dice.pick(&sites).map_or("", |(site, _)| site.as_str()),
-        arrived.saturating_sub(client.dice.between(1, 12)).max(1)
+        client.rng.pick(&sites).map_or("", |(site, _)| site.as_str()),
+        arrived.saturating_sub(client.rng.between(1, 12)).max(1)
     );
     let (Some(desk), Some((site, _)), Some(queue), Ok(contact)) = (
-        client.dice.pick(&desks),
-        client.dice.pick(&sites).cloned(),
-        client.dice.pick(&queues).cloned(),
+        client.rng.pick(&desks),
+        client.rng.pick(&sites).cloned(),
+        client.rng.pick(&queues).cloned(),
         ContactId::new(&contact),
     ) else {
         return Vec::new();
     };
     let agent = desk.config.id.clone();
     let expected = None;
-    match client.dice.below(100) {
+    match client.rng.below(100) {
         0..20 => {
-            let assigned = client.dice.pick(&desks).map(|d| d.config.queues.clone());
+            let assigned = client.rng.pick(&desks).map(|d| d.config.queues.clone());
             let queues = assigned.unwrap_or_default();
-            let duration = Some(Millis(client.dice.between(1_000, 8_000)));
+            let duration = Some(Millis(client.rng.between(1_000, 8_000)));
             let moved = ConfigCommand::MoveAgent {
                 agent: agent.clone(),
                 queues,
@@ -64,45 +64,45 @@ fn decide<T: Transport>(client: &mut Client<T>) -> Vec<Command> {
                 expected,
             };
             let mut all = vec![moved.into()];
-            if client.dice.percent(30) {
+            if client.rng.percent(30) {
                 all.push(ConfigCommand::EndMove { agent, expected }.into());
             }
             all
         }
         20..36 => {
-            let until = client.recorder.log_time().plus(Millis(client.dice.between(500, 3_000)));
-            let flush = client.dice.percent(15);
+            let until = client.recorder.log_time().plus(Millis(client.rng.between(500, 3_000)));
+            let flush = client.rng.percent(15);
             let id = queue.id;
             let close = ConfigCommand::CloseQueue { queue: id.clone(), until, flush, expected };
             let mut all = vec![close.into()];
-            if client.dice.percent(50) {
+            if client.rng.percent(50) {
                 all.push(ConfigCommand::ReopenQueue { queue: id, expected }.into());
             }
             all
         }
         36..48 => {
-            let (deadline, expiry) = (Millis(1_200), Millis(client.dice.between(1_000, 4_000)));
+            let (deadline, expiry) = (Millis(1_200), Millis(client.rng.between(1_000, 4_000)));
             let drain = SiteCommand::Drain {
                 site: site.clone(),
                 deadline,
                 expiry,
-                callback: client.dice.percent(40),
-                force: client.dice.percent(15),
+                callback: client.rng.percent(40),
+                force: client.rng.percent(15),
                 expected,
             };
             let mut all = vec![drain.into()];
-            if client.dice.percent(70) {
+            if client.rng.percent(70) {
                 all.push(SiteCommand::CancelDrain { site, expected }.into());
             }
             all
         }
         48..52 => {
-            let phone = client.dice.percent(70).then(|| setup::phone(&desk.config));
+            let phone = client.rng.percent(70).then(|| setup::phone(&desk.config));
             vec![ConfigCommand::PutPhone { agent, phone, expected }.into()]
         }
         52..58 => {
             let mut config = queue;
-            config.strategy = match client.dice.below(3) {
+            config.strategy = match client.rng.below(3) {
                 0 => Strategy::LongestIdle,
                 1 => Strategy::RoundRobin,
                 _ => Strategy::MostSkilled,

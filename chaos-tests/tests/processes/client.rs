@@ -9,9 +9,9 @@ use acd::command::Submission;
 use acd::ids::{NodeId, PrincipalId};
 use futures::StreamExt;
 use futures::stream::{self, BoxStream};
-use node::identity::{Authority, Identity, Validity, client_config, node_name};
-use node::rpc::{Channel, Dial, Timer};
-use node::seams::{SystemClock, TcpConnector, WallClock};
+use node::environment::{SystemClock, TcpConnector, WallClock};
+use node::identity::{CertificateAuthority, Identity, Validity, client_config, node_name};
+use node::rpc::{Channel, DialConfig, Timer};
 use node::submit::{Answer, outcome_from_wire};
 use openraft_rt_tokio::TokioRuntime;
 use proto::api::v1::commands_client::CommandsClient;
@@ -33,7 +33,7 @@ type Connection = Channel<TokioRuntime>;
 /// Clients that call any node as any principal.
 pub struct Clients {
     operator: Identity,
-    authority: Authority,
+    ca: CertificateAuthority,
     addresses: Vec<String>,
     timer: Timer<TokioRuntime>,
     connections: Mutex<BTreeMap<(PrincipalId, u64), Connection>>,
@@ -42,13 +42,13 @@ pub struct Clients {
 impl Clients {
     /// Creates clients that use the CA that `found` wrote to the cluster's directory.
     pub fn of(cluster: &Cluster) -> Self {
-        let operator = Identity::load(&cluster.founded().join("operator.identity"));
+        let operator = Identity::load(&cluster.bootstrap_path().join("operator.identity"));
         let operator = operator.expect("the first operator's identity");
-        let authority = Authority::load(&cluster.founded().join("ca.pem"));
-        let authority = authority.expect("the cluster's CA");
+        let ca = CertificateAuthority::load(&cluster.bootstrap_path().join("ca.pem"));
+        let ca = ca.expect("the cluster's CA");
         Self {
             operator,
-            authority,
+            ca,
             addresses: cluster.addresses.clone(),
             timer: Timer::start(),
             connections: Mutex::default(),
@@ -58,7 +58,7 @@ impl Clients {
     fn issue(&self, principal: &PrincipalId) -> Identity {
         let now_ms = SystemClock.now_ms();
         let validity = Validity { not_before_ms: now_ms - YEAR_MS, not_after_ms: now_ms + YEAR_MS };
-        let issued = self.authority.issue_to(principal, validity, &mut rand::rng());
+        let issued = self.ca.issue_to(principal, validity, &mut rand::rng());
         issued.expect("a certificate is issued for any non-node subject")
     }
 
@@ -72,10 +72,10 @@ impl Clients {
                 issued = self.issue(principal);
                 &issued
             };
-            let dial = Dial {
+            let dial = DialConfig {
                 connector: Arc::new(TcpConnector),
                 address: self.addresses[node as usize - 1].clone(),
-                server_name: node_name(self.authority.cluster(), NodeId(node)),
+                server_name: node_name(self.ca.cluster(), NodeId(node)),
                 tls: client_config(identity, Arc::new(SystemClock))
                     .expect("a valid identity")
                     .into(),
@@ -89,7 +89,7 @@ impl Clients {
     }
 
     /// Submits a command to one node, without retrying. Any error yields an unknown outcome.
-    pub async fn ask(&self, node: u64, submission: &Submission) -> Answer {
+    pub async fn submit(&self, node: u64, submission: &Submission) -> Answer {
         let channel = self.connection(&submission.principal, node);
         let origin = hyper::Uri::from_static("https://quorumcall");
         let mut client = CommandsClient::with_origin(channel, origin);
@@ -127,7 +127,7 @@ impl Clients {
     }
 
     /// Opens a command stream.
-    pub async fn talk(&self, node: u64, principal: &PrincipalId) -> Conversation {
+    pub async fn open_stream(&self, node: u64, principal: &PrincipalId) -> CommandStream {
         let origin = hyper::Uri::from_static("https://quorumcall");
         let channel = self.connection(principal, node);
         let mut client = CommandsClient::with_origin(channel, origin);
@@ -137,27 +137,30 @@ impl Clients {
         });
         let responses = client.submit(requests).await.expect("the node responds");
         let responses = responses.into_inner().map(|response| response.expect("an answer"));
-        Conversation { to, responses: responses.boxed(), tag: 0 }
+        CommandStream { to, responses: responses.boxed(), tag: 0 }
     }
 
     /// Tries each node in turn, with the same IDs, until one reports the outcome.
-    pub async fn insist(&self, first: u64, submission: &Submission) -> Answer {
+    pub async fn submit_with_retry(&self, first: u64, submission: &Submission) -> Answer {
         let nodes = self.addresses.len() as u64;
         let mut node = first;
         loop {
-            node = match self.ask(node, submission).await {
+            node = match self.submit(node, submission).await {
                 Answer::Unavailable { leader: Some(leader), .. } if leader != node => leader,
                 Answer::Unavailable { .. } | Answer::Unknown { .. } => node % nodes + 1,
-                known => return known,
+                outcome => return outcome,
             };
             tokio::time::sleep(PAUSE).await;
         }
     }
 
-    /// Like [`insist`](Self::insist), but asserts that the command commits.
-    pub async fn must(&self, first: u64, submission: &Submission) -> u64 {
-        let asked = tokio::time::timeout(crate::cluster::PATIENCE, self.insist(first, submission));
-        match asked.await.expect("an answer") {
+    /// Like [`submit_with_retry`](Self::submit_with_retry), but asserts that the command commits.
+    pub async fn must_commit(&self, first: u64, submission: &Submission) -> u64 {
+        let result = tokio::time::timeout(
+            crate::cluster::WAIT_TIMEOUT,
+            self.submit_with_retry(first, submission),
+        );
+        match result.await.expect("an answer") {
             Answer::Committed { index, .. } => index,
             other => panic!("{submission:?}: {other:?}"),
         }
@@ -165,15 +168,15 @@ impl Clients {
 }
 
 /// A command stream with one command in flight at a time.
-pub struct Conversation {
+pub struct CommandStream {
     to: mpsc::Sender<SubmitRequest>,
     responses: BoxStream<'static, SubmitResponse>,
     tag: u64,
 }
 
-impl Conversation {
+impl CommandStream {
     /// Sends a command and waits for its reply.
-    pub async fn ask(&mut self, submission: &Submission) -> Answer {
+    pub async fn submit(&mut self, submission: &Submission) -> Answer {
         self.tag += 1;
         let submission = encode_submission(submission).into();
         let command = Command { tag: self.tag, submission, arrival: false, leads: false };

@@ -9,14 +9,14 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 /// Timeout for every wait. Nothing should need more than a tenth of it.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling interval.
-pub const LOOK_EVERY: Duration = Duration::from_millis(20);
+pub const POLL_INTERVAL: Duration = Duration::from_millis(20);
 pub const ADMIN: &str = "olena";
-const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
 pub fn daemon() -> Command {
-    let program = chaos_tests::layer2::daemon().unwrap_or_else(|trouble| panic!("{trouble}"));
+    let program = chaos_tests::layer2::daemon().unwrap_or_else(|error| panic!("{error}"));
     let mut command = Command::new(program);
     command.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
     command
@@ -35,37 +35,37 @@ fn address() -> String {
 
 /// A cluster and its processes, which are killed on drop.
 pub struct Cluster {
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     pub addresses: Vec<String>,
     processes: Vec<Option<Child>>,
 }
 
 /// The final state that a stopped node printed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stopped {
+pub struct StoppedState {
     pub applied: u64,
     pub state_hash: String,
 }
 
 impl Cluster {
     /// Bootstraps a cluster of one or three nodes and adds `settings` to each `node.toml`.
-    pub fn found(nodes: usize, settings: &str) -> Self {
-        let folder = tempfile::tempdir().expect("a temporary directory");
+    pub fn bootstrap_with(nodes: usize, settings: &str) -> Self {
+        let dir = tempfile::tempdir().expect("a temporary directory");
         let addresses: Vec<String> = (0..nodes).map(|_| address()).collect();
         let mut plan = format!("cluster = \"Real\"\nadmin = \"{ADMIN}\"\nprofile = \"city\"\n");
-        for (site, address) in CITIES.iter().zip(&addresses) {
+        for (site, address) in SITES.iter().zip(&addresses) {
             plan += &format!("[[nodes]]\nsite = \"{site}\"\naddress = \"{address}\"\n");
         }
-        let written = folder.path().join("plan.toml");
+        let written = dir.path().join("plan.toml");
         fs::write(&written, plan).expect("a plan");
-        let out = folder.path().join("cluster");
+        let out = dir.path().join("cluster");
         let mut found = daemon();
         found.args(["found", "--plan"]).arg(&written).arg("--out").arg(&out);
-        let founded = found.output().expect("the daemon runs");
-        assert!(founded.status.success(), "{}", String::from_utf8_lossy(&founded.stderr));
-        let cluster = Self { folder, addresses, processes: (0..nodes).map(|_| None).collect() };
+        let output = found.output().expect("the daemon runs");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let cluster = Self { dir, addresses, processes: (0..nodes).map(|_| None).collect() };
         for node in cluster.nodes() {
-            let path = cluster.data(node).join("node.toml");
+            let path = cluster.data_path(node).join("node.toml");
             let text = fs::read_to_string(&path).expect("a node.toml");
             fs::write(&path, format!("{text}{settings}")).expect("a node.toml");
         }
@@ -77,16 +77,16 @@ impl Cluster {
     }
 
     /// Returns the directory that `found` wrote.
-    pub fn founded(&self) -> PathBuf {
-        self.folder.path().join("cluster")
+    pub fn bootstrap_path(&self) -> PathBuf {
+        self.dir.path().join("cluster")
     }
 
-    pub fn data(&self, node: u64) -> PathBuf {
-        self.founded().join(format!("node-{node}"))
+    pub fn data_path(&self, node: u64) -> PathBuf {
+        self.bootstrap_path().join(format!("node-{node}"))
     }
 
     fn log_path(&self, node: u64) -> PathBuf {
-        self.folder.path().join(format!("node-{node}.log"))
+        self.dir.path().join(format!("node-{node}.log"))
     }
 
     /// Returns a node's log output from all of its runs.
@@ -101,7 +101,7 @@ impl Cluster {
     /// Builds the command that runs a node, with its output appended to the node's log.
     pub fn command(&self, node: u64) -> Command {
         let mut command = daemon();
-        command.args(["run", "--log-format", "json", "--data"]).arg(self.data(node));
+        command.args(["run", "--log-format", "json", "--data"]).arg(self.data_path(node));
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(self.log_file(node));
         command
     }
@@ -114,7 +114,7 @@ impl Cluster {
     /// Starts a node without waiting.
     pub fn start(&mut self, node: u64) {
         let child = self.command(node).spawn().expect("the daemon runs");
-        self.adopt(node, child);
+        self.register_process(node, child);
     }
 
     /// Starts all nodes and waits until the cluster is bootstrapped.
@@ -128,7 +128,7 @@ impl Cluster {
     }
 
     /// Registers `child` as the process of `node`.
-    pub fn adopt(&mut self, node: u64, child: Child) {
+    pub fn register_process(&mut self, node: u64, child: Child) {
         *self.at(node) = Some(child);
     }
 
@@ -136,20 +136,20 @@ impl Cluster {
     pub fn refused(&self, node: u64) -> (i32, String) {
         let mut command = self.command(node);
         let mut child = command.stderr(Stdio::piped()).spawn().expect("the daemon runs");
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while child.try_wait().expect("the child process can be waited for").is_none() {
             if Instant::now() > deadline {
                 child.kill().expect("the child process can be waited for");
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
         let output = child.wait_with_output().expect("the child process can be waited for");
-        let said = String::from_utf8_lossy(&output.stderr).into_owned();
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
         let code = output
             .status
             .code()
-            .unwrap_or_else(|| panic!("the process did not exit by itself: {said}"));
-        (code, said)
+            .unwrap_or_else(|| panic!("the process did not exit by itself: {stderr}"));
+        (code, stderr)
     }
 
     /// Kills a node with SIGKILL.
@@ -161,7 +161,7 @@ impl Cluster {
     }
 
     /// Stops a node with SIGTERM and returns its final state.
-    pub fn stop(&mut self, node: u64) -> Stopped {
+    pub fn stop(&mut self, node: u64) -> StoppedState {
         let child = self.at(node).as_mut().expect("the process is running");
         let pid = child.id().to_string();
         assert!(Command::new("kill").args(["-s", "TERM", &pid]).status().unwrap().success());
@@ -170,7 +170,7 @@ impl Cluster {
         let log = self.log(node);
         let line = log.lines().rfind(|line| line.contains("\"the node has stopped\""));
         let line: Value = serde_json::from_str(line.expect("the final log line")).expect("JSON");
-        Stopped {
+        StoppedState {
             applied: line["fields"]["applied"].as_u64().expect("a number"),
             state_hash: line["fields"]["state_hash"].as_str().expect("a hash").to_owned(),
         }
@@ -180,7 +180,7 @@ impl Cluster {
     pub fn wait(&mut self, node: u64) -> ExitStatus {
         let log = self.log_path(node);
         let child = self.at(node).as_mut().expect("the process is running");
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
             if let Some(status) = child.try_wait().expect("the child process can be waited for") {
                 *self.at(node) = None;
@@ -188,7 +188,7 @@ impl Cluster {
             }
             let log = || tail(&fs::read_to_string(&log).unwrap_or_default());
             assert!(Instant::now() < deadline, "node {node} did not stop: {}", log());
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -197,9 +197,9 @@ impl Cluster {
     pub fn leader(&self) -> Option<(u64, u64)> {
         let leads = |node| {
             let log = self.log(node);
-            let says =
+            let leader_line =
                 |line: &&str| line.contains("\"became leader\"") && line.contains("\"leader\"");
-            let line: Value = serde_json::from_str(log.lines().rfind(says)?).ok()?;
+            let line: Value = serde_json::from_str(log.lines().rfind(leader_line)?).ok()?;
             Some((line["fields"]["term"].as_u64()?, node))
         };
         let (term, node) = self.nodes().filter_map(leads).max()?;
@@ -207,15 +207,15 @@ impl Cluster {
     }
 
     /// Waits until a node has started or exited, and returns whether it is running.
-    pub fn runs_or_ended(&mut self, node: u64) -> bool {
-        let deadline = Instant::now() + PATIENCE;
+    pub fn wait_for_startup(&mut self, node: u64) -> bool {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         while !self.log(node).contains("\"the node runs\"") {
             let child = self.at(node).as_mut().expect("the process was started");
             if child.try_wait().expect("the child process can be waited for").is_some() {
                 return false;
             }
             assert!(Instant::now() < deadline, "{}", tail(&self.log(node)));
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
         true
     }
@@ -231,12 +231,12 @@ impl Cluster {
     }
 
     /// Waits until a node's log contains `words`.
-    pub fn wait_for(&self, node: u64, words: &str) {
-        let deadline = Instant::now() + PATIENCE;
-        while !self.log(node).contains(words) {
+    pub fn wait_for(&self, node: u64, text: &str) {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
+        while !self.log(node).contains(text) {
             let log = || tail(&self.log(node));
-            assert!(Instant::now() < deadline, "node {node} did not log `{words}`: {}", log());
-            std::thread::sleep(LOOK_EVERY);
+            assert!(Instant::now() < deadline, "node {node} did not log `{text}`: {}", log());
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 }
@@ -263,13 +263,13 @@ pub fn tail(log: &str) -> String {
     lines[lines.len().saturating_sub(15)..].join("\n")
 }
 
-pub fn copy_folder(from: &Path, to: &Path) {
+pub fn copy_dir(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("a folder");
     for entry in fs::read_dir(from).expect("a folder") {
         let entry = entry.expect("an entry");
         let target = to.join(entry.file_name());
         if entry.file_type().expect("a type").is_dir() {
-            copy_folder(&entry.path(), &target);
+            copy_dir(&entry.path(), &target);
         } else {
             // This also copies the permissions.
             fs::copy(entry.path(), target).expect("a copy");

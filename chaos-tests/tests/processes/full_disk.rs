@@ -3,12 +3,15 @@
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::client::Clients;
 use crate::cluster::Cluster;
 use crate::load::{self, Load};
-use crate::{CONTACTS_BETWEEN, contacts, judge, leader_after, stop_all, until_complete};
+use crate::{
+    CONTACTS_BETWEEN_KILLS, check_nodes, stop_all, wait_for_contacts, wait_for_leader_after,
+    wait_until_complete,
+};
 
 /// File size limit for the leader, in 512-byte blocks: enough for a log of a few hundred commands.
 const BLOCKS: u32 = 512;
@@ -23,13 +26,13 @@ fn start_limited(cluster: &mut Cluster, node: u64) {
     limited.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
     limited.stdin(Stdio::null()).stdout(Stdio::null()).stderr(cluster.log_file(node));
     let child = limited.spawn().expect("a shell is available");
-    cluster.adopt(node, child);
+    cluster.register_process(node, child);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn full_disk_stops_node_without_losing_acknowledged_writes() {
-    let _turn = Turn::loaded();
-    let mut cluster = Cluster::found(3, "");
+    let _turn = ClusterPermit::loaded();
+    let mut cluster = Cluster::bootstrap_with(3, "");
     start_limited(&mut cluster, 1);
     for node in [2, 3] {
         cluster.start(node);
@@ -39,21 +42,21 @@ async fn full_disk_stops_node_without_losing_acknowledged_writes() {
     }
     let clients = Arc::new(Clients::of(&cluster));
     load::configure(&clients).await;
-    let load = Load::begin_filling(&clients, 3);
+    let load = Load::start_filling(&clients, 3);
     let status = cluster.wait(1);
-    let said = cluster.log(1);
-    assert_eq!(status.code(), Some(1), "{said}");
-    for words in ["E-NODE-ENDED", "File too large", "free space"] {
-        assert!(said.contains(words), "`{words}` is not in: {said}");
+    let log = cluster.log(1);
+    assert_eq!(status.code(), Some(1), "{log}");
+    for expected in ["E-NODE-ENDED", "File too large", "free space"] {
+        assert!(log.contains(expected), "`{expected}` is not in: {log}");
     }
 
     // The other nodes continue, and this one rejoins once it has space.
-    leader_after(&cluster, 0).await;
-    contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;
+    wait_for_leader_after(&cluster, 0).await;
+    wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
     cluster.start(1);
-    contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;
-    let acknowledged = load.end().await;
-    until_complete(&clients, &cluster, acknowledged.last).await;
-    let stopped = stop_all(&mut cluster, acknowledged.last);
-    judge(&cluster, &stopped, &acknowledged).await;
+    wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
+    let acknowledged = load.stop_load().await;
+    wait_until_complete(&clients, &cluster, acknowledged.last_index).await;
+    let stopped = stop_all(&mut cluster, acknowledged.last_index);
+    check_nodes(&cluster, &stopped, &acknowledged).await;
 }

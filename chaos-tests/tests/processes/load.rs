@@ -22,7 +22,7 @@ const INGRESS: &str = "edge";
 /// Number of commands in flight.
 const WORKERS: u64 = 32;
 /// Number of contacts per operator command.
-const SKILL_EVERY: u64 = 20;
+const CONTACTS_PER_SKILL: u64 = 20;
 
 /// The operations that the cluster acknowledged.
 #[derive(Default)]
@@ -32,7 +32,7 @@ pub struct Acknowledged {
     /// Contacts that hung up.
     pub ended: BTreeSet<ContactId>,
     /// Highest log index of these operations.
-    pub last: u64,
+    pub last_index: u64,
 }
 
 /// A running client load.
@@ -46,7 +46,7 @@ struct Shared {
     nodes: u64,
     /// Attributes attached to every contact.
     attributes: Attributes,
-    arrived: AtomicU64,
+    arrivals: AtomicU64,
     is_over: AtomicBool,
     acknowledged: Mutex<Acknowledged>,
 }
@@ -66,11 +66,11 @@ pub async fn configure(clients: &Clients) {
     let site = SiteId::new("kyiv").expect("a valid name");
     let queue = QueueId::new(QUEUE).expect("a valid name");
     let config = QueueConfig::new(queue.clone(), Label::new(QUEUE).expect("a valid name"));
-    clients.must(1, &by_admin(ConfigCommand::PutQueue { config, expected: None })).await;
+    clients.must_commit(1, &by_admin(ConfigCommand::PutQueue { config, expected: None })).await;
     let roles = Roles::of(&[Role::Ingress]);
     let (who, at) = (principal(INGRESS), Some(site.clone()));
     let put = ConfigCommand::PutPrincipal { principal: who, roles, site: at, expected: None };
-    clients.must(1, &by_admin(put)).await;
+    clients.must_commit(1, &by_admin(put)).await;
     let config = AgentConfig {
         id: AgentId::new("anna").expect("a valid name"),
         name: Label::new("Anna").expect("a valid name"),
@@ -79,7 +79,7 @@ pub async fn configure(clients: &Clients) {
         queues: vec![Assignment { queue, grade: Grade::new(1).expect("a grade") }],
         capacity: Capacity::default(),
     };
-    clients.must(1, &by_admin(ConfigCommand::PutAgent { config, expected: None })).await;
+    clients.must_commit(1, &by_admin(ConfigCommand::PutAgent { config, expected: None })).await;
 }
 
 fn enqueue(contact: ContactId, attributes: Attributes) -> Submission {
@@ -90,26 +90,26 @@ fn enqueue(contact: ContactId, attributes: Attributes) -> Submission {
 
 impl Load {
     /// Starts the load on a [`configured`](configure) centre.
-    pub fn begin(clients: &Arc<Clients>, nodes: u64) -> Self {
-        Self::with(clients, nodes, Attributes::default())
+    pub fn start_load(clients: &Arc<Clients>, nodes: u64) -> Self {
+        Self::start_with(clients, nodes, Attributes::default())
     }
 
     /// Like `begin`, with large contacts that fill logs and disks sooner.
-    pub fn begin_filling(clients: &Arc<Clients>, nodes: u64) -> Self {
-        let attributes = Attributes::default().behind("notes", &"x".repeat(1_000));
-        Self::with(clients, nodes, attributes.expect("the value is within the length limit"))
+    pub fn start_filling(clients: &Arc<Clients>, nodes: u64) -> Self {
+        let attributes = Attributes::default().with_prepended("notes", &"x".repeat(1_000));
+        Self::start_with(clients, nodes, attributes.expect("the value is within the length limit"))
     }
 
-    fn with(clients: &Arc<Clients>, nodes: u64, attributes: Attributes) -> Self {
+    fn start_with(clients: &Arc<Clients>, nodes: u64, attributes: Attributes) -> Self {
         let shared = Arc::new(Shared {
             clients: clients.clone(),
             nodes,
             attributes,
-            arrived: AtomicU64::new(0),
+            arrivals: AtomicU64::new(0),
             is_over: AtomicBool::new(false),
             acknowledged: Mutex::default(),
         });
-        let work = |worker| tokio::spawn(shared.clone().work(worker));
+        let work = |worker| tokio::spawn(shared.clone().run_worker(worker));
         let workers = (0..WORKERS).map(work).collect();
         Self { shared, workers }
     }
@@ -120,7 +120,7 @@ impl Load {
     }
 
     /// Stops the load and waits for the commands in flight.
-    pub async fn end(self) -> Acknowledged {
+    pub async fn stop_load(self) -> Acknowledged {
         self.shared.is_over.store(true, Ordering::Relaxed);
         for worker in self.workers {
             worker.await.expect("a worker");
@@ -130,39 +130,39 @@ impl Load {
 }
 
 impl Shared {
-    async fn work(self: Arc<Self>, worker: u64) {
+    async fn run_worker(self: Arc<Self>, worker: u64) {
         while !self.is_over.load(Ordering::Relaxed) {
-            let number = self.arrived.fetch_add(1, Ordering::Relaxed);
+            let number = self.arrivals.fetch_add(1, Ordering::Relaxed);
             let node = 1 + (worker + number) % self.nodes;
             let contact = ContactId::new(&format!("call-{number}")).expect("a valid ID");
             let enqueue = enqueue(contact.clone(), self.attributes.clone());
-            match self.clients.insist(node, &enqueue).await {
+            match self.clients.submit_with_retry(node, &enqueue).await {
                 Answer::Committed { index, reply: Reply::Enqueued { seq, .. } } => {
-                    self.note(index, |all| all.contacts.insert(contact.clone(), seq.0));
+                    self.record(index, |all| all.contacts.insert(contact.clone(), seq.0));
                 }
                 other => panic!("{contact}: {other:?}"),
             }
             if number.is_multiple_of(2) {
                 let hang_up = ContactCommand::HangUp { contact: contact.clone() };
                 let hang_up = Submission::new(principal(INGRESS), hang_up.into());
-                match self.clients.insist(node, &hang_up).await {
+                match self.clients.submit_with_retry(node, &hang_up).await {
                     Answer::Committed { index, .. } => {
-                        self.note(index, |all| all.ended.insert(contact));
+                        self.record(index, |all| all.ended.insert(contact));
                     }
                     other => panic!("{contact}: {other:?}"),
                 }
             }
-            if number.is_multiple_of(SKILL_EVERY) {
-                let name = format!("skill-{}", number / SKILL_EVERY % 500);
-                let index = self.clients.must(node, &put_skill(&name)).await;
-                self.note(index, |_| ());
+            if number.is_multiple_of(CONTACTS_PER_SKILL) {
+                let name = format!("skill-{}", number / CONTACTS_PER_SKILL % 500);
+                let index = self.clients.must_commit(node, &put_skill(&name)).await;
+                self.record(index, |_| ());
             }
         }
     }
 
-    fn note<T>(&self, index: u64, note: impl FnOnce(&mut Acknowledged) -> T) {
+    fn record<T>(&self, index: u64, note: impl FnOnce(&mut Acknowledged) -> T) {
         let mut acknowledged = self.acknowledged.lock().expect("the lock is not poisoned");
-        acknowledged.last = acknowledged.last.max(index);
+        acknowledged.last_index = acknowledged.last_index.max(index);
         note(&mut acknowledged);
     }
 }

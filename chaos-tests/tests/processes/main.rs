@@ -3,59 +3,59 @@
 //!
 //! `QUORUMCALL_KILLS=20 cargo test -p chaos-tests --test processes leaders` kills 20 leaders.
 
-#[cfg(target_os = "linux")] // Other systems have only one loopback address by default.
-mod cities; // Has the longest tests, and tests start in name order.
+mod cached_results;
 mod client;
 mod cluster;
-mod damage;
+mod corruption;
 mod full_disk;
-mod kept_results;
 mod load;
 mod offline;
-mod order;
 #[cfg(target_os = "linux")]
 mod proxy;
+#[cfg(target_os = "linux")] // Other systems have only one loopback address by default.
+mod sites; // Has the longest tests, and tests start in name order.
+mod syscall_order;
 
 use std::sync::Arc;
 use std::time::Instant;
 
 use client::Clients;
-use cluster::{Cluster, LOOK_EVERY, PATIENCE, Stopped, tail};
+use cluster::{Cluster, POLL_INTERVAL, StoppedState, WAIT_TIMEOUT, tail};
 use load::{Acknowledged, Load};
-use offline::Offline;
-use test_support::Turn;
+use offline::OfflineState;
+use test_support::ClusterPermit;
 
 /// Environment variable that sets the number of leaders to kill.
 const KILLS: &str = "QUORUMCALL_KILLS";
 const KILLS_DEFAULT: u64 = 4;
 /// Number of contacts that must be acknowledged between two kills.
-const CONTACTS_BETWEEN: usize = 200;
+const CONTACTS_BETWEEN_KILLS: usize = 200;
 /// Settings for a snapshot about every second, and logs too short for an absent node to catch up
 /// from.
-const SMALL: &str = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 64\n";
+const SMALL_LOG_SETTINGS: &str = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 64\n";
 
 /// Waits until there is a leader in a term later than `term`.
-async fn leader_after(cluster: &Cluster, term: u64) {
-    let deadline = Instant::now() + PATIENCE;
+async fn wait_for_leader_after(cluster: &Cluster, term: u64) {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while cluster.leader().is_none_or(|(_, later)| later <= term) {
         assert!(Instant::now() < deadline, "no leader after term {term}");
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Waits until `count` contacts are acknowledged.
-async fn contacts(load: &Load, cluster: &Cluster, count: usize) {
-    let deadline = Instant::now() + PATIENCE;
+async fn wait_for_contacts(load: &Load, cluster: &Cluster, count: usize) {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     while load.contacts() < count {
         let logs = || cluster.nodes().map(|node| tail(&cluster.log(node))).collect::<Vec<_>>();
         assert!(Instant::now() < deadline, "the load has stalled: {:#?}", logs());
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Stops all nodes once they have the same entries, and returns their final states.
-fn stop_all(cluster: &mut Cluster, last_acknowledged: u64) -> Vec<Stopped> {
-    let deadline = Instant::now() + PATIENCE;
+fn stop_all(cluster: &mut Cluster, last_acknowledged: u64) -> Vec<StoppedState> {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         let leader = cluster.leader().map_or(1, |(leader, _)| leader);
         // Stop the leader last, so that the followers learn of its commits.
@@ -74,24 +74,24 @@ fn stop_all(cluster: &mut Cluster, last_acknowledged: u64) -> Vec<Stopped> {
             cluster.wait_for(node, "the node runs");
         }
         // Wait for a leader to be elected and the followers to catch up.
-        std::thread::sleep(100 * LOOK_EVERY);
+        std::thread::sleep(100 * POLL_INTERVAL);
     }
 }
 
 /// Waits until every node has applied entry `upto` and fetched any missing records.
-async fn until_complete(clients: &Clients, cluster: &Cluster, upto: u64) {
-    let deadline = Instant::now() + PATIENCE;
+async fn wait_until_complete(clients: &Clients, cluster: &Cluster, upto: u64) {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     for node in cluster.nodes() {
         while !clients.is_complete(node, upto).await {
             assert!(Instant::now() < deadline, "node {node} does not catch up");
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }
 
 /// Checks that every live contact is in the state, every closed contact is in the records, and none
 /// is in both.
-fn check_contacts(offline: &Offline, acknowledged: &Acknowledged) {
+fn check_contacts(offline: &OfflineState, acknowledged: &Acknowledged) {
     for (contact, seq) in &acknowledged.contacts {
         let live = offline.centre.contact(contact).map(|contact| contact.seq.0);
         let records: &[_] = offline.records.get(contact).map_or(&[], Vec::as_slice);
@@ -120,21 +120,21 @@ fn check_contacts(offline: &Offline, acknowledged: &Acknowledged) {
 /// their last common index.
 ///
 /// Returns that index and the smallest number of records in any node's segments at that index.
-async fn judge(
+async fn check_nodes(
     cluster: &Cluster,
-    stopped: &[Stopped],
+    stopped: &[StoppedState],
     acknowledged: &Acknowledged,
 ) -> (u64, usize) {
     let mut upto = stopped.iter().map(|stopped| stopped.applied).min().expect("nodes");
     for node in cluster.nodes() {
-        let extent = offline::extent(&cluster.data(node)).await;
+        let extent = offline::extent(&cluster.data_path(node)).await;
         // The snapshot may be newer than the rest of a node's log.
         upto = upto.max(extent.snapshot);
         assert!(extent.last >= upto, "node {node}: {extent:?} of {upto}");
     }
     let (mut hashes, mut in_segments) = (Vec::new(), Vec::new());
     for node in cluster.nodes() {
-        let offline = offline::restore(&cluster.data(node), upto).await;
+        let offline = offline::restore(&cluster.data_path(node), upto).await;
         check_contacts(&offline, acknowledged);
         in_segments.push(offline.in_segments);
         hashes.push(format!("{:032x}", offline.centre.state_hash()));
@@ -148,36 +148,36 @@ async fn judge(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn killing_leaders_under_load_loses_nothing_acknowledged() {
-    let _turn = Turn::loaded();
+    let _turn = ClusterPermit::loaded();
     let kills = std::env::var(KILLS).map_or(KILLS_DEFAULT, |text| text.parse().expect("a number"));
-    let mut cluster = Cluster::found(3, SMALL);
+    let mut cluster = Cluster::bootstrap_with(3, SMALL_LOG_SETTINGS);
     cluster.run();
     let clients = Arc::new(Clients::of(&cluster));
     load::configure(&clients).await;
-    let load = Load::begin(&clients, 3);
+    let load = Load::start_load(&clients, 3);
 
-    let began = Instant::now();
+    let start = Instant::now();
     for kill in 0..kills {
         // Once contacts are acknowledged, the leader has logged its role. A leader that returns
         // before it is missed continues its term.
-        contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;
+        wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
         let (leader, term) = cluster.leader().expect("contacts are acknowledged");
         cluster.kill(leader);
         // Alternate between restarting before the node is missed and after the others have moved
         // on.
         if kill % 2 == 1 {
-            leader_after(&cluster, term).await;
-            contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;
+            wait_for_leader_after(&cluster, term).await;
+            wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
         }
         cluster.start(leader);
     }
-    contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN).await;
-    let acknowledged = load.end().await;
-    let took = began.elapsed();
-    until_complete(&clients, &cluster, acknowledged.last).await;
-    let stopped = stop_all(&mut cluster, acknowledged.last);
+    wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
+    let acknowledged = load.stop_load().await;
+    let took = start.elapsed();
+    wait_until_complete(&clients, &cluster, acknowledged.last_index).await;
+    let stopped = stop_all(&mut cluster, acknowledged.last_index);
 
-    let (upto, in_segments) = judge(&cluster, &stopped, &acknowledged).await;
+    let (upto, in_segments) = check_nodes(&cluster, &stopped, &acknowledged).await;
     assert!(in_segments > 0, "a node wrote no records");
     eprintln!(
         "{kills} leaders killed in {took:.1?}; {} contacts acknowledged, {} ended, {upto} entries",

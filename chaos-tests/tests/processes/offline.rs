@@ -11,8 +11,8 @@ use acd::event::{ContactEvent, Event};
 use acd::ids::ContactId;
 use acd::record::{ContactRecord, Record};
 use acd::snapshot::Restorer;
+use node::environment::RealDisk;
 use node::raft::Payload;
-use node::seams::RealDisk;
 use node::storage::records::{MemoryIndex, RecordStore};
 use node::storage::{FileLog, LogSettings, SnapshotStore, StorageError};
 use openraft::storage::{RaftLogReader, RaftLogStorage};
@@ -28,7 +28,7 @@ pub struct Extent {
 }
 
 /// A node's state at an index, and its records up to that index.
-pub struct Offline {
+pub struct OfflineState {
     pub centre: Centre,
     /// Records from segments, plus those regenerated from the log.
     pub records: BTreeMap<ContactId, Vec<ContactRecord>>,
@@ -53,7 +53,7 @@ pub async fn extent(data: &Path) -> Extent {
 }
 
 /// Restores a node's state as of entry `upto`.
-pub async fn restore(data: &Path, upto: u64) -> Offline {
+pub async fn restore(data: &Path, upto: u64) -> OfflineState {
     let (disk, mut log) = open(data);
     let snapshots = SnapshotStore::open(Arc::new(disk.clone())).expect("snapshots");
     let (mut centre, covered) = match snapshots.latest().expect("a valid snapshot") {
@@ -116,5 +116,5 @@ pub async fn restore(data: &Path, upto: u64) -> Offline {
             }
         }
     }
-    Offline { centre, records, in_segments }
+    OfflineState { centre, records, in_segments }
 }

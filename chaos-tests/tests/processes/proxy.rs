@@ -4,20 +4,20 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use chaos_tests::proxy::{BYTES_MAX, Proxy, Wire};
-use node::seams::{BoxByteStream, Connector, TcpConnectorFrom};
+use node::environment::{BoxByteStream, Connector, TcpConnectorFrom};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
 const PORT: u16 = 7400;
 /// Timeout, longer than any step should take.
-const PATIENCE: Duration = Duration::from_secs(20);
+const STEP_TIMEOUT: Duration = Duration::from_secs(20);
 /// Period during which nothing may arrive. A slow machine may hide a bug, but cannot fail a correct
 /// proxy.
-const SILENCE: Duration = Duration::from_millis(200);
+const QUIET_PERIOD: Duration = Duration::from_millis(200);
 
 /// Fixture: dialling host A, listening host B, and B's front.
-struct Scene {
+struct Fixture {
     proxy: Proxy,
     a: IpAddr,
     b: IpAddr,
@@ -25,7 +25,7 @@ struct Scene {
     listener: TcpListener,
 }
 
-impl Scene {
+impl Fixture {
     /// Creates hosts with addresses unique to `test`.
     async fn new(test: u8) -> Self {
         let [_, _, high, low] = std::process::id().to_be_bytes();
@@ -34,17 +34,20 @@ impl Scene {
         let listener = TcpListener::bind((b, PORT)).await.expect("a free address");
         let front = SocketAddr::new(host(3), PORT);
         let mut proxy = Proxy::new();
-        proxy.front(front, SocketAddr::new(b, PORT)).await.expect("a free address");
+        proxy.forward(front, SocketAddr::new(b, PORT)).await.expect("a free address");
         Self { proxy, a, b, front, listener }
     }
 
     async fn dial(&self) -> BoxByteStream {
         let dial = TcpConnectorFrom { source: self.a }.connect(&self.front.to_string());
-        timeout(PATIENCE, dial).await.expect("no timeout").expect("the proxy is listening")
+        timeout(STEP_TIMEOUT, dial).await.expect("no timeout").expect("the proxy is listening")
     }
 
     async fn accept(&self) -> (TcpStream, SocketAddr) {
-        timeout(PATIENCE, self.listener.accept()).await.expect("no timeout").expect("a connection")
+        timeout(STEP_TIMEOUT, self.listener.accept())
+            .await
+            .expect("no timeout")
+            .expect("a connection")
     }
 
     /// Opens a connection from A to B and delivers one byte over it.
@@ -53,70 +56,70 @@ impl Scene {
         let (mut accepted, from) = self.accept().await;
         assert_eq!(from.ip(), self.a, "B sees the client's address");
         dialled.write_all(b"!").await.expect("the item is open");
-        assert_eq!(hear(&mut accepted, 1).await, b"!");
+        assert_eq!(receive(&mut accepted, 1).await, b"!");
         (dialled, accepted)
     }
 }
 
-async fn hear(stream: &mut (impl AsyncReadExt + Unpin), count: usize) -> Vec<u8> {
+async fn receive(stream: &mut (impl AsyncReadExt + Unpin), count: usize) -> Vec<u8> {
     let mut bytes = vec![0; count];
-    let heard = timeout(PATIENCE, stream.read_exact(&mut bytes)).await;
-    heard.expect("no timeout").expect("an open connection");
+    let received = timeout(STEP_TIMEOUT, stream.read_exact(&mut bytes)).await;
+    received.expect("no timeout").expect("an open connection");
     bytes
 }
 
-async fn hears_nothing(stream: &mut (impl AsyncReadExt + Unpin)) -> bool {
-    timeout(SILENCE, stream.read(&mut [0; 1])).await.is_err()
+async fn receives_nothing(stream: &mut (impl AsyncReadExt + Unpin)) -> bool {
+    timeout(QUIET_PERIOD, stream.read(&mut [0; 1])).await.is_err()
 }
 
 #[tokio::test]
 async fn bytes_arrive_in_order_after_per_direction_delay() {
-    let scene = Scene::new(0).await;
-    let (there, back) = (Duration::from_millis(60), Duration::from_millis(20));
-    scene.proxy.delay(scene.a, scene.b, there);
+    let scene = Fixture::new(0).await;
+    let (outbound, back) = (Duration::from_millis(60), Duration::from_millis(20));
+    scene.proxy.delay(scene.a, scene.b, outbound);
     scene.proxy.delay(scene.b, scene.a, back);
     let dialled = Instant::now();
     let (mut a, mut b) = scene.connect().await;
-    assert!(dialled.elapsed() >= back + 2 * there, "the connection takes a round trip");
+    assert!(dialled.elapsed() >= back + 2 * outbound, "the connection takes a round trip");
 
     let sent = Instant::now();
     let bytes: Vec<u8> = (0..300_000_u32).map(|n| n as u8 ^ (n >> 8) as u8).collect();
     a.write_all(&bytes).await.unwrap();
-    assert_eq!(hear(&mut b, bytes.len()).await, bytes);
-    assert!(sent.elapsed() >= there);
+    assert_eq!(receive(&mut b, bytes.len()).await, bytes);
+    assert!(sent.elapsed() >= outbound);
 
     // Shortening the delay preserves order.
     a.write_all(&bytes).await.unwrap();
     scene.proxy.delay(scene.a, scene.b, Duration::ZERO);
     a.write_all(b"end").await.unwrap();
-    assert_eq!(hear(&mut b, bytes.len()).await, bytes);
-    assert_eq!(hear(&mut b, 3).await, b"end");
+    assert_eq!(receive(&mut b, bytes.len()).await, bytes);
+    assert_eq!(receive(&mut b, 3).await, b"end");
 
     let sent = Instant::now();
     b.write_all(b"yes").await.unwrap();
-    assert_eq!(hear(&mut a, 3).await, b"yes");
+    assert_eq!(receive(&mut a, 3).await, b"yes");
     assert!(sent.elapsed() >= back);
 }
 
 #[tokio::test]
 async fn eof_is_relayed_like_data() {
-    let scene = Scene::new(1).await;
+    let scene = Fixture::new(1).await;
     let (mut a, mut b) = scene.connect().await;
     a.write_all(b"bye").await.unwrap();
     a.shutdown().await.unwrap();
     let mut all = Vec::new();
-    timeout(PATIENCE, b.read_to_end(&mut all)).await.unwrap().unwrap();
+    timeout(STEP_TIMEOUT, b.read_to_end(&mut all)).await.unwrap().unwrap();
     assert_eq!(all, b"bye");
     b.write_all(b"well").await.expect("the other half is open");
     drop(b);
     let mut all = Vec::new();
-    timeout(PATIENCE, a.read_to_end(&mut all)).await.unwrap().unwrap();
+    timeout(STEP_TIMEOUT, a.read_to_end(&mut all)).await.unwrap().unwrap();
     assert_eq!(all, b"well");
 }
 
 #[tokio::test]
 async fn black_hole_drops_data_and_eof_without_closing() {
-    let scene = Scene::new(2).await;
+    let scene = Fixture::new(2).await;
     let (mut a, mut b) = scene.connect().await;
     let (gone, mut left) = scene.connect().await;
     for (from, to) in [(scene.a, scene.b), (scene.b, scene.a)] {
@@ -127,62 +130,63 @@ async fn black_hole_drops_data_and_eof_without_closing() {
     drop(gone);
     let mut late = scene.dial().await;
     late.write_all(b"lost").await.expect("the sender gets no error");
-    assert!(hears_nothing(&mut b).await, "bytes passed through the partition");
-    assert!(hears_nothing(&mut left).await, "a close passed through the partition");
-    assert!(hears_nothing(&mut late).await, "a connection passed through the partition");
+    assert!(receives_nothing(&mut b).await, "bytes passed through the partition");
+    assert!(receives_nothing(&mut left).await, "a close passed through the partition");
+    assert!(receives_nothing(&mut late).await, "a connection passed through the partition");
 
     // The old stream has a gap and stays silent; a new connection works.
     scene.proxy.heal();
     a.write_all(b"mute").await.unwrap();
-    assert!(hears_nothing(&mut b).await);
-    assert!(hears_nothing(&mut a).await);
-    assert!(hears_nothing(&mut left).await, "the peer is never notified");
+    assert!(receives_nothing(&mut b).await);
+    assert!(receives_nothing(&mut a).await);
+    assert!(receives_nothing(&mut left).await, "the peer is never notified");
     scene.connect().await;
 }
 
 #[tokio::test]
 async fn one_way_cut_leaves_reverse_direction_open() {
-    let scene = Scene::new(3).await;
+    let scene = Fixture::new(3).await;
     let (mut a, mut b) = scene.connect().await;
     scene.proxy.set(scene.a, scene.b, Wire::BlackHole);
     a.write_all(b"lost").await.expect("the sender gets no error");
     b.write_all(b"heard").await.unwrap();
-    assert_eq!(hear(&mut a, 5).await, b"heard");
-    assert!(hears_nothing(&mut b).await);
+    assert_eq!(receive(&mut a, 5).await, b"heard");
+    assert!(receives_nothing(&mut b).await);
 }
 
 #[tokio::test]
 async fn refusing_wire_or_missing_listener_refuses_connections() {
-    let scene = Scene::new(4).await;
+    let scene = Fixture::new(4).await;
     let (mut a, mut b) = scene.connect().await;
     scene.proxy.set(scene.a, scene.b, Wire::Refusing);
     let mut refused = scene.dial().await;
-    let end = timeout(PATIENCE, refused.read(&mut [0; 1])).await.expect("no timeout");
+    let end = timeout(STEP_TIMEOUT, refused.read(&mut [0; 1])).await.expect("no timeout");
     assert!(matches!(end, Err(_) | Ok(0)));
     // Existing connections stay open.
     a.write_all(b"on").await.unwrap();
-    assert_eq!(hear(&mut b, 2).await, b"on");
+    assert_eq!(receive(&mut b, 2).await, b"on");
 
     scene.proxy.heal();
-    let Scene { proxy, a, front, listener, .. } = scene;
+    let Fixture { proxy, a, front, listener, .. } = scene;
     drop(listener);
     let mut refused = TcpConnectorFrom { source: a }
         .connect(&front.to_string())
         .await
         .expect("the proxy is listening");
-    let end = timeout(PATIENCE, refused.read(&mut [0; 1])).await.expect("no timeout");
+    let end = timeout(STEP_TIMEOUT, refused.read(&mut [0; 1])).await.expect("no timeout");
     assert!(matches!(end, Err(_) | Ok(0)));
     drop(proxy);
 }
 
 #[tokio::test]
 async fn sender_blocks_at_in_flight_limit() {
-    let scene = Scene::new(5).await;
+    let scene = Fixture::new(5).await;
     let (mut a, _b) = scene.connect().await;
     let piece = vec![0; 1 << 20];
     let mut sent = 0;
     // B reads nothing. The limit allows for socket buffers in addition to the proxy's.
-    while let Ok(written) = timeout(PATIENCE.min(Duration::from_secs(1)), a.write(&piece)).await {
+    while let Ok(written) = timeout(STEP_TIMEOUT.min(Duration::from_secs(1)), a.write(&piece)).await
+    {
         sent += written.expect("the item is open");
         assert!(sent < 4 * BYTES_MAX as usize, "the proxy applies no backpressure");
     }

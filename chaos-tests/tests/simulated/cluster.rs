@@ -12,14 +12,14 @@ use acd::reply::Reply;
 use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::time::LogTime;
-use chaos_tests::cluster::{ADMIN, Cluster, Observers};
+use chaos_tests::cluster::{ADMIN, Cluster, ObserverFactory};
 use chaos_tests::sim::clock::START_MS;
-use chaos_tests::sim::faults::{Subject, set_fsync};
+use chaos_tests::sim::faults::{FaultTarget, set_fsync};
 use chaos_tests::sim::{Host, Link, Network, World, run};
 use chaos_tests::transport::SimTransport;
 use node::config::Profile;
 use node::raft::LogId;
-use node::replica::{Applied, Observer};
+use node::replica::{ObservedEntry, Observer};
 use node::submit::Answer;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::ConfigureRequest;
@@ -30,25 +30,25 @@ use tonic::Status;
 
 type Runtime = chaos_tests::sim::NodeRuntime;
 
-struct Nobody;
+struct NoopObserver;
 
-impl Observer for Nobody {
-    fn applied(&self, _: Applied<'_>) {}
-    fn restored(&self, _: Option<LogId>, _: u128) {}
+impl Observer for NoopObserver {
+    fn applied(&self, _: ObservedEntry<'_>) {}
+    fn on_restored(&self, _: Option<LogId>, _: u128) {}
 }
 
-pub(super) fn nobody() -> Observers {
-    Arc::new(|_| Arc::new(Nobody))
+pub(super) fn noop_observers() -> ObserverFactory {
+    Arc::new(|_| Arc::new(NoopObserver))
 }
 
 /// Creates a cluster and waits until it is bootstrapped.
-pub(super) async fn founded(world: &World, sites: &[&str]) -> Arc<Cluster> {
+pub(super) async fn bootstrapped(world: &World, sites: &[&str]) -> Arc<Cluster> {
     let network = Network::new(world);
-    begin(Cluster::found(world, &network, sites, Profile::Metro, nobody())).await
+    start_all(Cluster::found(world, &network, sites, Profile::Metro, noop_observers())).await
 }
 
 /// Starts all nodes and waits until the cluster is bootstrapped.
-pub(super) async fn begin(cluster: Cluster) -> Arc<Cluster> {
+pub(super) async fn start_all(cluster: Cluster) -> Arc<Cluster> {
     let cluster = Arc::new(cluster);
     let founders = cluster.nodes().len();
     for node in cluster.nodes() {
@@ -73,7 +73,7 @@ pub(super) fn put_skill(name: &str) -> Submission {
 #[test]
 fn any_node_accepts_commands() {
     run(1, |world: World| async move {
-        let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
         for number in cluster.nodes() {
             let node = cluster.node(number).unwrap();
             let put = put_skill(&format!("skill-{number}"));
@@ -90,7 +90,7 @@ fn any_node_accepts_commands() {
 #[test]
 fn read_after_catching_up_sees_all_prior_commits() {
     run(2, |world: World| async move {
-        let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
         for number in [1, 2, 3, 2, 1] {
             let writer = cluster.node(number).unwrap();
             let put = put_skill("skill");
@@ -111,7 +111,7 @@ fn read_after_catching_up_sees_all_prior_commits() {
 #[test]
 fn single_node_cluster_commits() {
     run(3, |world: World| async move {
-        let cluster = founded(&world, &["kyiv"]).await;
+        let cluster = bootstrapped(&world, &["kyiv"]).await;
         let node = cluster.node(1).unwrap();
         let put = put_skill("skill");
         let call = world.spawn_on(Host::Node(1), async move { node.call(&put).await });
@@ -120,7 +120,7 @@ fn single_node_cluster_commits() {
 }
 
 /// Submits a command from the first operator to a node.
-pub(super) async fn call(
+pub(super) async fn submit_as_operator(
     world: &World,
     cluster: &Arc<Cluster>,
     number: u64,
@@ -138,15 +138,15 @@ fn now(cluster: &Cluster, number: u64) -> u64 {
 #[test]
 fn log_time_is_set_once_after_full_cluster_outage() {
     run(4, |world: World| async move {
-        let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
         let hosts = [Host::Node(1), Host::Node(2), Host::Node(3)];
         world.power_cut(&hosts);
         Runtime::sleep(Duration::from_secs(600)).await;
         for number in cluster.nodes() {
-            Subject::start(&*cluster, number).await;
+            FaultTarget::start(&*cluster, number).await;
         }
         Runtime::sleep(Duration::from_secs(10)).await;
-        let answer = call(&world, &cluster, 1, put_skill("after")).await;
+        let answer = submit_as_operator(&world, &cluster, 1, put_skill("after")).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
         // A follower learns of the commit with the next heartbeat.
         let heartbeat = Duration::from_secs(1);
@@ -155,7 +155,7 @@ fn log_time_is_set_once_after_full_cluster_outage() {
         assert!(set_ms > START_MS + 600_000, "log time was set to wall time");
         let gaps = cluster.read(1, |centre| centre.clocks().gaps).unwrap();
         Runtime::sleep(Duration::from_secs(20)).await;
-        let _ = call(&world, &cluster, 1, put_skill("later")).await;
+        let _ = submit_as_operator(&world, &cluster, 1, put_skill("later")).await;
         Runtime::sleep(heartbeat).await;
         assert_eq!(
             cluster.read(1, |centre| centre.clocks().gaps).unwrap(),
@@ -169,7 +169,7 @@ fn log_time_is_set_once_after_full_cluster_outage() {
 #[test]
 fn follower_outage_is_gap_even_within_one_term() {
     run(5, |world: World| async move {
-        let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
         let leader = cluster.leader().unwrap();
         let gaps = || cluster.read(leader, |centre| centre.clocks().gaps.0).unwrap();
         Runtime::sleep(Duration::from_secs(5)).await;
@@ -183,7 +183,7 @@ fn follower_outage_is_gap_even_within_one_term() {
             world.resume(Host::Node(*node));
         }
         Runtime::sleep(Duration::from_secs(5)).await;
-        let answer = call(&world, &cluster, 1, put_skill("after")).await;
+        let answer = submit_as_operator(&world, &cluster, 1, put_skill("after")).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
         let gap = gaps() - before;
         assert!((28_000..36_000).contains(&gap), "a gap of {gap} ms");
@@ -191,44 +191,44 @@ fn follower_outage_is_gap_even_within_one_term() {
 }
 
 /// Waits until the leader satisfies `by`, and returns the elapsed time.
-async fn until_led(world: &World, cluster: &Cluster, by: impl Fn(u64) -> bool) -> Duration {
-    let began = world.now();
+async fn wait_for_leader(world: &World, cluster: &Cluster, by: impl Fn(u64) -> bool) -> Duration {
+    let start = world.now();
     while !cluster.leader().is_some_and(&by) {
-        assert!(world.now() - began < Duration::from_secs(3_600), "the node never became leader");
+        assert!(world.now() - start < Duration::from_secs(3_600), "the node never became leader");
         Runtime::sleep(Duration::from_millis(100)).await;
     }
-    world.now() - began
+    world.now() - start
 }
 
 #[test]
 fn preferred_site_takes_leadership_with_back_off() {
     run(6, |world: World| async move {
-        let cities = ["kyiv", "lviv", "dnipro"];
+        let sites = ["kyiv", "lviv", "dnipro"];
         let network = Network::new(&world);
         // This test spans minutes, so use the profile with the fewest heartbeats.
-        let cluster = Cluster::found(&world, &network, &cities, Profile::Wan, nobody());
-        let cluster = begin(cluster).await;
-        until_led(&world, &cluster, |_| true).await;
+        let cluster = Cluster::found(&world, &network, &sites, Profile::Wan, noop_observers());
+        let cluster = start_all(cluster).await;
+        wait_for_leader(&world, &cluster, |_| true).await;
         let leader = cluster.leader().unwrap();
         let first = leader % 3 + 1;
-        let city = cities[first as usize - 1];
-        let name = Label::new(city).unwrap();
+        let site = sites[first as usize - 1];
+        let name = Label::new(site).unwrap();
         let config =
-            SiteConfig { leader_priority: 90, ..SiteConfig::new(SiteId::new(city).unwrap(), name) };
+            SiteConfig { leader_priority: 90, ..SiteConfig::new(SiteId::new(site).unwrap(), name) };
         let put = SiteCommand::Put { config, expected: None };
         let put = Submission::new(PrincipalId::new(ADMIN).unwrap(), put.into());
-        let answer = call(&world, &cluster, leader, put).await;
+        let answer = submit_as_operator(&world, &cluster, leader, put).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
         // Not immediately: a leader keeps its role for at least a minute.
         Runtime::sleep(Duration::from_secs(30)).await;
         assert_eq!(cluster.leader(), Some(leader));
-        until_led(&world, &cluster, |node| node == first).await;
+        wait_for_leader(&world, &cluster, |node| node == first).await;
 
         Runtime::sleep(Duration::from_secs(20)).await;
         world.pause(Host::Node(first));
-        until_led(&world, &cluster, |node| node != first).await;
+        wait_for_leader(&world, &cluster, |node| node != first).await;
         world.resume(Host::Node(first));
-        let away = until_led(&world, &cluster, |node| node == first).await;
+        let away = wait_for_leader(&world, &cluster, |node| node == first).await;
         assert!(away > Duration::from_secs(115) && away < Duration::from_secs(135), "{away:?}");
         // Without further faults, the node remains leader.
         Runtime::sleep(Duration::from_secs(70)).await;
@@ -244,26 +244,27 @@ const ROUND_TRIP: Duration = Duration::from_millis(80);
 const ENTRIES: usize = 60;
 
 /// Creates three distant sites whose logs retain all entries.
-async fn far_apart(world: &World) -> (Network, Arc<Cluster>) {
+async fn distant_sites(world: &World) -> (Network, Arc<Cluster>) {
     let network = Network::new(world);
     network.set_default_link(Link { delay: ROUND_TRIP / 2, ..Link::default() });
-    let cities = ["kyiv", "lviv", "dnipro"];
-    let mut cluster = Cluster::found(world, &network, &cities, Profile::Wan, nobody());
-    cluster.keep_everything();
-    let cluster = begin(cluster).await;
-    fill(world, &cluster, cluster.leader().unwrap(), ENTRIES).await;
+    let sites = ["kyiv", "lviv", "dnipro"];
+    let mut cluster = Cluster::found(world, &network, &sites, Profile::Wan, noop_observers());
+    cluster.retain_all_entries();
+    let cluster = start_all(cluster).await;
+    fill_log(world, &cluster, cluster.leader().unwrap(), ENTRIES).await;
     (network, cluster)
 }
 
-async fn fill(world: &World, cluster: &Arc<Cluster>, leader: u64, entries: usize) {
+async fn fill_log(world: &World, cluster: &Arc<Cluster>, leader: u64, entries: usize) {
     for number in 0..entries {
-        let answer = call(world, cluster, leader, put_skill(&format!("s-{number}"))).await;
+        let answer =
+            submit_as_operator(world, cluster, leader, put_skill(&format!("s-{number}"))).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
     }
 }
 
 /// Waits until a node other than `last` leads. The old leader may not know yet.
-async fn until_another_leads(cluster: &Cluster, last: u64) -> u64 {
+async fn wait_for_new_leader(cluster: &Cluster, last: u64) -> u64 {
     loop {
         Runtime::sleep(Duration::from_millis(1)).await;
         if let Some(next) = cluster.leaders().into_iter().find(|node| *node != last) {
@@ -274,8 +275,8 @@ async fn until_another_leads(cluster: &Cluster, last: u64) -> u64 {
 
 /// Returns the time that a new leader needs to commit its first entry. It is virtual time, and thus
 /// machine-independent.
-async fn until_committed(world: &World, cluster: &Cluster, leader: u64) -> Duration {
-    let began = world.now();
+async fn time_to_first_commit(world: &World, cluster: &Cluster, leader: u64) -> Duration {
+    let start = world.now();
     let has_committed = || {
         let applied = cluster.node(leader).unwrap().state().view().applied();
         applied.is_some_and(|applied| applied.leader_id.node_id == leader)
@@ -283,17 +284,17 @@ async fn until_committed(world: &World, cluster: &Cluster, leader: u64) -> Durat
     while !has_committed() {
         Runtime::sleep(Duration::from_millis(1)).await;
     }
-    world.now() - began
+    world.now() - start
 }
 
 #[test]
 fn new_leader_commits_in_one_round_trip() {
     run(7, |world: World| async move {
-        let (_, cluster) = far_apart(&world).await;
+        let (_, cluster) = distant_sites(&world).await;
         let first = cluster.leader().unwrap();
         world.crash(Host::Node(first));
-        let next = until_another_leads(&cluster, first).await;
-        let took = until_committed(&world, &cluster, next).await;
+        let next = wait_for_new_leader(&cluster, first).await;
+        let took = time_to_first_commit(&world, &cluster, next).await;
         assert!(took < 2 * ROUND_TRIP, "{took:?}");
     });
 }
@@ -301,7 +302,7 @@ fn new_leader_commits_in_one_round_trip() {
 #[test]
 fn voter_that_missed_previous_term_does_not_slow_leader() {
     run(8, |world: World| async move {
-        let (network, cluster) = far_apart(&world).await;
+        let (network, cluster) = distant_sites(&world).await;
         let first = cluster.leader().unwrap();
         let others: Vec<_> = cluster.nodes().into_iter().filter(|node| *node != first).collect();
         let hosts: Vec<_> = others.iter().copied().map(Host::Node).collect();
@@ -309,8 +310,8 @@ fn voter_that_missed_previous_term_does_not_slow_leader() {
         // Entries that the old leader writes now reach no other log.
         let alone = cluster.node(first).unwrap();
         world.spawn_on(Host::Node(first), async move { alone.call(&put_skill("alone")).await });
-        let second = until_another_leads(&cluster, first).await;
-        fill(&world, &cluster, second, ENTRIES).await;
+        let second = wait_for_new_leader(&cluster, first).await;
+        fill_log(&world, &cluster, second, ENTRIES).await;
         let third = *others.iter().find(|node| **node != second).unwrap();
         for (from, to) in [(first, third), (third, first)] {
             network.heal(Host::Node(from), Host::Node(to));
@@ -322,7 +323,7 @@ fn voter_that_missed_previous_term_does_not_slow_leader() {
             Runtime::sleep(Duration::from_millis(1)).await;
         }
         world.crash(Host::Node(second));
-        let took = until_committed(&world, &cluster, third).await;
+        let took = time_to_first_commit(&world, &cluster, third).await;
         assert!(took < 2 * ROUND_TRIP, "{took:?}");
     });
 }
@@ -334,9 +335,9 @@ fn spare_follower_batches_entries_until_needed_for_quorum() {
         let network = Network::new(&world);
         let delay = Duration::from_micros(50);
         network.set_default_link(Link { delay, jitter: Duration::ZERO, ..Link::default() });
-        let cities = ["kyiv", "lviv", "dnipro"];
-        let cluster = Cluster::found(&world, &network, &cities, Profile::Metro, nobody());
-        let cluster = begin(cluster).await;
+        let sites = ["kyiv", "lviv", "dnipro"];
+        let cluster = Cluster::found(&world, &network, &sites, Profile::Metro, noop_observers());
+        let cluster = start_all(cluster).await;
         let leader = cluster.leader().unwrap();
         let followers: Vec<_> = cluster.nodes().into_iter().filter(|n| *n != leader).collect();
         let [needed, spare] = followers[..] else { panic!("{followers:?}") };
@@ -346,9 +347,9 @@ fn spare_follower_batches_entries_until_needed_for_quorum() {
         set_fsync(&*cluster, &[spare], 3 * disk..3 * disk);
 
         let took = async |commands| {
-            let began = world.now();
-            fill(&world, &cluster, leader, commands).await;
-            world.now() - began
+            let start = world.now();
+            fill_log(&world, &cluster, leader, commands).await;
+            world.now() - start
         };
         let appends = || [needed, spare].map(|node| cluster.log(node).appends());
         let one_by_one = took(50).await;
@@ -371,19 +372,19 @@ fn spare_follower_batches_entries_until_needed_for_quorum() {
 #[test]
 fn new_leader_makes_no_offers_to_unresponsive_site() {
     run(10, |world: World| async move {
-        let cities = ["kyiv", "lviv", "dnipro"];
-        let cluster = founded(&world, &cities).await;
+        let sites = ["kyiv", "lviv", "dnipro"];
+        let cluster = bootstrapped(&world, &sites).await;
         let first = cluster.leader().unwrap();
         world.crash(Host::Node(first));
-        let next = until_another_leads(&cluster, first).await;
+        let next = wait_for_new_leader(&cluster, first).await;
         // The site is already suspect at the first command of the term.
-        let answer = call(&world, &cluster, next, put_skill("first")).await;
+        let answer = submit_as_operator(&world, &cluster, next, put_skill("first")).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
         let suspect = |centre: &Centre| {
             let silent = centre.tables().sites().filter(|site| site.silent);
             silent.map(|site| site.config.id.to_string()).collect::<Vec<_>>()
         };
-        assert_eq!(cluster.read(next, suspect).unwrap(), [cities[first as usize - 1]]);
+        assert_eq!(cluster.read(next, suspect).unwrap(), [sites[first as usize - 1]]);
 
         cluster.start_node(first).await;
         Runtime::sleep(Duration::from_secs(1)).await;
@@ -394,21 +395,23 @@ fn new_leader_makes_no_offers_to_unresponsive_site() {
 #[test]
 fn new_leader_catches_up_follower_behind_purged_log() {
     run(9, |world: World| async move {
-        let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
         let first = cluster.leader().unwrap();
-        let behind = first % 3 + 1;
-        world.crash(Host::Node(behind));
+        let lagging = first % 3 + 1;
+        world.crash(Host::Node(lagging));
         // The simulation snapshots every 24 KiB and retains 24 entries.
         for number in 0..400 {
-            let answer = call(&world, &cluster, first, put_skill(&format!("s-{number}"))).await;
+            let answer =
+                submit_as_operator(&world, &cluster, first, put_skill(&format!("s-{number}")))
+                    .await;
             assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
         }
         world.crash(Host::Node(first));
-        cluster.start_node(behind).await;
-        let next = (1..=3).find(|node| ![first, behind].contains(node)).unwrap();
-        until_led(&world, &cluster, |node| node == next).await;
+        cluster.start_node(lagging).await;
+        let next = (1..=3).find(|node| ![first, lagging].contains(node)).unwrap();
+        wait_for_leader(&world, &cluster, |node| node == next).await;
         Runtime::sleep(Duration::from_secs(5)).await;
-        let answer = call(&world, &cluster, next, put_skill("after")).await;
+        let answer = submit_as_operator(&world, &cluster, next, put_skill("after")).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
     });
 }
@@ -416,7 +419,7 @@ fn new_leader_catches_up_follower_behind_purged_log() {
 #[test]
 fn leader_with_stalled_disk_steps_down_once_replaceable() {
     run(12, |world: World| async move {
-        let cluster = founded(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
         let first = cluster.leader().unwrap();
         let down = first % 3 + 1;
         world.crash(Host::Node(down));
@@ -428,18 +431,18 @@ fn leader_with_stalled_disk_steps_down_once_replaceable() {
 
         cluster.start_node(down).await;
         // The leader keeps up its heartbeats, so only the leader itself can end the stall.
-        let next = until_another_leads(&cluster, first);
+        let next = wait_for_new_leader(&cluster, first);
         let next = Runtime::timeout(Duration::from_secs(10), next).await.expect("another leader");
-        let answer = call(&world, &cluster, next, put_skill("after")).await;
+        let answer = submit_as_operator(&world, &cluster, next, put_skill("after")).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
 
         cluster.log(first).stall(false);
-        until_led(&world, &cluster, |node| node == next).await;
+        wait_for_leader(&world, &cluster, |node| node == next).await;
     });
 }
 
 /// Writes a skill through the administration RPC.
-async fn administer(
+async fn put_skill_by_rpc(
     transport: &SimTransport,
     who: &PrincipalId,
     node: u64,
@@ -463,9 +466,9 @@ async fn administer(
 fn lagging_node_rejects_administration_with_revoked_certificate() {
     run(8, |world: World| async move {
         let network = Network::new(&world);
-        let cities = ["kyiv", "lviv", "dnipro"];
-        let cluster = Cluster::found(&world, &network, &cities, Profile::Metro, nobody());
-        let cluster = begin(cluster).await;
+        let sites = ["kyiv", "lviv", "dnipro"];
+        let cluster = Cluster::found(&world, &network, &sites, Profile::Metro, noop_observers());
+        let cluster = start_all(cluster).await;
         let leader = cluster.leader().unwrap();
         let late = leader % 3 + 1;
         let admin = PrincipalId::new(ADMIN).unwrap();
@@ -477,10 +480,13 @@ fn lagging_node_rejects_administration_with_revoked_certificate() {
             expected: None,
         };
         let put = Submission::new(admin.clone(), put.into());
-        assert!(matches!(call(&world, &cluster, leader, put).await, Answer::Committed { .. }));
+        assert!(matches!(
+            submit_as_operator(&world, &cluster, leader, put).await,
+            Answer::Committed { .. }
+        ));
         Runtime::sleep(Duration::from_secs(1)).await;
         let transport = SimTransport::new(&world, &network, &cluster);
-        let done = administer(&transport, &vera, late, "one", now(&cluster, leader)).await;
+        let done = put_skill_by_rpc(&transport, &vera, late, "one", now(&cluster, leader)).await;
         assert!(matches!(done, Ok(Wire::Committed(_))), "{done:?}");
 
         // Vera's lost certificate is replaced. One node learns of this later than the others.
@@ -495,16 +501,23 @@ fn lagging_node_rejects_administration_with_revoked_certificate() {
             expected: None,
         };
         let issue = Submission::new(admin.clone(), issue.into());
-        assert!(matches!(call(&world, &cluster, leader, issue).await, Answer::Committed { .. }));
+        assert!(matches!(
+            submit_as_operator(&world, &cluster, leader, issue).await,
+            Answer::Committed { .. }
+        ));
         let is_good = |node| cluster.read(node, |centre| centre.admits(&vera, serial + 1)).unwrap();
         assert!(!is_good(leader) && is_good(late));
         // As soon as the node learns of it, it rejects the old certificate or closes the
         // connection.
-        let refused = administer(&transport, &vera, late, "another", now(&cluster, leader)).await;
+        let refused =
+            put_skill_by_rpc(&transport, &vera, late, "another", now(&cluster, leader)).await;
         assert!(refused.is_err(), "{refused:?}");
         let (skill, name) = (SkillId::new("another").unwrap(), Label::new("Another").unwrap());
         let if_new = ConfigCommand::PutSkill { skill, name, expected: Some(Revision(0)) };
         let if_new = Submission::new(admin, if_new.into());
-        assert!(matches!(call(&world, &cluster, leader, if_new).await, Answer::Committed { .. }));
+        assert!(matches!(
+            submit_as_operator(&world, &cluster, leader, if_new).await,
+            Answer::Committed { .. }
+        ));
     });
 }

@@ -12,46 +12,51 @@ use acd::roles::{Role, Roles};
 use acd::text::{Attributes, Label};
 use acd::time::Millis;
 use chaos_tests::cluster::{ADMIN, Cluster};
-use chaos_tests::sim::faults::Subject;
+use chaos_tests::sim::faults::FaultTarget;
 use chaos_tests::sim::{Host, NodeRuntime, World, run};
 use node::submit::Answer;
 use openraft_rt::AsyncRuntime;
 use proto::erased::hashed;
 
-use crate::cluster::{call, founded};
+use crate::cluster::{bootstrapped, submit_as_operator};
 
 const EDGE: &str = "edge";
 const KEY: u128 = 7;
 
-async fn must(world: &World, cluster: &Arc<Cluster>, who: &str, command: impl Into<Command>) {
+async fn must_commit(
+    world: &World,
+    cluster: &Arc<Cluster>,
+    who: &str,
+    command: impl Into<Command>,
+) {
     let submission = Submission::new(PrincipalId::new(who).unwrap(), command.into());
-    let answer = call(world, cluster, 1, submission).await;
+    let answer = submit_as_operator(world, cluster, 1, submission).await;
     assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
 }
 
 /// Creates a single node with record files of three contacts each. Anna and Bohdan call
 /// alternately; each leaves a survey score and abandons.
 async fn with_records(world: &World) -> Arc<Cluster> {
-    let cluster = founded(world, &["kyiv"]).await;
+    let cluster = bootstrapped(world, &["kyiv"]).await;
     let edge = ConfigCommand::PutPrincipal {
         principal: PrincipalId::new(EDGE).unwrap(),
         roles: Roles::of(&[Role::Ingress]),
         site: Some(SiteId::new("kyiv").unwrap()),
         expected: None,
     };
-    must(world, &cluster, ADMIN, edge).await;
+    must_commit(world, &cluster, ADMIN, edge).await;
     let queue = QueueId::new("office").unwrap();
     let config = QueueConfig::new(queue.clone(), Label::new("Office").unwrap());
-    must(world, &cluster, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
+    must_commit(world, &cluster, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
     for number in 0..9 {
         let caller = ["anna", "bohdan"][number % 2];
         let contact = ContactId::new(&format!("{caller}-{number}")).unwrap();
-        let attributes = Attributes::default().behind("customer", caller).unwrap();
+        let attributes = Attributes::default().with_prepended("customer", caller).unwrap();
         let enqueue = Enqueue::new(contact.clone(), queue.clone(), Channel::Voice);
         let enqueue = ContactCommand::Enqueue(Enqueue { attributes, ..enqueue });
         let opinion = ContactCommand::RecordCsat { contact: contact.clone(), score: 50 };
         for command in [enqueue, opinion, ContactCommand::HangUp { contact }] {
-            must(world, &cluster, EDGE, command).await;
+            must_commit(world, &cluster, EDGE, command).await;
         }
         if number % 3 == 2 {
             write_records(&cluster).await;
@@ -97,7 +102,7 @@ fn erasure_completes_despite_repeated_crashes() {
         let customers = vec![hashed(KEY, "anna")];
         let (recordings, contacts) = (Vec::new(), Vec::new());
         let erase = ClusterCommand::Erase { key: KEY, customers, recordings, contacts };
-        must(&world, &cluster, ADMIN, erase).await;
+        must_commit(&world, &cluster, ADMIN, erase).await;
         write_records(&cluster).await;
         let mut expected = records(&cluster);
         expected.retain(|record| contact(record).is_none_or(|contact| !contact.contains("anna")));
@@ -121,7 +126,8 @@ fn retention_deletes_contacts_but_keeps_audit_entries() {
     run(22, |world: World| async move {
         let cluster = with_records(&world).await;
         let keep = Retention { contacts: Some(Millis::days(1)), ..Retention::default() };
-        must(&world, &cluster, ADMIN, ConfigCommand::PutRetention { keep, expected: None }).await;
+        must_commit(&world, &cluster, ADMIN, ConfigCommand::PutRetention { keep, expected: None })
+            .await;
         write_records(&cluster).await;
         let mut expected = records(&cluster);
         expected.retain(|record| contact(record).is_none());

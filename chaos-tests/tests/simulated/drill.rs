@@ -8,32 +8,33 @@ use acd::drill::{DrillPlan, Scenario, StopRule};
 use acd::ids::{PrincipalId, SiteId};
 use acd::time::Millis;
 use chaos_tests::cluster::{ADMIN, Cluster};
-use chaos_tests::sim::faults::Subject;
+use chaos_tests::sim::faults::FaultTarget;
 use chaos_tests::sim::{Host, Link, Network, NodeRuntime, Rate, World, run};
 use futures::future::join_all;
 use node::config::Profile;
 use node::submit::Answer;
 use openraft_rt::AsyncRuntime;
 
-use crate::cluster::{begin, call, nobody};
-use crate::slow_line::put_long_name;
+use crate::cluster::{noop_observers, start_all, submit_as_operator};
+use crate::slow_link::put_long_name;
 
-const CITIES: [&str; 4] = ["kyiv", "lviv", "dnipro", "kyiv"];
+const SITES: [&str; 4] = ["kyiv", "lviv", "dnipro", "kyiv"];
 /// The node that stays a learner, since otherwise its site would hold half the votes.
 const LEARNER: u64 = 4;
 
-async fn until(world: &World, what: &str, is_so: impl Fn() -> bool) {
-    let began = world.now();
-    while !is_so() {
-        assert!(world.now() - began < Duration::from_secs(120), "timed out: {what}");
+async fn wait_until(world: &World, what: &str, condition: impl Fn() -> bool) {
+    let start = world.now();
+    while !condition() {
+        assert!(world.now() - start < Duration::from_secs(120), "timed out: {what}");
         NodeRuntime::sleep(Duration::from_millis(100)).await;
     }
 }
 
 /// Fills the log with commands of about 300 bytes each.
-async fn fill(world: &World, cluster: &Arc<Cluster>, leader: u64, rounds: usize) {
+async fn fill_log(world: &World, cluster: &Arc<Cluster>, leader: u64, rounds: usize) {
     for round in 0..rounds {
-        let puts = (0..50).map(|n| call(world, cluster, leader, put_long_name(50 * round + n)));
+        let puts = (0..50)
+            .map(|n| submit_as_operator(world, cluster, leader, put_long_name(50 * round + n)));
         for answer in join_all(puts).await {
             assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
         }
@@ -44,38 +45,39 @@ async fn fill(world: &World, cluster: &Arc<Cluster>, leader: u64, rounds: usize)
 fn node_learning_late_of_drill_does_not_end_it() {
     run(1, |world: World| async move {
         let network = Network::new(&world);
-        let mut cluster = Cluster::found(&world, &network, &CITIES, Profile::Metro, nobody());
-        cluster.keep_everything();
-        let cluster: Arc<Cluster> = begin(cluster).await;
+        let mut cluster =
+            Cluster::found(&world, &network, &SITES, Profile::Metro, noop_observers());
+        cluster.retain_all_entries();
+        let cluster: Arc<Cluster> = start_all(cluster).await;
         let node = |number| cluster.node(number).expect("the process is running");
         let learns = || !node(1).raft().voter_ids().any(|voter| voter == LEARNER);
-        until(&world, "three nodes vote", learns).await;
+        wait_until(&world, "three nodes vote", learns).await;
         let leader = cluster.leader().expect("a leader");
         let (gone, next) = (leader % 3 + 1, (leader + 1) % 3 + 1);
 
         // The learner misses several seconds' worth of log, the drill, a few more seconds' worth,
         // and the start of the next term.
         world.crash(Host::Node(LEARNER));
-        fill(&world, &cluster, leader, 20).await;
-        let scenario = Scenario::SiteLoss { site: SiteId::new(CITIES[gone as usize - 1]).unwrap() };
+        fill_log(&world, &cluster, leader, 20).await;
+        let scenario = Scenario::SiteLoss { site: SiteId::new(SITES[gone as usize - 1]).unwrap() };
         let (duration, stop) = (Millis::minutes(30), StopRule::default());
         let plan = DrillPlan { scenario, duration, objective: None, stop, overload: false };
         let start = DrillCommand::Start { plan, expected: None };
         let start = Submission::new(PrincipalId::new(ADMIN).unwrap(), start.into());
-        let answer = call(&world, &cluster, leader, start).await;
+        let answer = submit_as_operator(&world, &cluster, leader, start).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
-        let is_cut_off = || node(gone).fence().standing().is_some();
-        until(&world, "the city is cut off", is_cut_off).await;
-        fill(&world, &cluster, leader, 12).await;
+        let is_cut_off = || node(gone).fence().active().is_some();
+        wait_until(&world, "the city is cut off", is_cut_off).await;
+        fill_log(&world, &cluster, leader, 12).await;
         cluster.transfer_leader(next).await;
-        until(&world, "the next one leads", || cluster.leader() == Some(next)).await;
+        wait_until(&world, "the next one leads", || cluster.leader() == Some(next)).await;
         let missed = node(next).state().last_applied();
 
         let rate = Some(Rate { bytes_per_second: 60_000, queue: Duration::from_millis(450) });
         network.set_default_link(Link { rate, ..Link::default() });
         cluster.start_node(LEARNER).await;
         let has_all = || node(LEARNER).state().last_applied() > missed;
-        until(&world, "the learner has caught up", has_all).await;
+        wait_until(&world, "the learner has caught up", has_all).await;
         let drill = cluster.read(next, |centre| centre.running_drill().cloned());
         let aborted = drill.flatten().expect("the operation continues").aborted;
         assert!(aborted.is_none() && is_cut_off(), "{aborted:?}");

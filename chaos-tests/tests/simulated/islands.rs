@@ -10,12 +10,12 @@ use acd::command::{HeldContact, Submission, TransferTarget, WorkCommand};
 use acd::ids::{OfferToken, QueueId};
 use acd::reply::{Reply, Verdict};
 use acd::time::LogTime;
-use chaos_tests::checks::{Invariant, Sides};
+use chaos_tests::checks::{Invariant, PartitionSides};
 use chaos_tests::history::AppliedEntry;
-use chaos_tests::layer1::Outcome;
-use chaos_tests::layer1::islands::{run, run_whole};
+use chaos_tests::layer1::SeedOutcome;
+use chaos_tests::layer1::islands::{run, run_full_nodes};
 
-use crate::story::{MORNING, contact, principal};
+use crate::history_builder::{MORNING, contact, principal};
 
 /// Faults that these seeds must cover: node crashes at every step, and lost and late merge parts.
 const FAULTS: [&str; 13] = [
@@ -36,13 +36,13 @@ const FAULTS: [&str; 13] = [
 
 /// Seeds with rare cases: a node misses that another node at its site has merged an island; a
 /// leader fails before declaring a site lost.
-const RARE: [u64; 2] = [1_852, 2_321];
+const RARE_SEEDS: [u64; 2] = [1_852, 2_321];
 
 #[test]
 fn island_calls_merge_exactly_once_without_disconnects() {
     let mut faults: BTreeMap<String, u64> = BTreeMap::new();
     let mut acknowledged = 0;
-    for seed in (0..12).chain(RARE) {
+    for seed in (0..12).chain(RARE_SEEDS) {
         let outcome = run(seed, None);
         assert!(
             outcome.report.passes(),
@@ -64,7 +64,7 @@ fn island_calls_merge_exactly_once_without_disconnects() {
 /// Runs only one seed, since it takes as long as the other full-node simulations.
 #[test]
 fn whole_nodes_serve_partitioned_site_and_merge() {
-    let Outcome { report, verdicts, .. } = run_whole(0, None);
+    let SeedOutcome { report, verdicts, .. } = run_full_nodes(0, None);
     println!("{} acknowledged, {:?}", report.operations_acknowledged, report.faults);
     assert!(
         report.passes(),
@@ -83,11 +83,11 @@ fn history_is_determined_by_seed() {
 
 #[test]
 fn transferred_customer_does_not_count_as_disconnected() {
-    let (passed_on, other) = (OfferToken(7), OfferToken(8));
+    let (transferred, other) = (OfferToken(7), OfferToken(8));
     // The agent is at another site, and the connector switches nodes before learning of the
     // transfer.
     let to = TransferTarget::Queue(QueueId::new("service").expect("a slug"));
-    let transfer = WorkCommand::Transfer { contact: contact("c-1"), token: passed_on, to };
+    let transfer = WorkCommand::Transfer { contact: contact("c-1"), token: transferred, to };
     let entry = Arc::new(AppliedEntry {
         index: 1,
         stamp: LogTime(MORNING),
@@ -96,12 +96,12 @@ fn transferred_customer_does_not_count_as_disconnected() {
         events: Vec::new(),
         hash: None,
     });
-    for token in [passed_on, other] {
-        let (mut sides, centre) = (Sides::default(), Centre::new());
-        sides.cluster(None, entry.clone(), &centre);
+    for token in [transferred, other] {
+        let (mut sides, centre) = (PartitionSides::default(), Centre::new());
+        sides.record_cluster_entry(None, entry.clone(), &centre);
         let held = HeldContact { contact: contact("c-1"), token: Some(token) };
-        sides.parted(&held, Verdict::Waiting, LogTime(MORNING));
-        let verdicts = sides.judge(&centre);
-        assert_eq!(verdicts[&Invariant::J3].holds(), token == passed_on, "{verdicts:?}");
+        sides.record_disconnect(&held, Verdict::Waiting, LogTime(MORNING));
+        let verdicts = sides.verdicts(&centre);
+        assert_eq!(verdicts[&Invariant::J3].holds(), token == transferred, "{verdicts:?}");
     }
 }

@@ -4,16 +4,16 @@
 
 use std::collections::BTreeSet;
 
-use chaos_tests::layer1::{Mode, Outcome, planned, run_repeated, run_seed};
+use chaos_tests::layer1::{Mode, SeedOutcome, planned_fault_counts, run_repeated, run_seed};
 use chaos_tests::report::Report;
 use chaos_tests::sim::faults::Fault;
 
 /// Seed classes modulo four, which determine the number of nodes and their profile.
-const KINDS: [u64; 4] = [3, 0, 1, 2];
+const SEED_CLASSES: [u64; 4] = [3, 0, 1, 2];
 
 /// Asserts that a run passed and returns its report.
-fn check(outcome: Outcome) -> Report {
-    let Outcome { report, verdicts, .. } = outcome;
+fn check(outcome: SeedOutcome) -> Report {
+    let SeedOutcome { report, verdicts, .. } = outcome;
     assert!(
         report.passes(),
         "{verdicts:#?}\nagain: cargo run --release -p chaos-tests -- --layer 1 --seed {} -o json",
@@ -26,7 +26,8 @@ fn check(outcome: Outcome) -> Report {
 /// ties by their frequency.
 fn next_seed(kind: u64, missing: &BTreeSet<&str>, run: &[u64]) -> u64 {
     let new = |seed: &u64| {
-        let planned = planned(*seed).into_iter().filter(|(name, _)| missing.contains(name));
+        let planned =
+            planned_fault_counts(*seed).into_iter().filter(|(name, _)| missing.contains(name));
         planned.fold((0, 0), |(names, times), (_, more)| (names + 1, times + more))
     };
     let seeds = (0..2_000_u64).filter(|seed| seed % 4 == kind && !run.contains(seed));
@@ -39,17 +40,17 @@ fn next_seed(kind: u64, missing: &BTreeSet<&str>, run: &[u64]) -> u64 {
 fn invariants_hold_under_every_fault_and_runs_are_deterministic() {
     let mut missing: BTreeSet<&str> = Fault::NAMES.into();
     let mut seeds = Vec::new();
-    for kind in KINDS.into_iter().chain(KINDS) {
+    for kind in SEED_CLASSES.into_iter().chain(SEED_CLASSES) {
         let seed = next_seed(kind, &missing, &seeds);
         let report = check(match seeds.is_empty() {
-            true => run_repeated(seed, Mode::Founders),
+            true => run_repeated(seed, Mode::StaticMembership),
             false => run_seed(seed),
         });
         println!("seed {seed}: {:?}", report.faults);
         assert!(report.faults.contains_key("disk_back"), "every seed injects a disk rollback");
-        let is_heard_late = report.faults.contains_key("former_leader");
+        let has_stale_append = report.faults.contains_key("former_leader");
         assert_eq!(
-            is_heard_late,
+            has_stale_append,
             kind == 3,
             "with five nodes, one receives a former leader's messages late"
         );

@@ -4,7 +4,9 @@
 mod checks;
 mod cluster;
 mod deletion;
+mod disk_rollback;
 mod drill;
+mod history_builder;
 mod islands;
 mod layer1;
 mod load;
@@ -13,7 +15,5 @@ mod mutation_gate;
 mod one_centre;
 mod partial_partition;
 mod sim_raft;
-mod slow_line;
-mod story;
-mod went_back;
+mod slow_link;
 mod workload;

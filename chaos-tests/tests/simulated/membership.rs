@@ -7,7 +7,7 @@ use chaos_tests::layer1::{Mode, run_repeated};
 #[test]
 #[ignore = "slow: `chaos-tests/before-release` runs 200 seeds"]
 fn members_come_and_go_whatever_else_goes_wrong_and_one_seed_is_one_history() {
-    let outcome = run_repeated(1, Mode::Members);
+    let outcome = run_repeated(1, Mode::DynamicMembership);
     assert!(
         outcome.report.passes(),
         "{:?}\n{:#?}\nagain: cargo run --release -p chaos-tests -- --layer 1 --members --seed 1 -o json",

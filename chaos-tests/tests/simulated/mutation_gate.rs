@@ -1,5 +1,5 @@
 //! The mutation gate: the fault tests must detect each injected bug by its expected symptom
-//! ([`Mutation::caught_by`]). Other failures and panics do not count.
+//! ([`Mutation::symptoms`]). Other failures and panics do not count.
 
 #![cfg(any(debug_assertions, feature = "mutations"))] // Release builds have no injectable bugs.
 
@@ -9,17 +9,17 @@ use chaos_tests::layer1::{Mode, islands, run_until_caught};
 use chaos_tests::mutation::Mutation;
 use chaos_tests::report::Report;
 
-use crate::one_centre::{Broken, play, verdicts};
+use crate::one_centre::{InjectedBug, run_seed, verdicts};
 
 /// Seeds to try after the recorded one, in case a code change has altered its execution.
 const MORE_SEEDS: std::ops::Range<u64> = 0..16;
 
 /// Returns whether a state machine bug is detected without simulating nodes, which is much faster.
-fn is_caught_alone(mutation: Mutation) -> bool {
-    (1..=2).any(|node| mutation.of_centre(node).is_some())
+fn is_caught_without_nodes(mutation: Mutation) -> bool {
+    (1..=2).any(|node| mutation.centre_mutation(node).is_some())
         && (1..=4).any(|seed| {
             // A panic is not an expected symptom.
-            let played = catch_unwind(|| play(seed, Broken::Bug(mutation)));
+            let played = catch_unwind(|| run_seed(seed, InjectedBug::Mutation(mutation)));
             let Ok(history) = played else { return false };
             let verdicts = verdicts(&history);
             let report = Report::new(seed, 0, Default::default(), &history, &verdicts);
@@ -31,19 +31,19 @@ fn is_caught_alone(mutation: Mutation) -> bool {
 /// The simulation that detects a bug.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shown {
-    Founders,
-    Members,
+    StaticMembership,
+    DynamicMembership,
     Islands,
 }
 
 fn assert_caught(mutation: Mutation, shown: Shown, recorded: u64) {
-    if shown != Shown::Islands && is_caught_alone(mutation) {
+    if shown != Shown::Islands && is_caught_without_nodes(mutation) {
         return;
     }
     let is_caught = |seed: &u64| {
         let outcome = match shown {
-            Shown::Founders => run_until_caught(*seed, Mode::Founders, mutation),
-            Shown::Members => run_until_caught(*seed, Mode::Members, mutation),
+            Shown::StaticMembership => run_until_caught(*seed, Mode::StaticMembership, mutation),
+            Shown::DynamicMembership => run_until_caught(*seed, Mode::DynamicMembership, mutation),
             Shown::Islands => islands::run(*seed, Some(mutation)),
         };
         let report = outcome.report;
@@ -71,24 +71,24 @@ macro_rules! gate {
 }
 
 gate! {
-    a_reply_before_the_fsync_is_caught: ReplyBeforeFsync in Founders, 0;
+    a_reply_before_the_fsync_is_caught: ReplyBeforeFsync in StaticMembership, 0;
     #[ignore = "slow: `chaos-tests/before-release` runs it"]
-    a_vote_that_is_not_persisted_is_caught: VoteNotPersisted in Founders, 0;
-    a_fence_that_is_not_checked_is_caught: FenceNotChecked in Founders, 0;
-    an_arrival_that_is_reset_on_requeue_is_caught: ArrivalResetOnRequeue in Founders, 0;
-    a_memory_that_is_not_in_snapshots_is_caught: MemoryNotInSnapshot in Founders, 0;
-    a_deadline_that_runs_in_a_gap_is_caught: DeadlineInGap in Founders, 0;
+    a_vote_that_is_not_persisted_is_caught: VoteNotPersisted in StaticMembership, 0;
+    a_fence_that_is_not_checked_is_caught: FenceNotChecked in StaticMembership, 0;
+    an_arrival_that_is_reset_on_requeue_is_caught: ArrivalResetOnRequeue in StaticMembership, 0;
+    a_memory_that_is_not_in_snapshots_is_caught: MemoryNotInSnapshot in StaticMembership, 0;
+    a_deadline_that_runs_in_a_gap_is_caught: DeadlineInGap in StaticMembership, 0;
     #[ignore = "slow: `chaos-tests/before-release` runs it"]
-    a_gap_that_is_not_announced_is_caught: GapNotAnnounced in Founders, 1;
+    a_gap_that_is_not_announced_is_caught: GapNotAnnounced in StaticMembership, 1;
     #[ignore = "slow: `chaos-tests/before-release` runs it"]
-    a_replica_with_another_order_is_caught: OtherOrder in Founders, 1;
+    a_replica_with_another_order_is_caught: OtherOrder in StaticMembership, 1;
     #[ignore = "slow: `chaos-tests/before-release` runs it"]
-    records_that_are_not_written_are_caught: RecordsNotWritten in Founders, 0;
-    a_commit_of_a_later_leader_that_is_taken_is_caught: LaterCommitTaken in Founders, 3;
+    records_that_are_not_written_are_caught: RecordsNotWritten in StaticMembership, 0;
+    a_commit_of_a_later_leader_that_is_taken_is_caught: LaterCommitTaken in StaticMembership, 3;
     #[ignore = "slow: `chaos-tests/before-release` runs it"]
-    a_vote_that_comes_too_early_is_caught: VoteTooEarly in Members, 1;
+    a_vote_that_comes_too_early_is_caught: VoteTooEarly in DynamicMembership, 1;
     #[ignore = "slow: `chaos-tests/before-release` runs it"]
-    voters_that_become_fewer_by_themselves_are_caught: FewerVoters in Members, 0;
+    voters_that_become_fewer_by_themselves_are_caught: FewerVoters in DynamicMembership, 0;
     an_island_that_draws_the_numbers_of_its_cluster_is_caught: IslandNumbers in Islands, 0;
     an_island_that_counts_what_its_cluster_has_counted_is_caught: IslandTally in Islands, 0;
     an_island_that_serves_other_cities_is_caught: OtherCalls in Islands, 4;

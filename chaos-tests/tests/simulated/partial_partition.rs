@@ -21,7 +21,7 @@ use acd::time::Millis;
 use chaos_tests::cluster::{ADMIN, Cluster};
 use chaos_tests::sim::{Host, Network, NodeRuntime, World, run};
 use chaos_tests::transport::SimTransport;
-use client::islands::{Decision, Looks, NodeAdvice, PlacementTracker, Side, decide};
+use client::islands::{Decision, NodeAdvice, PlacementTracker, PollHistory, Side, decide};
 use hyper::Uri;
 use node::config::Profile;
 use node::submit::Answer;
@@ -29,10 +29,10 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::islands_client::IslandsClient;
 use proto::api::v1::{BeginIslandRequest, GetIslandRequest};
 
-use crate::cluster::{begin, call, nobody};
+use crate::cluster::{noop_observers, start_all, submit_as_operator};
 
 /// The documented time within which a site is served again.
-const SERVED_WITHIN: Duration = Duration::from_secs(15);
+const RECOVERY_BOUND: Duration = Duration::from_secs(15);
 
 fn site_config(id: &str) -> SiteConfig {
     SiteConfig::new(SiteId::new(id).unwrap(), Label::new(id).unwrap())
@@ -40,7 +40,7 @@ fn site_config(id: &str) -> SiteConfig {
 
 async fn configure(world: &World, cluster: &Arc<Cluster>, command: impl Into<Command>) {
     let submission = Submission::new(PrincipalId::new(ADMIN).unwrap(), command.into());
-    let answer = call(world, cluster, 1, submission).await;
+    let answer = submit_as_operator(world, cluster, 1, submission).await;
     assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
 }
 
@@ -66,8 +66,8 @@ fn leadership_moves_to_the_site_that_reaches_all_and_stays_there() {
     const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
     run(1, |world: World| async move {
         let network = Network::new(&world);
-        let cluster = Cluster::found(&world, &network, &SITES, Profile::Metro, nobody());
-        let cluster = begin(cluster).await;
+        let cluster = Cluster::found(&world, &network, &SITES, Profile::Metro, noop_observers());
+        let cluster = start_all(cluster).await;
         let first = cluster.leader().expect("a leader");
         let (cut, hub) = (first % 3 + 1, (first + 1) % 3 + 1);
         let site = |node: u64| SITES[node as usize - 1];
@@ -79,7 +79,7 @@ fn leadership_moves_to_the_site_that_reaches_all_and_stays_there() {
         };
 
         network.partition(&[&[Host::Node(first)], &[Host::Node(cut)]]);
-        NodeRuntime::sleep(SERVED_WITHIN).await;
+        NodeRuntime::sleep(RECOVERY_BOUND).await;
         assert!(matches!(state_of_cut_site(), SiteState::Returning { .. }));
         // The former leader's priority would bring the leadership back after two minutes.
         for _ in 0..140 {
@@ -89,7 +89,7 @@ fn leadership_moves_to_the_site_that_reaches_all_and_stays_there() {
         assert_eq!(state_of_cut_site(), SiteState::Active);
 
         network.heal_all();
-        NodeRuntime::sleep(SERVED_WITHIN).await;
+        NodeRuntime::sleep(RECOVERY_BOUND).await;
         assert_eq!(cluster.leader(), Some(first));
     });
 }
@@ -99,9 +99,10 @@ fn heartbeats_of_a_leader_without_a_quorum_do_not_prevent_an_island() {
     const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
     run(1, |world: World| async move {
         let network = Network::new(&world);
-        let mut cluster = Cluster::found(&world, &network, &SITES, Profile::Metro, nobody());
-        cluster.keep_islands();
-        let cluster = begin(cluster).await;
+        let mut cluster =
+            Cluster::found(&world, &network, &SITES, Profile::Metro, noop_observers());
+        cluster.enable_islands();
+        let cluster = start_all(cluster).await;
         let leader = cluster.leader().expect("a leader");
         let follower = leader % 5 + 1;
         let site = SITES[follower as usize - 1];
@@ -114,7 +115,7 @@ fn heartbeats_of_a_leader_without_a_quorum_do_not_prevent_an_island() {
         let majority: Vec<_> = majority.map(Host::Node).collect();
         network.partition(&[&minority.map(Host::Node), &majority]);
         NodeRuntime::sleep(Duration::from_secs(11)).await;
-        assert_eq!(cluster.follows(follower), Some(leader));
+        assert_eq!(cluster.leader_of(follower), Some(leader));
 
         let transport = SimTransport::new(&world, &network, &cluster);
         let mut responses = Vec::new();
@@ -126,7 +127,7 @@ fn heartbeats_of_a_leader_without_a_quorum_do_not_prevent_an_island() {
                 islands.get_island(GetIslandRequest {}).await.expect("the node is reachable");
             responses.push((node.to_string(), response.into_inner()));
         }
-        let seen = Looks::new(connector.as_str(), site, true).take(0, responses, None);
+        let seen = PollHistory::new(connector.as_str(), site, true).take(0, responses, None);
         assert_eq!(decide(&seen, &Side::Cluster), Decision::Begin(follower.to_string()));
     });
 }
@@ -136,9 +137,9 @@ fn one_failed_probe_after_enabling_island_mode_starts_no_island() {
     const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
     run(1, |world: World| async move {
         let network = Network::new(&world);
-        let mut cluster = Cluster::found(&world, &network, &SITES, Profile::Wan, nobody());
-        cluster.keep_islands();
-        let cluster = begin(cluster).await;
+        let mut cluster = Cluster::found(&world, &network, &SITES, Profile::Wan, noop_observers());
+        cluster.enable_islands();
+        let cluster = start_all(cluster).await;
         let leader = cluster.leader().expect("a leader");
         let site = SITES[leader as usize - 1];
         let connector = register_connector(&world, &cluster, site).await;
@@ -182,9 +183,10 @@ fn site_is_served_through(kind: Relay) {
     const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
     run(1, move |world: World| async move {
         let network = Network::new(&world);
-        let mut cluster = Cluster::found(&world, &network, &SITES, Profile::Metro, nobody());
-        cluster.keep_islands();
-        let cluster = begin(cluster).await;
+        let mut cluster =
+            Cluster::found(&world, &network, &SITES, Profile::Metro, noop_observers());
+        cluster.enable_islands();
+        let cluster = start_all(cluster).await;
         let leader = cluster.leader().expect("a leader");
         let [local, relay, far, other] = [0, 1, 2, 3].map(|step| (leader + step) % 5 + 1);
         let site_of = |node: u64| SiteId::new(SITES[node as usize - 1]).unwrap();
@@ -212,7 +214,7 @@ fn site_is_served_through(kind: Relay) {
         network.partition(&[&[Host::Node(local)], &[leader, far, other].map(Host::Node)]);
         network.partition(&[&[Host::Node(relay)], &[Host::Node(far)]]);
         let failed_at = <NodeRuntime as AsyncRuntime>::Instant::now();
-        let submit = async |command: Command| match call(
+        let submit = async |command: Command| match submit_as_operator(
             &world,
             &cluster,
             relay,
@@ -230,11 +232,11 @@ fn site_is_served_through(kind: Relay) {
 
         // The gateway polls the two nodes that it reaches, and follows the placement.
         let transport = SimTransport::new(&world, &network, &cluster);
-        let mut looks = Looks::new(connector.as_str(), site.as_str(), true);
+        let mut looks = PollHistory::new(connector.as_str(), site.as_str(), true);
         let mut tracker = PlacementTracker::default();
         let (contact, node) = (ContactId::new("caller").unwrap(), NodeId(relay));
         loop {
-            assert!(failed_at.elapsed() < SERVED_WITHIN, "the relay is not advised");
+            assert!(failed_at.elapsed() < RECOVERY_BOUND, "the relay is not advised");
             NodeRuntime::sleep(Duration::from_secs(1)).await;
             let mut responses = Vec::new();
             for node in [local, relay] {
@@ -265,10 +267,10 @@ fn site_is_served_through(kind: Relay) {
         let token = stage().engagement().expect("the caller is offered").token;
         submit(WorkCommand::Accept { contact: contact.clone(), token }.into()).await;
         submit(ContactCommand::Bridged { contact: contact.clone(), token }.into()).await;
-        assert!(failed_at.elapsed() < SERVED_WITHIN);
+        assert!(failed_at.elapsed() < RECOVERY_BOUND);
 
         // The failure detector leaves the relayed session alone.
-        NodeRuntime::sleep(SERVED_WITHIN).await;
+        NodeRuntime::sleep(RECOVERY_BOUND).await;
         assert_eq!(stage().word(), "connected");
         let state = cluster.read(relay, |centre| {
             let is_logged_in = centre.agent(&agent).unwrap().live_session().is_some();

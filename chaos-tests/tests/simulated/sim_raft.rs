@@ -9,11 +9,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
-use chaos_tests::sim::faults::{Subject, inject, plan_of};
+use chaos_tests::sim::faults::{FaultTarget, inject, plan_kinds};
 use chaos_tests::sim::log::SimTypes;
 use chaos_tests::sim::{Host, Network, NodeRuntime, SimDisk, SimLog, World, run};
 use futures::{Stream, TryStreamExt};
-use node::raft::{Answers, EntryBytes, LogId, Member, SnapshotMeta, StoredMembership, Vote};
+use node::raft::{CommandResults, EntryBytes, LogId, Member, SnapshotMeta, StoredMembership, Vote};
 use openraft::alias::SnapshotOf;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::RPCOption;
@@ -30,9 +30,9 @@ use openraft::{
 use openraft_rt::AsyncRuntime;
 use rand::RngExt;
 
-type Raft = openraft::Raft<SimTypes, Machine>;
+type Raft = openraft::Raft<SimTypes, StateMachine>;
 type Snapshot = (SnapshotMeta, Vec<Bytes>);
-type Running = Arc<Mutex<BTreeMap<u64, (Raft, Machine)>>>;
+type Running = Arc<Mutex<BTreeMap<u64, (Raft, StateMachine)>>>;
 
 const WINDOW: Duration = Duration::from_secs(15);
 
@@ -42,7 +42,7 @@ fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 
 /// A state machine that keeps the applied entries in order.
 #[derive(Clone, Default)]
-struct Machine {
+struct StateMachine {
     state: Arc<Mutex<State>>,
     /// The snapshot, which survives crashes.
     snapshot: Arc<Mutex<Option<Snapshot>>>,
@@ -52,17 +52,17 @@ struct Machine {
 struct State {
     applied: Option<LogId>,
     membership: StoredMembership,
-    seen: Vec<Bytes>,
+    entries: Vec<Bytes>,
 }
 
-impl Machine {
+impl StateMachine {
     /// Returns the state machine as it would be after a restart.
     fn reopened(&self) -> Self {
         let state = match &*lock(&self.snapshot) {
             Some((meta, seen)) => State {
                 applied: meta.last_log_id,
                 membership: meta.last_membership.clone(),
-                seen: seen.clone(),
+                entries: seen.clone(),
             },
             None => State::default(),
         };
@@ -70,18 +70,18 @@ impl Machine {
     }
 }
 
-impl RaftSnapshotBuilder<SimTypes> for Machine {
+impl RaftSnapshotBuilder<SimTypes> for StateMachine {
     type SnapshotData = Vec<Bytes>;
 
     async fn build_snapshot(&mut self) -> Result<SnapshotOf<SimTypes, Vec<Bytes>>, io::Error> {
-        let State { applied, membership, seen } = lock(&self.state).clone();
+        let State { applied, membership, entries } = lock(&self.state).clone();
         let meta = SnapshotMeta { last_log_id: applied, last_membership: membership };
-        *lock(&self.snapshot) = Some((meta.clone(), seen.clone()));
-        Ok(openraft::Snapshot { meta, snapshot: seen })
+        *lock(&self.snapshot) = Some((meta.clone(), entries.clone()));
+        Ok(openraft::Snapshot { meta, snapshot: entries })
     }
 }
 
-impl RaftStateMachine<SimTypes> for Machine {
+impl RaftStateMachine<SimTypes> for StateMachine {
     type SnapshotData = Vec<Bytes>;
     type SnapshotBuilder = Self;
 
@@ -100,14 +100,14 @@ impl RaftStateMachine<SimTypes> for Machine {
                 state.applied = Some(entry.log_id);
                 match entry.payload {
                     EntryPayload::Blank => {}
-                    EntryPayload::Normal(EntryBytes(bytes)) => state.seen.push(bytes),
+                    EntryPayload::Normal(EntryBytes(bytes)) => state.entries.push(bytes),
                     EntryPayload::Membership(membership) => {
                         state.membership = StoredMembership::new(Some(entry.log_id), membership);
                     }
                 }
             }
             if let Some(responder) = responder {
-                responder.send(Answers::default());
+                responder.send(CommandResults::default());
             }
         }
         Ok(())
@@ -140,7 +140,7 @@ struct Cluster {
     world: World,
     network: Network,
     logs: BTreeMap<u64, SimLog>,
-    machines: BTreeMap<u64, Machine>,
+    machines: BTreeMap<u64, StateMachine>,
     running: Running,
     /// Whether a restarted leader resumes its old term.
     leader_restore: bool,
@@ -152,7 +152,7 @@ impl Cluster {
             world: world.clone(),
             network: Network::new(world),
             logs: nodes.iter().map(|n| (*n, SimLog::new(world, Host::Node(*n)))).collect(),
-            machines: nodes.iter().map(|n| (*n, Machine::default())).collect(),
+            machines: nodes.iter().map(|n| (*n, StateMachine::default())).collect(),
             running: Arc::default(),
             leader_restore,
         })
@@ -162,14 +162,14 @@ impl Cluster {
         lock(&self.running).get(&node).map(|(raft, _)| raft.clone())
     }
 
-    fn seen(&self, node: u64) -> Vec<Bytes> {
+    fn applied_entries(&self, node: u64) -> Vec<Bytes> {
         lock(&self.running)
             .get(&node)
-            .map_or_else(Vec::new, |(_, machine)| lock(&machine.state).seen.clone())
+            .map_or_else(Vec::new, |(_, machine)| lock(&machine.state).entries.clone())
     }
 }
 
-impl Subject for Cluster {
+impl FaultTarget for Cluster {
     async fn start(&self, node: u64) {
         let config = Config {
             heartbeat_interval: 50,
@@ -203,8 +203,8 @@ impl Subject for Cluster {
             if let Some(raft) = self.raft(*node) {
                 // Only a running leader can transfer leadership.
                 let trigger = raft.trigger();
-                let asked = trigger.transfer_leader(to);
-                drop(NodeRuntime::timeout(Duration::from_secs(1), asked).await);
+                let request = trigger.transfer_leader(to);
+                drop(NodeRuntime::timeout(Duration::from_secs(1), request).await);
             }
         }
     }
@@ -213,13 +213,13 @@ impl Subject for Cluster {
         let running = lock(&self.running).get(&node).cloned();
         let Some((raft, machine)) = running else { return };
         let applied = lock(&machine.state).applied;
-        let asked = async {
+        let request = async {
             raft.trigger().snapshot().await?;
             NodeRuntime::sleep(Duration::from_millis(100)).await;
             raft.trigger().purge_log(applied.map_or(0, |id| id.index)).await
         };
         // A node that is down takes no snapshot.
-        drop(NodeRuntime::timeout(Duration::from_secs(1), asked).await);
+        drop(NodeRuntime::timeout(Duration::from_secs(1), request).await);
     }
 
     fn log(&self, node: u64) -> SimLog {
@@ -260,7 +260,7 @@ impl Peer {
     async fn call<T, E, F>(
         &self,
         limit: Duration,
-        ask: impl FnOnce(Raft) -> F + Send,
+        request: impl FnOnce(Raft) -> F + Send,
     ) -> Result<T, RPCError<SimTypes>>
     where
         F: Future<Output = Result<T, E>> + Send,
@@ -276,7 +276,7 @@ impl Peer {
                 return std::future::pending().await;
             }
             let raft = lock(running).get(&self.to).map(|(raft, _)| raft.clone());
-            let answer = ask(raft.ok_or_else(unreachable)?).await;
+            let answer = request(raft.ok_or_else(unreachable)?).await;
             world.sleep(delay()).await;
             if network.is_cut(to, from) {
                 return std::future::pending().await;
@@ -333,8 +333,8 @@ impl RaftNetworkV2<SimTypes> for Peer {
         rpc: TransferLeaderRequest<SimTypes>,
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<SimTypes>, RPCError<SimTypes>> {
-        let asked = |raft: Raft| async move { raft.handle_transfer_leader(rpc).await };
-        self.call(option.hard_ttl(), asked).await
+        let request = |raft: Raft| async move { raft.handle_transfer_leader(rpc).await };
+        self.call(option.hard_ttl(), request).await
     }
 }
 
@@ -348,8 +348,8 @@ async fn write(cluster: Arc<Cluster>, from: u64, until: Duration) -> Vec<Bytes> 
         number += 1;
         let bytes = Bytes::copy_from_slice(&number.to_be_bytes());
         if let Some(raft) = cluster.raft(node) {
-            let asked = raft.client_write(EntryBytes(bytes.clone()));
-            match NodeRuntime::timeout(Duration::from_millis(500), asked).await {
+            let request = raft.client_write(EntryBytes(bytes.clone()));
+            match NodeRuntime::timeout(Duration::from_millis(500), request).await {
                 Ok(Ok(_)) => acknowledged.push(bytes),
                 _ => node = node % 3 + 1,
             }
@@ -374,7 +374,7 @@ fn fails(seed: u64, leader_restore: bool) -> bool {
             first.initialize(members).await.expect("a new cluster");
 
             let writer = world.spawn_on(Host::Client(1), write(cluster.clone(), 0, WINDOW));
-            let cuts = plan_of(&["power_cut"], seed, WINDOW, &nodes);
+            let cuts = plan_kinds(&["power_cut"], seed, WINDOW, &nodes);
             inject(&world, &cluster.network, &nodes, &cluster, cuts).await;
             let acknowledged = writer.await.expect("clients do not crash");
 
@@ -382,7 +382,7 @@ fn fails(seed: u64, leader_restore: bool) -> bool {
             let until = world.now() + Duration::from_secs(5);
             let after = write(cluster.clone(), 1 << 32, until).await;
             NodeRuntime::sleep(Duration::from_secs(2)).await;
-            let seen = nodes.map(|node| cluster.seen(node));
+            let seen = nodes.map(|node| cluster.applied_entries(node));
             let are_there = acknowledged.iter().all(|number| seen[0].contains(number));
             are_there && !after.is_empty() && seen.iter().all(|other| *other == seen[0])
         })
@@ -406,11 +406,11 @@ struct Stores {
     built: Mutex<u64>,
 }
 
-impl StoreBuilder<SimTypes, SimLog, Machine, ()> for Stores {
-    async fn build(&self) -> Result<((), SimLog, Machine), StorageError<SimTypes>> {
+impl StoreBuilder<SimTypes, SimLog, StateMachine, ()> for Stores {
+    async fn build(&self) -> Result<((), SimLog, StateMachine), StorageError<SimTypes>> {
         let mut built = lock(&self.built);
         *built += 1;
-        Ok(((), SimLog::new(&self.world, Host::Node(*built)), Machine::default()))
+        Ok(((), SimLog::new(&self.world, Host::Node(*built)), StateMachine::default()))
     }
 }
 
@@ -418,7 +418,7 @@ impl StoreBuilder<SimTypes, SimLog, Machine, ()> for Stores {
 fn log_passes_openraft_storage_suite() {
     run(1, |world| async move {
         let stores = Stores { world, built: Mutex::new(0) };
-        Suite::<SimTypes, SimLog, Machine, Stores, ()>::test_all(stores)
+        Suite::<SimTypes, SimLog, StateMachine, Stores, ()>::test_all(stores)
             .await
             .expect("the storage conformance suite passes");
     });

@@ -2,16 +2,16 @@
 //! the checks detect injected bugs; `mutation_gate` has more. `chaos-tests/before-release` runs 500
 //! seeds.
 
-use crate::one_centre::{Broken, play, verdicts};
+use crate::one_centre::{InjectedBug, run_seed, verdicts};
 use chaos_tests::checks::{Invariant, Verdict};
-use chaos_tests::history::{History, Log};
+use chaos_tests::history::{AgreedLog, History};
 use chaos_tests::report::Report;
 use chaos_tests::workload::Coverage;
 
 /// Returns the number of seeds: `QUORUMCALL_SEEDS` if set, otherwise `usual`.
 fn seeds(usual: u64) -> u64 {
-    let asked = std::env::var("QUORUMCALL_SEEDS").ok();
-    asked.and_then(|text| text.parse().ok()).unwrap_or(usual)
+    let requested = std::env::var("QUORUMCALL_SEEDS").ok();
+    requested.and_then(|text| text.parse().ok()).unwrap_or(usual)
 }
 
 #[test]
@@ -19,18 +19,18 @@ fn every_invariant_holds_without_bugs_and_runs_are_deterministic() {
     let mut coverage = Coverage::default();
     let mut hashes = Vec::new();
     for seed in 1..=seeds(3) {
-        let history = play(seed, Broken::Nothing);
+        let history = run_seed(seed, InjectedBug::Nothing);
         let verdicts = verdicts(&history);
         let broken: Vec<_> = verdicts.iter().filter(|(_, verdict)| !verdict.holds()).collect();
         assert!(broken.is_empty(), "seed {seed}: {broken:#?}");
         let report = Report::new(seed, 0, Default::default(), &history, &verdicts);
         assert!(report.passes());
         println!("seed {seed}: {} acknowledged", report.operations_acknowledged);
-        coverage.add(&Log::of(&history));
+        coverage.add(&AgreedLog::of(&history));
         hashes.push(history.hash());
     }
     println!("{coverage}");
-    assert_eq!(play(1, Broken::Nothing).hash(), hashes[0]);
+    assert_eq!(run_seed(1, InjectedBug::Nothing).hash(), hashes[0]);
     assert!(
         hashes[1..].iter().all(|hash| *hash != hashes[0]),
         "a different seed gives a different history"
@@ -38,9 +38,9 @@ fn every_invariant_holds_without_bugs_and_runs_are_deterministic() {
 }
 
 /// Runs seeds until a check fails, and returns the violated invariants.
-fn noticed(broken: Broken) -> Vec<Invariant> {
+fn violated_invariants(broken: InjectedBug) -> Vec<Invariant> {
     for seed in 1..=4 {
-        let history: History = play(seed, broken);
+        let history: History = run_seed(seed, broken);
         let failed: Vec<Invariant> = verdicts(&history)
             .into_iter()
             .filter(|(_, verdict)| matches!(verdict, Verdict::False { .. }))
@@ -58,15 +58,15 @@ fn noticed(broken: Broken) -> Vec<Invariant> {
 
 #[test]
 fn detects_lost_acknowledged_command() {
-    assert!(noticed(Broken::LosesAcknowledged).contains(&Invariant::I5));
+    assert!(violated_invariants(InjectedBug::LosesAcknowledged).contains(&Invariant::I5));
 }
 
 #[test]
 fn detects_entry_applied_twice() {
-    assert!(noticed(Broken::AppliesTwice).contains(&Invariant::I5));
+    assert!(violated_invariants(InjectedBug::AppliesTwice).contains(&Invariant::I5));
 }
 
 #[test]
 fn detects_watch_skipping_entry() {
-    assert!(noticed(Broken::SkipsInWatches).contains(&Invariant::I7));
+    assert!(violated_invariants(InjectedBug::SkipsInWatches).contains(&Invariant::I7));
 }

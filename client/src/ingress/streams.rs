@@ -18,87 +18,89 @@ use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
 use crate::outbox::StreamId;
-use crate::{Committed, Outcome, answer_bytes_max, outcome, words};
+use crate::{Committed, Outcome, answer_bytes_max, format_status, outcome};
 
 /// Capacity of a stream's request channel. Sending pauses while it is full.
-const REQUESTS_WAITING_MAX: usize = 256;
+const REQUEST_CHANNEL_CAPACITY: usize = 256;
 /// Timeout for opening a stream, slightly longer than a node's command timeout.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// A cursor in the log's events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Position {
+pub(super) struct EventCursor {
     pub index: u64,
     /// Number of events seen from that entry.
     pub events: u32,
 }
 
-pub(super) struct Stream {
+pub(super) struct IngressStream {
     pub id: StreamId,
     pub endpoint: usize,
     pub requests: mpsc::Sender<api::IngressRequest>,
     pub events: Streaming<api::IngressEvent>,
-    pub told: Position,
+    pub received: EventCursor,
 }
 
-pub(super) struct Opened {
+pub(super) struct OpenedStream {
     pub requests: mpsc::Sender<api::IngressRequest>,
     pub events: Streaming<api::IngressEvent>,
-    pub first: First,
-    pub named: Vec<String>,
+    pub first_message: FirstMessage,
+    pub reported_contacts: Vec<String>,
 }
 
 /// The first message of a stream.
-pub(super) struct First {
+pub(super) struct FirstMessage {
     pub index: u64,
     /// The cluster epoch, if the node reports it.
     pub epoch: Option<u64>,
     pub verdicts: Vec<Verdict>,
 }
 
-pub(super) struct Opening {
+pub(super) struct OpeningStream {
     pub endpoint: usize,
-    pub opened: BoxFuture<'static, Result<Opened, String>>,
+    pub future: BoxFuture<'static, Result<OpenedStream, String>>,
 }
 
 /// Opens a stream at a node.
-pub(super) async fn open(channel: Channel, attach: Attach) -> Result<Opened, String> {
+pub(super) async fn open(channel: Channel, attach: Attach) -> Result<OpenedStream, String> {
     let opened = timeout(OPEN_TIMEOUT, open_and_attach(channel, attach)).await;
     opened.unwrap_or_else(|_| Err("timed out".to_owned()))
 }
 
-async fn open_and_attach(channel: Channel, attach: Attach) -> Result<Opened, String> {
-    let named = attach.held.iter().map(|held| held.contact.clone()).collect();
-    let first = api::IngressRequest { tag: 0, request: Some(Request::Attach(attach)), age_ms: 0 };
-    let (requests, waiting) = mpsc::channel(REQUESTS_WAITING_MAX);
-    requests.try_send(first).map_err(|error| error.to_string())?;
+async fn open_and_attach(channel: Channel, attach: Attach) -> Result<OpenedStream, String> {
+    let reported_contacts = attach.held.iter().map(|held| held.contact.clone()).collect();
+    let first_message =
+        api::IngressRequest { tag: 0, request: Some(Request::Attach(attach)), age_ms: 0 };
+    let (requests, waiting) = mpsc::channel(REQUEST_CHANNEL_CAPACITY);
+    requests.try_send(first_message).map_err(|error| error.to_string())?;
     let sent =
         stream::unfold(
             waiting,
             |mut waiting| async move { Some((waiting.recv().await?, waiting)) },
         );
     let mut client = IngressClient::new(channel).max_decoding_message_size(answer_bytes_max());
-    let events = client.attach(sent).await.map_err(|status| words(&status))?;
+    let events = client.attach(sent).await.map_err(|status| format_status(&status))?;
     let mut events = events.into_inner();
-    let first = events.message().await.map_err(|status| words(&status))?;
-    let first = parse_first_event(first.ok_or("the node closed the stream immediately")?)?;
-    Ok(Opened { requests, events, first, named })
+    let first_message = events.message().await.map_err(|status| format_status(&status))?;
+    let first_message =
+        parse_first_event(first_message.ok_or("the node closed the stream immediately")?)?;
+    Ok(OpenedStream { requests, events, first_message, reported_contacts })
 }
 
-fn parse_first_event(first: api::IngressEvent) -> Result<First, String> {
+fn parse_first_event(first: api::IngressEvent) -> Result<FirstMessage, String> {
     let Some(Event::Attached(Attached { verdicts, epoch })) = first.event else {
         return Err("unexpected first message from the node".to_owned());
     };
     let epoch = Some(epoch).filter(|epoch| *epoch > 0);
     match verdicts.map(outcome) {
         // The ingress listed no contacts.
-        None => Ok(First { index: first.index, epoch, verdicts: Vec::new() }),
-        Some(Outcome::Known(Ok(Committed { index, reply }))) => match reply {
-            Reply::Verdicts(verdicts) => Ok(First { index, epoch, verdicts }),
-            _ => Ok(First { index, epoch, verdicts: Vec::new() }),
+        None => Ok(FirstMessage { index: first.index, epoch, verdicts: Vec::new() }),
+        Some(Outcome::Final(Ok(Committed { index, reply }))) => match reply {
+            Reply::Verdicts(verdicts) => Ok(FirstMessage { index, epoch, verdicts }),
+            _ => Ok(FirstMessage { index, epoch, verdicts: Vec::new() }),
         },
-        Some(Outcome::Known(Err(error))) => Err(error.to_string()),
-        Some(Outcome::Open { why, .. }) => Err(why),
+        Some(Outcome::Final(Err(error))) => Err(error.to_string()),
+        Some(Outcome::Unknown { reason, .. }) => Err(reason),
     }
 }
 
@@ -107,7 +109,7 @@ fn parse_first_event(first: api::IngressEvent) -> Result<First, String> {
 /// Preferred streams are polled first. They cannot starve the others, because all carry the same
 /// events.
 pub(super) async fn next_message(
-    streams: &mut [Stream],
+    streams: &mut [IngressStream],
 ) -> (usize, Option<Result<api::IngressEvent, Status>>) {
     poll_fn(|cx| {
         for (at, stream) in streams.iter_mut().enumerate() {
@@ -120,10 +122,12 @@ pub(super) async fn next_message(
     .await
 }
 
-pub(super) async fn next_opened(opening: &mut [Opening]) -> (usize, Result<Opened, String>) {
+pub(super) async fn next_opened(
+    opening: &mut [OpeningStream],
+) -> (usize, Result<OpenedStream, String>) {
     poll_fn(|cx| {
         for (at, opening) in opening.iter_mut().enumerate() {
-            if let Poll::Ready(opened) = Pin::new(&mut opening.opened).poll(cx) {
+            if let Poll::Ready(opened) = Pin::new(&mut opening.future).poll(cx) {
                 return Poll::Ready((at, opened));
             }
         }

@@ -17,7 +17,7 @@
 use std::cmp::Reverse;
 
 use acd::codec::{given_back_from_stored, island_from_stored};
-use acd::island::{GivenBack, Island};
+use acd::island::{Island, IslandMerge};
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
@@ -77,7 +77,7 @@ pub enum Decision {
 
 /// An ingress's view of the nodes at one moment. All times are durations in ms.
 #[derive(Clone, Debug, Default)]
-pub struct Seen {
+pub struct ObservedCluster {
     /// The ingress's name.
     pub front_end: String,
     /// The ingress's site.
@@ -94,12 +94,12 @@ pub struct Seen {
     /// recently.
     pub carried_out_ms: Option<u64>,
     /// All nodes that have ever responded.
-    pub nodes: Vec<SeenNode>,
+    pub nodes: Vec<ObservedNode>,
 }
 
 /// An ingress's view of one node.
 #[derive(Clone, Debug, Default)]
-pub struct SeenNode {
+pub struct ObservedNode {
     /// The node's endpoint.
     pub address: String,
     /// The node's last response.
@@ -114,16 +114,16 @@ pub struct SeenNode {
     pub gives_back_ms: u64,
 }
 
-impl SeenNode {
+impl ObservedNode {
     /// Returns the time without quorum after which the node would start an island, or `None` if it
     /// would not.
-    fn begins_after_ms(&self) -> Option<u64> {
+    fn start_delay_ms(&self) -> Option<u64> {
         self.says.after_ms.filter(|_| self.says.refuses.is_empty())
     }
 
     /// Returns the time since the node last saw a leader with a quorum, extrapolated from its last
     /// response so that one lost response does not look like a partition.
-    pub(super) fn heard_ms(&self) -> Option<u64> {
+    pub(super) fn quorum_age_ms(&self) -> Option<u64> {
         Some(self.says.heard_ms?.saturating_add(self.silent_ms))
     }
 
@@ -159,85 +159,86 @@ impl SeenNode {
 }
 
 /// Returns whether a node's site is back in the cluster.
-pub(super) fn is_back(says: &api::GetIslandResponse) -> bool {
-    says.in_service && says.heard_ms.is_some_and(|ago| ago <= QUORUM_RECENT_MS)
+pub(super) fn has_rejoined(status: &api::GetIslandResponse) -> bool {
+    status.in_service && status.heard_ms.is_some_and(|ago| ago <= QUORUM_RECENT_MS)
 }
 
 /// Returns the epoch of a node's island if the island is in state `is`.
-pub(super) fn island_epoch_in_state(says: &api::GetIslandResponse, is: State) -> Option<u64> {
-    let island = says.island.as_ref().filter(|island| island.state() == is)?;
+pub(super) fn island_epoch_in_state(status: &api::GetIslandResponse, is: State) -> Option<u64> {
+    let island = status.island.as_ref().filter(|island| island.state() == is)?;
     Some(island.island.as_ref()?.epoch)
 }
 
 /// Decides which side an ingress should work with next.
-pub fn decide(now: &Seen, side: &Side) -> Decision {
+pub fn decide(now: &ObservedCluster, side: &Side) -> Decision {
     match side {
         Side::Cluster => now.decide_at_cluster(),
         Side::Island { epoch, address, .. } => now.decide_at_island(*epoch, address),
     }
 }
 
-impl Seen {
+impl ObservedCluster {
     /// Returns the responding nodes.
-    fn there(&self) -> impl Iterator<Item = &SeenNode> {
+    fn responding_nodes(&self) -> impl Iterator<Item = &ObservedNode> {
         self.nodes.iter().filter(|node| node.silent_ms == 0)
     }
 
     /// Returns the responding nodes at the ingress's site.
-    fn here(&self) -> impl Iterator<Item = &SeenNode> {
-        self.there().filter(|node| node.says.site == self.site)
+    fn local_nodes(&self) -> impl Iterator<Item = &ObservedNode> {
+        self.responding_nodes().filter(|node| node.says.site == self.site)
     }
 
     /// Returns the merged islands known to any node. A single node may have missed the latest merge
     /// if the link failed again right away.
-    fn given_back(&self) -> Vec<GivenBack> {
+    fn merged_islands(&self) -> Vec<IslandMerge> {
         let all = self.nodes.iter().flat_map(|node| &node.says.given_back);
         all.filter_map(|given| given_back_from_stored(given.clone()).ok()).collect()
     }
 
     /// Returns whether `node` hosts an island that does not know this ingress's calls.
-    fn is_out_of_date(&self, node: &SeenNode) -> bool {
-        let is_so =
-            |island: Island| island.is_out_of_date(&self.front_end, self.given_back().iter());
-        node.island().is_some_and(is_so)
+    fn is_out_of_date(&self, node: &ObservedNode) -> bool {
+        let predicate =
+            |island: Island| island.is_out_of_date(&self.front_end, self.merged_islands().iter());
+        node.island().is_some_and(predicate)
     }
 
     /// Chooses a local island that is serving, or also one that has ended if `may_be_over`. Prefers
     /// the latest island that this ingress has worked on.
     fn go(&self, may_be_over: bool) -> Option<Decision> {
-        let islands = self.here().filter(|node| !self.is_out_of_date(node)).filter_map(|node| {
-            let (island, serves) =
-                (node.island()?, island_epoch_in_state(&node.says, State::Serves).is_some());
-            let is_own = island.has(&self.front_end);
-            let rank = (is_own, is_own || serves, island.began);
-            (serves || may_be_over).then_some((rank, island.epoch, node))
-        });
+        let islands =
+            self.local_nodes().filter(|node| !self.is_out_of_date(node)).filter_map(|node| {
+                let (island, serves) =
+                    (node.island()?, island_epoch_in_state(&node.says, State::Serves).is_some());
+                let is_own = island.has(&self.front_end);
+                let rank = (is_own, is_own || serves, island.began);
+                (serves || may_be_over).then_some((rank, island.epoch, node))
+            });
         let (_, epoch, node) = islands.max_by_key(|(rank, ..)| *rank)?;
         Some(Decision::Go(epoch, node.address.clone()))
     }
 
     /// Returns the time since the ingress or any node last saw a quorum, or `None` if none is known
     /// to have.
-    fn heard_ms(&self) -> Option<u64> {
-        self.nodes.iter().filter_map(SeenNode::heard_ms).chain(self.carried_out_ms).min()
+    fn quorum_age_ms(&self) -> Option<u64> {
+        self.nodes.iter().filter_map(ObservedNode::quorum_age_ms).chain(self.carried_out_ms).min()
     }
 
     /// Returns whether the ingress or any node has recently seen a quorum.
     fn has_recent_quorum(&self) -> bool {
-        self.heard_ms().is_some_and(|ago| ago <= QUORUM_RECENT_MS)
+        self.quorum_age_ms().is_some_and(|ago| ago <= QUORUM_RECENT_MS)
     }
 
     /// Returns how long no quorum has been seen, or `None` if no node responds. A node that has
     /// never seen a quorum counts from when it started responding.
-    fn unheard_ms(&self) -> Option<u64> {
-        let new = self.there().filter(|node| node.says.heard_ms.is_none());
-        new.map(|node| node.answers_for_ms).chain(self.heard_ms()).min()
+    fn no_quorum_ms(&self) -> Option<u64> {
+        let new = self.responding_nodes().filter(|node| node.says.heard_ms.is_none());
+        new.map(|node| node.answers_for_ms).chain(self.quorum_age_ms()).min()
     }
 
     /// Returns whether the site will soon enter island mode unless the quorum returns.
     pub fn awaits_island(&self) -> bool {
-        let unheard_ms = self.unheard_ms().unwrap_or_default();
-        let mut begins_after_ms = self.here().filter_map(SeenNode::begins_after_ms);
+        let unheard_ms = self.no_quorum_ms().unwrap_or_default();
+        let mut begins_after_ms = self.local_nodes().filter_map(ObservedNode::start_delay_ms);
         self.has_callers
             && !self.has_recent_quorum()
             && begins_after_ms
@@ -249,16 +250,16 @@ impl Seen {
             return Decision::Stay;
         }
         // End an island whose ingresses are gone.
-        let mut back = self.here().filter(|node| is_back(&node.says));
+        let mut back = self.local_nodes().filter(|node| has_rejoined(&node.says));
         let left =
             back.find_map(|node| Some((island_epoch_in_state(&node.says, State::Serves)?, node)));
         let end = left.map(|(epoch, node)| Decision::End(epoch, node.address.clone()));
         let go = self.go(self.is_new).filter(|_| self.is_new || !self.has_recent_quorum());
-        go.or(end).unwrap_or_else(|| self.begin(self.here()))
+        go.or(end).unwrap_or_else(|| self.choose_island_node(self.local_nodes()))
     }
 
     fn decide_at_island(&self, epoch: u64, address: &str) -> Decision {
-        if self.there().any(|node| node.is_fully_merged(epoch)) {
+        if self.responding_nodes().any(|node| node.is_fully_merged(epoch)) {
             return Decision::Leave;
         }
         let Some(node) = self.nodes.iter().find(|node| node.address == address) else {
@@ -281,13 +282,13 @@ impl Seen {
                 next.or_else(|| self.go(false)).unwrap_or(Decision::Leave)
             }
             _ if node.gives_back_ms > MERGE_TIMEOUT_MS => Decision::Leave,
-            _ if is_back(&node.says) && !node.is_serving_during_merge() => {
+            _ if has_rejoined(&node.says) && !node.is_serving_during_merge() => {
                 Decision::End(epoch, address.to_owned())
             }
             (true, _) => Decision::Stay,
             // The link failed again before the merge completed. No other node knows the island's
             // calls.
-            (false, true) => self.begin([node].into_iter()),
+            (false, true) => self.choose_island_node([node].into_iter()),
         }
     }
 
@@ -295,14 +296,14 @@ impl Seen {
     ///
     /// Nodes that missed the last merge rank last, because they do not know its conversations.
     /// Nodes with an out-of-date island rank just above them.
-    fn begin<'a>(&self, nodes: impl Iterator<Item = &'a SeenNode>) -> Decision {
-        let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > QUORUM_RECENT_MS) else {
+    fn choose_island_node<'a>(&self, nodes: impl Iterator<Item = &'a ObservedNode>) -> Decision {
+        let Some(unheard_ms) = self.no_quorum_ms().filter(|ago| *ago > QUORUM_RECENT_MS) else {
             return Decision::Stay;
         };
-        let is_time = |node: &&SeenNode| {
-            node.begins_after_ms().is_some_and(|after_ms| after_ms <= unheard_ms)
+        let is_time = |node: &&ObservedNode| {
+            node.start_delay_ms().is_some_and(|after_ms| after_ms <= unheard_ms)
         };
-        let order = |node: &&SeenNode| {
+        let order = |node: &&ObservedNode| {
             (
                 Reverse(node.last_merged_start_ms(&self.site)),
                 self.is_out_of_date(node),

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use super::decision::{QUORUM_RECENT_MS, Seen, SeenNode};
+use super::decision::{ObservedCluster, ObservedNode, QUORUM_RECENT_MS};
 
 /// How long a node must lack a quorum that another node has before it counts as stalled. After an election, nodes confirm
 /// the quorum a few seconds apart, and closing a session withdraws its offers.
@@ -63,43 +63,43 @@ pub struct PlacementTracker {
 impl PlacementTracker {
     /// Records a poll at `now_ms`, by a monotonic clock, and returns the placement. The placement is empty unless some node
     /// can take over the sessions.
-    pub fn update(&mut self, now_ms: u64, seen: &Seen) -> Placement {
+    pub fn update(&mut self, now_ms: u64, seen: &ObservedCluster) -> Placement {
         let quorum_exists = seen.nodes.iter().any(has_quorum);
         let lagging = seen.nodes.iter().filter(|node| quorum_exists && !has_quorum(node));
-        let since = |node: &SeenNode| {
+        let since = |node: &ObservedNode| {
             let since_ms = self.lagging_since_ms.get(&node.address).copied();
             (node.address.clone(), since_ms.unwrap_or(now_ms))
         };
         self.lagging_since_ms = lagging.map(since).collect();
 
-        let is_stalled = |node: &SeenNode| {
+        let is_stalled = |node: &ObservedNode| {
             let since_ms = self.lagging_since_ms.get(&node.address);
             since_ms.is_some_and(|since_ms| now_ms.saturating_sub(*since_ms) >= STALL_THRESHOLD_MS)
         };
-        let is_local = |node: &SeenNode| node.says.site == seen.site;
+        let is_local = |node: &ObservedNode| node.says.site == seen.site;
         // Sessions never leave a working local node, as that would bypass a drain or the hold of a returning site.
         let has_local_node = seen
             .nodes
             .iter()
             .any(|node| is_local(node) && accepts_sessions(node) && !is_stalled(node));
-        let is_working = |node: &SeenNode| node.silent_ms == 0 && has_quorum(node);
-        let is_host = |node: &SeenNode| {
+        let is_working = |node: &ObservedNode| node.silent_ms == 0 && has_quorum(node);
+        let is_host = |node: &ObservedNode| {
             let is_suitable = if has_local_node { is_local(node) } else { is_site_active(node) };
             is_suitable && is_working(node) && accepts_sessions(node)
         };
         let needs_relay = !has_local_node && !seen.nodes.iter().any(is_host);
-        let is_preferred = |node: &SeenNode| match needs_relay {
+        let is_preferred = |node: &ObservedNode| match needs_relay {
             true => node.says.relays_streams && is_working(node),
             false => is_host(node),
         };
         let Some(target) = seen.nodes.iter().find(|node| is_preferred(node)) else {
             return Placement::default();
         };
-        let should_vacate = |node: &SeenNode| {
+        let should_vacate = |node: &ObservedNode| {
             let can_host = is_site_active(node) && accepts_sessions(node);
             !is_local(node) && (!can_host || has_local_node && is_site_active(target))
         };
-        let advice = |node: &SeenNode| match node {
+        let advice = |node: &ObservedNode| match node {
             _ if is_preferred(node) && node.says.relays_sessions => NodeAdvice::Relay,
             _ if is_preferred(node) => NodeAdvice::Preferred,
             _ if is_stalled(node) => NodeAdvice::Stalled,
@@ -110,15 +110,15 @@ impl PlacementTracker {
     }
 }
 
-fn has_quorum(node: &SeenNode) -> bool {
-    node.heard_ms().is_some_and(|age_ms| age_ms <= QUORUM_RECENT_MS)
+fn has_quorum(node: &ObservedNode) -> bool {
+    node.quorum_age_ms().is_some_and(|age_ms| age_ms <= QUORUM_RECENT_MS)
 }
 
-fn accepts_sessions(node: &SeenNode) -> bool {
+fn accepts_sessions(node: &ObservedNode) -> bool {
     node.says.accepts_sessions.unwrap_or(true)
 }
 
-fn is_site_active(node: &SeenNode) -> bool {
+fn is_site_active(node: &ObservedNode) -> bool {
     node.says.site_active.unwrap_or(node.says.in_service)
 }
 
@@ -132,8 +132,8 @@ mod tests {
     const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
     /// A healthy cluster with one node per site, as Kyiv's gateway sees it.
-    fn healthy() -> Seen {
-        let node = |site: &str| SeenNode {
+    fn healthy() -> ObservedCluster {
+        let node = |site: &str| ObservedNode {
             address: site.to_owned(),
             says: api::GetIslandResponse {
                 site: site.to_owned(),
@@ -142,20 +142,24 @@ mod tests {
                 site_active: Some(true),
                 ..Default::default()
             },
-            ..SeenNode::default()
+            ..ObservedNode::default()
         };
-        Seen { site: "kyiv".to_owned(), nodes: SITES.map(node).into(), ..Seen::default() }
+        ObservedCluster {
+            site: "kyiv".to_owned(),
+            nodes: SITES.map(node).into(),
+            ..ObservedCluster::default()
+        }
     }
 
     /// The link between Kyiv and the leader in Lviv is down.
-    fn partitioned() -> Seen {
+    fn partitioned() -> ObservedCluster {
         let mut seen = healthy();
         seen.nodes[0].says.heard_ms = Some(4_000);
         seen.nodes[1].silent_ms = 4_000;
         seen
     }
 
-    fn advice_after(duration_ms: u64, seen: &Seen) -> [NodeAdvice; 3] {
+    fn advice_after(duration_ms: u64, seen: &ObservedCluster) -> [NodeAdvice; 3] {
         let mut tracker = PlacementTracker::default();
         tracker.update(0, seen);
         let placement = tracker.update(duration_ms, seen);
@@ -198,7 +202,7 @@ mod tests {
     #[test]
     fn second_local_node_is_preferred_to_other_sites() {
         let mut seen = partitioned();
-        seen.nodes[1] = SeenNode { address: "lviv".to_owned(), ..healthy().nodes.remove(0) };
+        seen.nodes[1] = ObservedNode { address: "lviv".to_owned(), ..healthy().nodes.remove(0) };
         assert_eq!(advice_after(3_000, &seen), [Stalled, Preferred, Vacate]);
     }
 

@@ -20,7 +20,7 @@ use tokio_rustls::client::TlsStream;
 use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
 
-use super::{BoxError, THIS_MACHINE, Visit};
+use super::{BoxError, SshSession, THIS_MACHINE};
 use crate::{Client, ClientError, Identity};
 
 /// Timeout for the local node when ending a session.
@@ -29,17 +29,18 @@ const LOCAL_NODE_TIMEOUT: Duration = Duration::from_secs(1);
 /// others at its site.
 const REMOTE_NODES_TIMEOUT: Duration = Duration::from_secs(8);
 
-impl Visit {
+impl SshSession {
     /// Ends the session through another known node if the local node does not respond.
     pub(super) fn end_session_remotely(&self) {
         let identity = Identity::of_visit(self.clone());
-        let others = identity.known();
+        let others = identity.cached_nodes();
         if others.is_empty() {
             return;
         }
         let leave = async {
-            let here = Client::only_at(&identity, &[THIS_MACHINE.to_owned()], LOCAL_NODE_TIMEOUT)?;
-            let answer = here.ask(api::GetClusterRequest::default()).await;
+            let local_client =
+                Client::only_at(&identity, &[THIS_MACHINE.to_owned()], LOCAL_NODE_TIMEOUT)?;
+            let answer = local_client.ask(api::GetClusterRequest::default()).await;
             if let Err(ClientError::Unavailable { .. }) = answer {
                 let sign_out = |channel| async {
                     SignInClient::new(channel).sign_out(api::SignOutRequest {}).await
@@ -59,8 +60,8 @@ impl Visit {
 
 /// Opens connections for gRPC to one node.
 #[derive(Clone)]
-pub(crate) struct Elsewhere {
-    visit: Visit,
+pub(crate) struct RemoteConnector {
+    ssh_session: SshSession,
     /// The node's `host:port`.
     address: String,
     /// The TLS server name shared by all nodes of the cluster.
@@ -68,10 +69,14 @@ pub(crate) struct Elsewhere {
     tls: TlsConnector,
 }
 
-impl Elsewhere {
-    pub(crate) fn new(visit: &Visit, address: &str, name: String) -> Result<Self, BoxError> {
+impl RemoteConnector {
+    pub(crate) fn new(
+        ssh_session: &SshSession,
+        address: &str,
+        name: String,
+    ) -> Result<Self, BoxError> {
         let mut roots = RootCertStore::empty();
-        roots.add(visit.authority.clone().into())?;
+        roots.add(ssh_session.authority.clone().into())?;
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let mut config = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&TLS13])?
@@ -79,7 +84,7 @@ impl Elsewhere {
             .with_no_client_auth();
         config.alpn_protocols = vec![proto::VISIT_PROTOCOL.to_vec()];
         Ok(Self {
-            visit: visit.clone(),
+            ssh_session: ssh_session.clone(),
             address: address.to_owned(),
             name: name.try_into()?,
             tls: Arc::new(config).into(),
@@ -87,7 +92,7 @@ impl Elsewhere {
     }
 }
 
-impl Service<Uri> for Elsewhere {
+impl Service<Uri> for RemoteConnector {
     type Response = TokioIo<TlsStream<TcpStream>>;
     type Error = BoxError;
     type Future = BoxFuture<'static, Result<Self::Response, BoxError>>;
@@ -97,11 +102,11 @@ impl Service<Uri> for Elsewhere {
     }
 
     fn call(&mut self, _: Uri) -> Self::Future {
-        let Self { visit, address, name, tls } = self.clone();
+        let Self { ssh_session, address, name, tls } = self.clone();
         Box::pin(async move {
             let stream = TcpStream::connect(address).await?;
             stream.set_nodelay(true)?;
-            visit.authenticate_connection(tls.connect(name, stream).await?).await
+            ssh_session.authenticate_connection(tls.connect(name, stream).await?).await
         })
     }
 }

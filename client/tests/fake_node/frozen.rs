@@ -21,15 +21,15 @@ use tonic::transport::{Channel, Endpoint, Server};
 use super::Shared;
 
 /// The client's keep-alive settings.
-const PING_AFTER: Duration = Duration::from_secs(1);
-const PONG_WITHIN: Duration = Duration::from_secs(5);
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
+const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 const BUFFER_BYTES: usize = 64 << 10;
 
 /// A fake node that can be frozen. Clones share the same node.
 #[derive(Clone)]
 pub struct FreezingNode {
     shared: Shared,
-    dialled: mpsc::UnboundedSender<DuplexStream>,
+    connections: mpsc::UnboundedSender<DuplexStream>,
     frozen: Arc<watch::Sender<bool>>,
 }
 
@@ -37,7 +37,7 @@ impl FreezingNode {
     /// Starts a node with its log at `index`.
     pub fn start(index: u64) -> Self {
         let shared = Shared::new(index);
-        let (dialled, incoming) = mpsc::unbounded_channel();
+        let (connections, incoming) = mpsc::unbounded_channel();
         let incoming = stream::unfold(incoming, |mut incoming| async move {
             Some((Ok::<DuplexStream, Infallible>(incoming.recv().await?), incoming))
         });
@@ -46,7 +46,7 @@ impl FreezingNode {
             .add_service(DesktopServer::new(shared.clone()))
             .serve_with_incoming(incoming);
         tokio::spawn(server);
-        Self { shared, dialled, frozen: Arc::new(watch::Sender::new(false)) }
+        Self { shared, connections, frozen: Arc::new(watch::Sender::new(false)) }
     }
 
     /// Freezes or resumes the node's process.
@@ -56,13 +56,13 @@ impl FreezingNode {
 
     pub fn channel(&self) -> Channel {
         Endpoint::from_static("http://node")
-            .http2_keep_alive_interval(PING_AFTER)
-            .keep_alive_timeout(PONG_WITHIN)
+            .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
+            .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
             .connect_with_connector_lazy(self.clone())
     }
 
     /// Returns the number of ingress commands received.
-    pub fn commands(&self) -> usize {
+    pub fn command_count(&self) -> usize {
         self.shared.state().commands.len()
     }
 }
@@ -79,14 +79,14 @@ impl Service<Uri> for FreezingNode {
     fn call(&mut self, _: Uri) -> Self::Future {
         let (client, system) = duplex(BUFFER_BYTES);
         let (process, node) = duplex(BUFFER_BYTES);
-        self.dialled.send(node).expect("the server is running");
-        tokio::spawn(carry(system, process, self.frozen.subscribe()));
+        self.connections.send(node).expect("the server is running");
+        tokio::spawn(forward(system, process, self.frozen.subscribe()));
         ready(Ok(TokioIo::new(client)))
     }
 }
 
 /// Forwards bytes between a client and the node's process, except while the process is frozen.
-async fn carry(
+async fn forward(
     mut system: DuplexStream,
     mut process: DuplexStream,
     mut frozen: watch::Receiver<bool>,

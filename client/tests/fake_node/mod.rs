@@ -28,12 +28,12 @@ use tonic::{Request, Response, Status, Streaming};
 type Sender<T> = mpsc::Sender<Result<T, Status>>;
 
 /// Capacity of a stream in these tests.
-const ROOM: usize = 64;
+const STREAM_CAPACITY: usize = 64;
 
 #[derive(Default)]
 struct State {
-    mute: bool,
-    cut_off: bool,
+    unresponsive: bool,
+    partitioned: bool,
     index: u64,
     epoch: u64,
     attached: Vec<Sender<api::IngressEvent>>,
@@ -48,7 +48,7 @@ struct State {
 #[derive(Clone)]
 struct Shared {
     state: Arc<Mutex<State>>,
-    lives: Arc<watch::Sender<bool>>,
+    alive: Arc<watch::Sender<bool>>,
 }
 
 /// A scriptable fake node.
@@ -85,7 +85,7 @@ impl FakeNode {
     }
 
     fn serve(&self, listener: TcpListener) {
-        let mut lives = self.shared.lives.subscribe();
+        let mut alive = self.shared.alive.subscribe();
         let server = Server::builder()
             .add_service(IngressServer::new(self.shared.clone()))
             .add_service(DesktopServer::new(self.shared.clone()))
@@ -93,7 +93,7 @@ impl FakeNode {
         tokio::spawn(async move {
             tokio::select! {
                 served = server => served.expect("the server is running"),
-                dead = lives.wait_for(|lives| !lives) => drop(dead),
+                dead = alive.wait_for(|alive| !alive) => drop(dead),
             }
         });
     }
@@ -104,32 +104,32 @@ impl FakeNode {
 
     /// Stops the node and closes all its streams.
     pub fn kill(&self) {
-        self.shared.lives.send_replace(false);
+        self.shared.alive.send_replace(false);
         let mut state = self.state();
         state.attached.clear();
         state.sessions.clear();
     }
 
     /// Restarts the node.
-    pub fn revive(&self) {
-        self.shared.lives.send_replace(true);
+    pub fn restart(&self) {
+        self.shared.alive.send_replace(true);
         self.serve(listen(self.address));
     }
 
     /// Simulates a recovery: starts `epoch` with the log at `index`.
-    pub fn begin_anew(&self, epoch: u64, index: u64) {
+    pub fn simulate_recovery(&self, epoch: u64, index: u64) {
         let mut state = self.state();
         (state.epoch, state.index) = (epoch, index);
     }
 
     /// Sets whether the node leaves all requests unanswered.
-    pub fn be_mute(&self, mute: bool) {
-        self.state().mute = mute;
+    pub fn set_unresponsive(&self, mute: bool) {
+        self.state().unresponsive = mute;
     }
 
     /// Sets whether the node is partitioned and accepts no commands.
-    pub fn be_cut_off(&self, cut_off: bool) {
-        self.state().cut_off = cut_off;
+    pub fn set_partitioned(&self, partitioned: bool) {
+        self.state().partitioned = partitioned;
     }
 
     pub fn attached(&self) -> usize {
@@ -151,12 +151,12 @@ impl FakeNode {
     }
 
     /// Sets the verdict on a contact. The default verdict is waiting.
-    pub fn judge(&self, contact: &str, verdict: Verdict) {
+    pub fn set_verdict(&self, contact: &str, verdict: Verdict) {
         self.state().verdicts.insert(contact.to_owned(), verdict);
     }
 
     /// Sends an event to all attached ingresses.
-    pub fn tell(&self, index: u64, event: ContactEvent) {
+    pub fn emit(&self, index: u64, event: ContactEvent) {
         for stream in &self.state().attached {
             let event = Some(Event::Happened(event.clone()));
             stream.try_send(Ok(api::IngressEvent { index, event })).expect("room");
@@ -180,8 +180,8 @@ impl FakeNode {
 impl Shared {
     fn new(index: u64) -> Self {
         let state = State { index, ..State::default() };
-        let lives = Arc::new(watch::Sender::new(true));
-        Self { state: Arc::new(Mutex::new(state)), lives }
+        let alive = Arc::new(watch::Sender::new(true));
+        Self { state: Arc::new(Mutex::new(state)), alive }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -190,7 +190,7 @@ impl Shared {
 
     /// Returns the response to a command.
     fn answer(&self) -> api::Answer {
-        if self.state().cut_off {
+        if self.state().partitioned {
             let words = "no leader is known just now".to_owned();
             return api::Answer {
                 answer: Some(Answer::Unavailable(Unavailable { message: words, leader: None })),
@@ -210,15 +210,15 @@ impl Shared {
     /// Waits for the next message. Returns `None` if the client disconnected or the node was
     /// killed.
     async fn next<T>(&self, requests: &mut Streaming<T>) -> Option<T> {
-        let mut lives = self.lives.subscribe();
+        let mut alive = self.alive.subscribe();
         tokio::select! {
             request = requests.message() => request.ok().flatten(),
-            dead = lives.wait_for(|lives| !lives) => { drop(dead); None }
+            dead = alive.wait_for(|alive| !alive) => { drop(dead); None }
         }
     }
 }
 
-fn received<T: Send + 'static>(
+fn into_stream<T: Send + 'static>(
     events: mpsc::Receiver<Result<T, Status>>,
 ) -> BoxStream<'static, Result<T, Status>> {
     Box::pin(stream::unfold(
@@ -236,12 +236,12 @@ impl Ingress for Shared {
         request: Request<Streaming<api::IngressRequest>>,
     ) -> Result<Response<Self::AttachStream>, Status> {
         let mut requests = request.into_inner();
-        let (events, out) = mpsc::channel(ROOM);
+        let (events, out) = mpsc::channel(STREAM_CAPACITY);
         let node = self.clone();
         tokio::spawn(async move {
             while let Some(request) = node.next(&mut requests).await {
                 let event = match request.request {
-                    Some(Order::Attach(_)) if node.state().cut_off => {
+                    Some(Order::Attach(_)) if node.state().partitioned => {
                         // The client may have disconnected.
                         let _ = events.try_send(Err(Status::unavailable("there is no leader")));
                         break;
@@ -253,10 +253,10 @@ impl Ingress for Shared {
                         };
                         let held = attach.held.iter().map(|held| judge(&held.contact));
                         let reply = Reply::Verdicts(held.collect());
-                        let talks = attach.held.iter();
-                        let talks =
-                            talks.filter_map(|held| Some((held.contact.clone(), held.token?)));
-                        node.state().connected = talks.collect();
+                        let connected = attach.held.iter();
+                        let connected =
+                            connected.filter_map(|held| Some((held.contact.clone(), held.token?)));
+                        node.state().connected = connected.collect();
                         node.state().attached.push(events.clone());
                         let epoch = node.state().epoch;
                         Event::Attached(Attached { verdicts: Some(node.committed(&reply)), epoch })
@@ -265,7 +265,7 @@ impl Ingress for Shared {
                         let mute = {
                             let mut state = node.state();
                             state.commands.extend(command.command);
-                            state.mute
+                            state.unresponsive
                         };
                         if mute {
                             continue;
@@ -281,7 +281,7 @@ impl Ingress for Shared {
                 }
             }
         });
-        Ok(Response::new(received(out)))
+        Ok(Response::new(into_stream(out)))
     }
 }
 
@@ -294,7 +294,7 @@ impl Desktop for Shared {
         request: Request<Streaming<api::DesktopRequest>>,
     ) -> Result<Response<Self::SessionStream>, Status> {
         let mut requests = request.into_inner();
-        let (events, out) = mpsc::channel(ROOM);
+        let (events, out) = mpsc::channel(STREAM_CAPACITY);
         let node = self.clone();
         tokio::spawn(async move {
             while let Some(request) = node.next(&mut requests).await {
@@ -307,7 +307,7 @@ impl Desktop for Shared {
                         let mute = {
                             let mut state = node.state();
                             state.requests += 1;
-                            state.mute
+                            state.unresponsive
                         };
                         if mute {
                             continue;
@@ -323,6 +323,6 @@ impl Desktop for Shared {
                 }
             }
         });
-        Ok(Response::new(received(out)))
+        Ok(Response::new(into_stream(out)))
     }
 }

@@ -157,7 +157,7 @@ impl Channel {
     }
 
     /// Returns whether the channel is ringing a called phone.
-    pub fn rings(&self) -> bool {
+    pub fn is_ringing(&self) -> bool {
         self.state == "Ringing"
     }
 
@@ -174,7 +174,7 @@ pub fn phone_of(channel: &str) -> Option<&str> {
 }
 
 /// Returns whether the channel connects an agent to a customer.
-pub fn is_customers(line: &Channel) -> bool {
+pub fn is_customer_channel(line: &Channel) -> bool {
     line.variable("QC_TOKEN").is_some() && !is_monitor_channel(line)
 }
 
@@ -242,7 +242,7 @@ pub struct Bridge {
 
 impl Bridge {
     /// Returns whether `channel` is in the bridge.
-    pub fn has(&self, channel: &str) -> bool {
+    pub fn contains(&self, channel: &str) -> bool {
         self.channels.iter().any(|member| member == channel)
     }
 }
@@ -297,9 +297,9 @@ pub struct Transfer {
     /// The dialled number.
     pub to: String,
     /// The consulted phone, or the trunk to it.
-    pub asked: Option<String>,
+    pub consulted: Option<String>,
     /// The transferring phone's consultation channel.
-    pub second: Option<String>,
+    pub consult_channel: Option<String>,
 }
 
 impl Transfer {
@@ -311,21 +311,25 @@ impl Transfer {
         if let Some(own) = destination_channel.as_ref().filter(|_| to.is_empty()) {
             to.clone_from(&own.dialplan.exten);
         }
-        let asked = connected_channel.as_ref().and_then(Channel::phone).map(str::to_owned);
-        let second = destination_channel.map(|own| own.id);
-        Self { by: referred_by.source_channel, to, asked, second }
+        let consulted = connected_channel.as_ref().and_then(Channel::phone).map(str::to_owned);
+        let consult_channel = destination_channel.map(|own| own.id);
+        Self { by: referred_by.source_channel, to, consulted, consult_channel }
     }
 
     /// Creates a transfer that Asterisk has already performed. `lines` holds the phone's two
     /// channels, each with its peer. Returns `None` unless exactly one of them has a customer.
-    pub fn joined(lines: [(Channel, Option<Channel>); 2]) -> Option<Self> {
-        let (by, (consult, asked)) = match lines {
-            [(by, _), other] if is_customers(&by) && !is_customers(&other.0) => (by, other),
-            [other, (by, _)] if is_customers(&by) && !is_customers(&other.0) => (by, other),
+    pub fn completed(lines: [(Channel, Option<Channel>); 2]) -> Option<Self> {
+        let (by, (consult, consulted)) = match lines {
+            [(by, _), other] if is_customer_channel(&by) && !is_customer_channel(&other.0) => {
+                (by, other)
+            }
+            [other, (by, _)] if is_customer_channel(&by) && !is_customer_channel(&other.0) => {
+                (by, other)
+            }
             _ => return None,
         };
-        let asked = asked.as_ref().and_then(Channel::phone).map(str::to_owned);
-        Some(Self { by, to: consult.dialplan.exten, asked, second: Some(consult.id) })
+        let consulted = consulted.as_ref().and_then(Channel::phone).map(str::to_owned);
+        Some(Self { by, to: consult.dialplan.exten, consulted, consult_channel: Some(consult.id) })
     }
 }
 
@@ -355,12 +359,12 @@ mod tests {
             channelvars: [(name.to_owned(), "7".to_owned())].into(),
             ..Channel::default()
         };
-        assert!(is_customers(&line("QC_TOKEN")));
+        assert!(is_customer_channel(&line("QC_TOKEN")));
         // This caller has been in a queue before.
-        assert!(!is_customers(&line("QC_CONTACT")));
+        assert!(!is_customer_channel(&line("QC_CONTACT")));
         let listens =
             Channel { channelvars: [("QC_TOKEN".into(), LISTENER.into())].into(), ..line("") };
-        assert!(is_monitor_channel(&listens) && !is_customers(&listens));
+        assert!(is_monitor_channel(&listens) && !is_customer_channel(&listens));
     }
 
     #[test]
@@ -394,8 +398,8 @@ mod tests {
             let source_channel = line("talks", "PJSIP/borys-00000001", "");
             let transfer = Transfer::new(refer_to, ReferredBy { source_channel });
             assert_eq!(transfer.to, to);
-            assert_eq!(transfer.asked.as_deref(), Some("lviv"));
-            assert_eq!(transfer.second.as_deref(), Some("asks"));
+            assert_eq!(transfer.consulted.as_deref(), Some("lviv"));
+            assert_eq!(transfer.consult_channel.as_deref(), Some("asks"));
         }
     }
 
@@ -418,15 +422,25 @@ mod tests {
         else {
             panic!("expected a BridgeAttendedTransfer event");
         };
-        let asks = (*first, transferee.map(|channel| *channel));
-        let talks = (*second, transfer_target.map(|channel| *channel));
-        for lines in [[asks.clone(), talks.clone()], [talks.clone(), asks.clone()]] {
-            let transfer = Transfer::joined(lines).expect("a customer");
+        let first_leg = (*first, transferee.map(|channel| *channel));
+        let second_leg = (*second, transfer_target.map(|channel| *channel));
+        for lines in
+            [[first_leg.clone(), second_leg.clone()], [second_leg.clone(), first_leg.clone()]]
+        {
+            let transfer = Transfer::completed(lines).expect("a customer");
             assert_eq!((transfer.by.id.as_str(), transfer.to.as_str()), ("talks", "302"));
-            assert_eq!(transfer.asked.as_deref(), Some("marko"));
-            assert_eq!(transfer.second.as_deref(), Some("asks"));
+            assert_eq!(transfer.consulted.as_deref(), Some("marko"));
+            assert_eq!(transfer.consult_channel.as_deref(), Some("asks"));
         }
-        assert_eq!(Transfer::joined([asks.clone(), asks]), None, "neither party is a customer");
-        assert_eq!(Transfer::joined([talks.clone(), talks]), None, "both parties are customers");
+        assert_eq!(
+            Transfer::completed([first_leg.clone(), first_leg]),
+            None,
+            "neither party is a customer"
+        );
+        assert_eq!(
+            Transfer::completed([second_leg.clone(), second_leg]),
+            None,
+            "both parties are customers"
+        );
     }
 }

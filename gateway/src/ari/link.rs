@@ -29,22 +29,24 @@ use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
 
 use super::event::Event;
-use super::request::{EXPORTS, Request};
-use super::sockets::{Ask, Earlier, Patience, Socket, Sockets, read};
+use super::request::{EXPORT_MODULE, Request};
+use super::sockets::{
+    AriTimeouts, ConnectionHistory, QueuedRequest, Socket, Sockets, parse_message,
+};
 
 /// Number of websockets for call requests. Most requests take Asterisk a millisecond, but some
 /// block on a channel. Asterisk's HTTP server allows 100 sessions (`sessionlimit`).
 const LANES: usize = 8;
 /// Timeouts that detect a hung Asterisk within 15 s.
-const PATIENCE: Patience = Patience {
+const TIMEOUTS: AriTimeouts = AriTimeouts {
     connect: Duration::from_secs(5),
     ping: Duration::from_secs(5),
     silence: Duration::from_secs(10),
-    answer: Duration::from_secs(30),
+    response: Duration::from_secs(30),
 };
 /// Initial and maximum backoff between connection attempts.
-const REST: Duration = Duration::from_millis(100);
-const REST_MAX: Duration = Duration::from_secs(2);
+const BACKOFF_MIN: Duration = Duration::from_millis(100);
+const BACKOFF_MAX: Duration = Duration::from_secs(2);
 /// Maximum message size. A channel list takes 0.45 kB per channel, so this fits two channels for
 /// every contact that a cluster can hold. No other message comes close.
 const MESSAGE_BYTES_MAX: usize = 256 << 20;
@@ -54,7 +56,7 @@ const EVENT_QUEUE_MAX: usize = 16_384;
 
 /// Asterisk's address and credentials.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Login {
+pub struct AriLogin {
     /// Host and port of Asterisk's HTTP server.
     pub address: String,
     /// The path before `/events`: `/ari`, preceded by any prefix from `http.conf`.
@@ -69,26 +71,26 @@ pub struct Login {
 
 /// A message or connection state change from Asterisk.
 #[derive(Debug)]
-pub enum Heard {
+pub enum AriMessage {
     /// The connection is up. Requests can be sent, and no events are missed from now on.
-    Open,
+    Connected,
     /// The connection was lost. Unanswered requests may or may not have been executed.
-    Lost {
+    Disconnected {
         /// The reason.
         why: String,
         /// Whether the connection was refused, which means that Asterisk has exited and all its
         /// calls have ended.
-        has_ended: bool,
+        has_exited: bool,
     },
     /// Asterisk rejected the connection because the user, password or address is wrong.
-    Refused {
+    Rejected {
         /// The reason given by Asterisk.
         why: String,
     },
     Event(Box<Event>),
     /// The response to a request.
-    Answered {
-        /// The number that [`Link::ask`] returned.
+    Response {
+        /// The number that [`AriLink::request`] returned.
         number: u64,
         /// The HTTP status code.
         status: u16,
@@ -97,60 +99,60 @@ pub enum Heard {
     },
 }
 
-impl Heard {
+impl AriMessage {
     /// Returns the request number if this is a response.
-    pub(super) fn answers(&self) -> Option<u64> {
+    pub(super) fn response_number(&self) -> Option<u64> {
         match self {
-            Self::Answered { number, .. } => Some(*number),
+            Self::Response { number, .. } => Some(*number),
             _ => None,
         }
     }
 }
 
 /// A handle to the websockets to Asterisk.
-pub struct Link {
-    asks: mpsc::UnboundedSender<Ask>,
-    heard: mpsc::Receiver<Heard>,
-    last: u64,
+pub struct AriLink {
+    asks: mpsc::UnboundedSender<QueuedRequest>,
+    incoming: mpsc::Receiver<AriMessage>,
+    last_number: u64,
 }
 
-impl Link {
+impl AriLink {
     /// Connects, and reconnects until the link is dropped. Must be called within a tokio runtime.
-    pub fn open(login: Login) -> Self {
-        Self::open_with(login, PATIENCE)
+    pub fn open(login: AriLogin) -> Self {
+        Self::open_with(login, TIMEOUTS)
     }
 
-    fn open_with(login: Login, patience: Patience) -> Self {
-        let (asks, asked) = mpsc::unbounded_channel();
-        let (hears, heard) = mpsc::channel(EVENT_QUEUE_MAX);
-        tokio::spawn(serve(login, patience, asked, hears));
-        Self { asks, heard, last: 0 }
+    fn open_with(login: AriLogin, timeouts: AriTimeouts) -> Self {
+        let (request_tx, pending) = mpsc::unbounded_channel();
+        let (incoming_tx, incoming) = mpsc::channel(EVENT_QUEUE_MAX);
+        tokio::spawn(serve(login, timeouts, pending, incoming_tx));
+        Self { asks: request_tx, incoming, last_number: 0 }
     }
 
     /// Sends a request and returns the number that its response will carry. Requests about the same
     /// subject run in order, others in parallel. A request made while disconnected gets no
     /// response.
-    pub fn ask(&mut self, about: &str, request: Request) -> u64 {
+    pub fn request(&mut self, about: &str, request: Request) -> u64 {
         self.send(Some(about.to_owned()), request)
     }
 
-    /// Like [`ask`](Self::ask), but waits for all earlier requests, so that the response reflects
+    /// Like [`request`](Self::request), but waits for all earlier requests, so that the response reflects
     /// their effects.
     pub fn request_after_pending(&mut self, request: Request) -> u64 {
         self.send(None, request)
     }
 
-    fn send(&mut self, about: Option<String>, request: Request) -> u64 {
-        self.last += 1;
+    fn send(&mut self, subject: Option<String>, request: Request) -> u64 {
+        self.last_number += 1;
         // The task lives as long as this link.
-        let _ = self.asks.send(Ask { number: self.last, request, about });
-        self.last
+        let _ = self.asks.send(QueuedRequest { number: self.last_number, request, subject });
+        self.last_number
     }
 
     /// Receives the next message. Cancel-safe.
-    pub async fn next(&mut self) -> Heard {
-        match self.heard.recv().await {
-            Some(heard) => heard,
+    pub async fn next(&mut self) -> AriMessage {
+        match self.incoming.recv().await {
+            Some(incoming) => incoming,
             None => std::future::pending().await,
         }
     }
@@ -158,99 +160,107 @@ impl Link {
 
 /// Runs the connection, reconnecting with exponential backoff.
 async fn serve(
-    login: Login,
-    patience: Patience,
-    mut asked: mpsc::UnboundedReceiver<Ask>,
-    hears: mpsc::Sender<Heard>,
+    login: AriLogin,
+    timeouts: AriTimeouts,
+    mut pending: mpsc::UnboundedReceiver<QueuedRequest>,
+    incoming_tx: mpsc::Sender<AriMessage>,
 ) {
-    let (mut rest, mut earlier) = (REST, Earlier::default());
+    let (mut rest, mut earlier) = (BACKOFF_MIN, ConnectionHistory::default());
     loop {
-        let ended = match open(&login, patience.connect).await {
-            Ok(Open { events, lanes, exports }) => {
-                rest = REST;
+        let ended = match open(&login, timeouts.connect).await {
+            Ok(NewConnection { events, lanes, has_export }) => {
+                rest = BACKOFF_MIN;
                 // Discard requests made while disconnected.
-                while asked.try_recv().is_ok() {}
-                if hears.send(Heard::Open).await.is_err() {
+                while pending.try_recv().is_ok() {}
+                if incoming_tx.send(AriMessage::Connected).await.is_err() {
                     return;
                 }
-                let sockets = Sockets::new(&login.application, patience, events, lanes);
-                match sockets.with_export(exports).talk(&mut asked, &hears, &mut earlier).await {
-                    Some(why) => Heard::Lost { why, has_ended: false },
+                let sockets = Sockets::new(&login.application, timeouts, events, lanes);
+                match sockets
+                    .with_export(has_export)
+                    .run_loop(&mut pending, &incoming_tx, &mut earlier)
+                    .await
+                {
+                    Some(why) => AriMessage::Disconnected { why, has_exited: false },
                     None => return,
                 }
             }
-            Err(Closed::Refused(why)) => Heard::Refused { why },
-            Err(Closed::Failed(error)) => {
-                Heard::Lost { why: error.to_string(), has_ended: is_refused(&error) }
+            Err(ConnectError::Rejected(why)) => AriMessage::Rejected { why },
+            Err(ConnectError::Failed(error)) => {
+                AriMessage::Disconnected { why: error.to_string(), has_exited: is_refused(&error) }
             }
-            Err(Closed::Forgotten) => {
+            Err(ConnectError::ApplicationDropped) => {
                 let why = "Asterisk no longer has the application registered".to_owned();
-                Heard::Lost { why, has_ended: false }
+                AriMessage::Disconnected { why, has_exited: false }
             }
-            Err(Closed::Silent) => {
-                earlier.gave_up = true;
-                Heard::Lost { why: "Asterisk is not responding".to_owned(), has_ended: false }
+            Err(ConnectError::TimedOut) => {
+                earlier.has_timed_out = true;
+                AriMessage::Disconnected {
+                    why: "Asterisk is not responding".to_owned(),
+                    has_exited: false,
+                }
             }
         };
-        if hears.send(ended).await.is_err() {
+        if incoming_tx.send(ended).await.is_err() {
             return;
         }
         sleep(rest).await;
-        rest = (rest * 2).min(REST_MAX);
+        rest = (rest * 2).min(BACKOFF_MAX);
     }
 }
 
 /// The reason why a connection attempt failed.
-enum Closed {
+enum ConnectError {
     /// Asterisk rejected the credentials, or the address is wrong.
-    Refused(String),
+    Rejected(String),
     Failed(SocketError),
     /// Asterisk dropped the application while closing its previous websocket.
-    Forgotten,
-    Silent,
+    ApplicationDropped,
+    TimedOut,
 }
 
 /// A new connection.
-struct Open {
+struct NewConnection {
     events: Socket,
     /// The websockets for call requests.
     lanes: Vec<Socket>,
     /// Whether Asterisk has the function `EXPORT`.
-    exports: bool,
+    has_export: bool,
 }
 
 /// Opens the event websocket and the request websockets. Each step times out after `patience`.
-async fn open(login: &Login, patience: Duration) -> Result<Open, Closed> {
-    let events = match timeout(patience, connect(login, &login.application)).await {
+async fn open(login: &AriLogin, timeouts: Duration) -> Result<NewConnection, ConnectError> {
+    let events = match timeout(timeouts, connect(login, &login.application)).await {
         Ok(Ok(events)) => events,
         // Asterisk answers 503 while it boots.
         Ok(Err(SocketError::Http(answer))) if answer.status().is_client_error() => {
-            return Err(Closed::Refused(format!(
+            return Err(ConnectError::Rejected(format!(
                 "Asterisk responded with status {}",
                 answer.status()
             )));
         }
-        Ok(Err(error)) => return Err(Closed::Failed(error)),
-        Err(_) => return Err(Closed::Silent),
+        Ok(Err(error)) => return Err(ConnectError::Failed(error)),
+        Err(_) => return Err(ConnectError::TimedOut),
     };
-    let mut lanes = connect_lanes(login, patience).await;
-    let mut exports = false;
+    let mut lanes = connect_lanes(login, timeouts).await;
+    let mut has_export = false;
     if let Some(lane) = lanes.first_mut() {
-        let mut has = async |asked| timeout(patience, exists(lane, asked)).await;
-        match has(Request::application(&login.application)).await {
+        let mut probe = async |pending| timeout(timeouts, exists(lane, pending)).await;
+        match probe(Request::application(&login.application)).await {
             Ok(true) => {}
-            Ok(false) => return Err(Closed::Forgotten),
-            Err(_) => return Err(Closed::Silent),
+            Ok(false) => return Err(ConnectError::ApplicationDropped),
+            Err(_) => return Err(ConnectError::TimedOut),
         }
-        exports = has(Request::module(EXPORTS)).await.map_err(|_| Closed::Silent)?;
-        if !exports {
+        has_export =
+            probe(Request::get_module(EXPORT_MODULE)).await.map_err(|_| ConnectError::TimedOut)?;
+        if !has_export {
             tracing::warn!(
-                "Asterisk has not loaded {EXPORTS}; the dial plan may be denied DB() and SHELL() \
+                "Asterisk has not loaded {EXPORT_MODULE}; the dial plan may be denied DB() and SHELL() \
                  after the queue"
             );
         }
     }
-    Ok(Open { events, lanes, exports })
+    Ok(NewConnection { events, lanes, has_export })
 }
 
 /// Returns whether the connection was refused because nothing listens on the port.
@@ -260,11 +270,11 @@ fn is_refused(error: &SocketError) -> bool {
 
 /// Opens the websockets for call requests. If none opens, the event websocket carries these
 /// requests too.
-async fn connect_lanes(login: &Login, patience: Duration) -> Vec<Socket> {
+async fn connect_lanes(login: &AriLogin, timeouts: Duration) -> Vec<Socket> {
     let new: u16 = rand::random();
     let lanes = (1..=LANES).map(|lane| async move {
         let application = format!("{}-{lane}-{new:04x}", login.application);
-        timeout(patience, connect(login, &application)).await.ok()?.ok()
+        timeout(timeouts, connect(login, &application)).await.ok()?.ok()
     });
     let lanes: Vec<_> = join_all(lanes).await.into_iter().flatten().collect();
     if lanes.len() < LANES {
@@ -280,14 +290,14 @@ async fn connect_lanes(login: &Login, patience: Duration) -> Vec<Socket> {
 
 /// Returns whether the application or module that `asked` queries exists. Asterisk sends events
 /// only for an application that exists.
-async fn exists(lane: &mut Socket, asked: Request) -> bool {
-    let ask = Utf8Bytes::from(asked.encode(0));
-    if lane.send(Message::Text(ask)).await.is_err() {
+async fn exists(lane: &mut Socket, pending: Request) -> bool {
+    let encoded = Utf8Bytes::from(pending.encode(0));
+    if lane.send(Message::Text(encoded)).await.is_err() {
         return false;
     }
     while let Some(Ok(message)) = lane.next().await {
         if let Message::Text(text) = message
-            && let Some(Heard::Answered { status, .. }) = read(text.as_str())
+            && let Some(AriMessage::Response { status, .. }) = parse_message(text.as_str())
         {
             return status == 200;
         }
@@ -295,7 +305,7 @@ async fn exists(lane: &mut Socket, asked: Request) -> bool {
     false
 }
 
-async fn connect(login: &Login, application: &str) -> Result<Socket, SocketError> {
+async fn connect(login: &AriLogin, application: &str) -> Result<Socket, SocketError> {
     let stream = TcpStream::connect(&login.address).await?;
     stream.set_nodelay(true)?;
     let config = WebSocketConfig::default()
@@ -306,8 +316,8 @@ async fn connect(login: &Login, application: &str) -> Result<Socket, SocketError
     Ok(socket)
 }
 
-fn handshake(login: &Login, application: &str) -> Result<Handshake<()>, SocketError> {
-    let Login { address, path, user, password, .. } = login;
+fn handshake(login: &AriLogin, application: &str) -> Result<Handshake<()>, SocketError> {
+    let AriLogin { address, path, user, password, .. } = login;
     let url = format!("ws://{address}{path}/events?app={application}");
     let mut handshake = url.into_client_request()?;
     let secret = BASE64.encode(format!("{user}:{password}").as_bytes());

@@ -17,9 +17,11 @@ mod sockets;
 mod version;
 
 pub use event::{
-    Bridge, Caller, Channel, Endpoint, Event, LISTENER, Transfer, is_customers, is_monitor_channel,
-    phone_of,
+    Bridge, Caller, Channel, Endpoint, Event, LISTENER, Transfer, is_customer_channel,
+    is_monitor_channel, phone_of,
 };
-pub use link::{Heard, Link, Login};
-pub use request::{Request, addresses, bridges, channels, lamps, phone, phones, system};
+pub use link::{AriLink, AriLogin, AriMessage};
+pub use request::{
+    Request, address_of_record, bridges, channels, lamps, phone, phones, system_info,
+};
 pub use version::{has_transfer_fix, is_unsupported};

@@ -36,17 +36,17 @@ pub fn phones() -> Request {
 
 /// Queries a phone's state. Asterisk responds with 404 if there is no such phone.
 pub fn phone(name: &str) -> Request {
-    Request::new("GET", format!("endpoints/PJSIP/{}", part(name)))
+    Request::new("GET", format!("endpoints/PJSIP/{}", encode_segment(name)))
 }
 
 /// Queries the address of record (`type = aor`) of a phone or trunk, which usually has the same
 /// name in `pjsip.conf`.
-pub fn addresses(name: &str) -> Request {
-    Request::new("GET", format!("asterisk/config/dynamic/res_pjsip/aor/{}", part(name)))
+pub fn address_of_record(name: &str) -> Request {
+    Request::new("GET", format!("asterisk/config/dynamic/res_pjsip/aor/{}", encode_segment(name)))
 }
 
 /// Queries Asterisk's version.
-pub fn system() -> Request {
+pub fn system_info() -> Request {
     Request::new("GET", "asterisk/info".to_owned()).with("only", "system")
 }
 
@@ -62,7 +62,7 @@ pub fn lamps() -> Request {
 }
 
 /// The module that provides the `EXPORT` function.
-pub const EXPORTS: &str = "func_export.so";
+pub const EXPORT_MODULE: &str = "func_export.so";
 
 impl Request {
     fn new(method: &'static str, path: String) -> Self {
@@ -76,28 +76,31 @@ impl Request {
 
     /// Answers a call.
     pub fn answer(channel: &str) -> Self {
-        Self::new("POST", format!("channels/{}/answer", part(channel)))
+        Self::new("POST", format!("channels/{}/answer", encode_segment(channel)))
     }
 
     /// Plays music on hold. An empty `class` selects the channel's own class.
-    pub fn music(channel: &str, class: &str) -> Self {
-        let request = Self::new("POST", format!("channels/{}/moh", part(channel)));
+    pub fn start_music(channel: &str, class: &str) -> Self {
+        let request = Self::new("POST", format!("channels/{}/moh", encode_segment(channel)));
         if class.is_empty() { request } else { request.with("mohClass", class) }
     }
 
     pub fn stop_music(channel: &str) -> Self {
-        Self::new("DELETE", format!("channels/{}/moh", part(channel)))
+        Self::new("DELETE", format!("channels/{}/moh", encode_segment(channel)))
     }
 
     /// Plays prompts in sequence. This stops any music, which does not resume.
     pub fn play(channel: &str, playback: &str, media: &[String]) -> Self {
-        Self::new("POST", format!("channels/{}/play/{}", part(channel), part(playback)))
-            .with("media", media.join(","))
+        Self::new(
+            "POST",
+            format!("channels/{}/play/{}", encode_segment(channel), encode_segment(playback)),
+        )
+        .with("media", media.join(","))
     }
 
     /// Stops an announcement.
     pub fn stop_playing(playback: &str) -> Self {
-        Self::new("DELETE", format!("playbacks/{}", part(playback)))
+        Self::new("DELETE", format!("playbacks/{}", encode_segment(playback)))
     }
 
     /// Creates a channel to a phone without ringing it. The channel is in the application from the
@@ -128,7 +131,7 @@ impl Request {
 
     /// Rings a phone.
     pub fn dial(channel: &str, for_at_most: Duration) -> Self {
-        Self::new("POST", format!("channels/{}/dial", part(channel)))
+        Self::new("POST", format!("channels/{}/dial", encode_segment(channel)))
             .with("timeout", for_at_most.as_secs().to_string())
             .with_channel(channel)
     }
@@ -144,66 +147,66 @@ impl Request {
 
     /// Returns the channel that this request rings. Until the phone is answered, its requests are
     /// ordered separately, so that a blocked caller channel does not delay them.
-    pub fn rings(&self) -> Option<&str> {
+    pub fn ringing_channel(&self) -> Option<&str> {
         self.line.as_deref()
     }
 
     /// Returns the channel, bridge or lamp that this request applies to.
     pub fn subject(&self) -> &str {
-        self.rings().or_else(|| self.path.split('/').nth(1)).unwrap_or(&self.path)
+        self.ringing_channel().or_else(|| self.path.split('/').nth(1)).unwrap_or(&self.path)
     }
 
     /// Hangs up with a Q.850 cause. With cause 26 the phone shows no missed call.
     pub fn hang_up(channel: &str, cause: u32) -> Self {
-        Self::new("DELETE", format!("channels/{}", part(channel)))
+        Self::new("DELETE", format!("channels/{}", encode_segment(channel)))
             .with("reason_code", cause.to_string())
     }
 
     /// Returns a call to the dial plan that it came from.
-    pub fn go_on(channel: &str) -> Self {
-        Self::new("POST", format!("channels/{}/continue", part(channel)))
+    pub fn return_to_dialplan(channel: &str) -> Self {
+        Self::new("POST", format!("channels/{}/continue", encode_segment(channel)))
     }
 
     /// Moves a channel that the connector created into the dial plan. Without a destination it
     /// would be hung up.
     pub fn continue_in_dialplan(channel: &str, context: &str, extension: &str) -> Self {
-        Self::go_on(channel)
+        Self::return_to_dialplan(channel)
             .with("context", context)
             .with("extension", extension)
             .with("priority", "1")
     }
 
     /// Reports the outcome of a transfer to the phone, which otherwise shows a failure.
-    pub fn transferred(channel: &str, is_done: bool) -> Self {
+    pub fn report_transfer(channel: &str, is_done: bool) -> Self {
         let state = if is_done { "channel_answered" } else { "channel_declined" };
-        Self::new("POST", format!("channels/{}/transfer_progress", part(channel)))
+        Self::new("POST", format!("channels/{}/transfer_progress", encode_segment(channel)))
             .with("states", state)
     }
 
     /// Sets a channel variable or dial plan function.
-    pub fn set(channel: &str, variable: &'static str, value: &str) -> Self {
-        let request = Self::new("POST", format!("channels/{}/variable", part(channel)))
+    pub fn set_variable(channel: &str, variable: &'static str, value: &str) -> Self {
+        let request = Self::new("POST", format!("channels/{}/variable", encode_segment(channel)))
             .with("variable", variable)
             .with("value", value);
         Self { export: Some(format!("EXPORT({},{variable})", escape_argument(channel))), ..request }
     }
 
     /// Returns an equivalent request that avoids the channel's thread, or `None` if this request
-    /// does not set a variable. Requires `EXPORTS`.
+    /// does not set a variable. Requires `EXPORT_MODULE`.
     ///
     /// A thread that sets a variable for ARI is permanently barred from functions such as `DB` and
     /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run
     /// the dial plan. `EXPORT` can set any channel's variables, and runs on the websocket's thread
     /// here.
-    pub fn exported(&self) -> Option<Self> {
+    pub fn via_export(&self) -> Option<Self> {
         let (_, value) = self.query.iter().find(|(name, _)| *name == "value")?;
         let request = Self::new("POST", "asterisk/variable".to_owned());
         Some(request.with("variable", self.export.clone()?).with("value", value))
     }
 
     /// Queries a module. Asterisk responds with 404 if it is not loaded.
-    pub fn module(name: &str) -> Self {
-        Self::new("GET", format!("asterisk/modules/{}", part(name)))
+    pub fn get_module(name: &str) -> Self {
+        Self::new("GET", format!("asterisk/modules/{}", encode_segment(name)))
     }
 
     /// Sets a global variable of the dial plan.
@@ -216,8 +219,8 @@ impl Request {
     /// Makes Asterisk itself perform the transfers of the phone on `channel`, into `context`.
     pub fn set_native_transfers(channel: &str, context: &str) -> [Self; 2] {
         [
-            Self::set(channel, TRANSFER_HANDLING, "core"),
-            Self::set(channel, TRANSFER_CONTEXT, context),
+            Self::set_variable(channel, TRANSFER_HANDLING, "core"),
+            Self::set_variable(channel, TRANSFER_CONTEXT, context),
         ]
     }
 
@@ -244,40 +247,43 @@ impl Request {
     }
 
     /// Reads a channel variable, which is returned in the response's `value`.
-    pub fn variable(channel: &str, variable: impl Into<String>) -> Self {
-        Self::new("GET", format!("channels/{}/variable", part(channel))).with("variable", variable)
+    pub fn get_variable(channel: &str, variable: impl Into<String>) -> Self {
+        Self::new("GET", format!("channels/{}/variable", encode_segment(channel)))
+            .with("variable", variable)
     }
 
     /// Queries whether a context has an extension. The response's `value` is 1 or 0.
-    pub fn extension(channel: &str, context: &str, extension: &str) -> Self {
-        Self::variable(channel, format!("DIALPLAN_EXISTS({context},{extension},1)"))
+    pub fn check_extension(channel: &str, context: &str, extension: &str) -> Self {
+        Self::get_variable(channel, format!("DIALPLAN_EXISTS({context},{extension},1)"))
     }
 
     /// Queries whether the phone on `channel` has its peer on hold. The response's `value` is 1
     /// or 0.
-    pub fn holds(channel: &str) -> Self {
-        Self::variable(channel, "CHANNEL(rtp,hold)")
+    pub fn check_hold(channel: &str) -> Self {
+        Self::get_variable(channel, "CHANNEL(rtp,hold)")
     }
 
     /// Ends a call once `time` has elapsed. The dial plan may continue at extension `T`.
     pub fn end_after(channel: &str, time: Duration) -> Self {
-        Self::set(channel, "TIMEOUT(absolute)", &time.as_secs().to_string())
+        Self::set_variable(channel, "TIMEOUT(absolute)", &time.as_secs().to_string())
     }
 
     /// Mutes or unmutes a phone.
     pub fn mute(channel: &str, is_muted: bool) -> Self {
         let method = if is_muted { "POST" } else { "DELETE" };
-        Self::new(method, format!("channels/{}/mute", part(channel))).with("direction", "in")
+        Self::new(method, format!("channels/{}/mute", encode_segment(channel)))
+            .with("direction", "in")
     }
 
     /// Creates a bridge.
-    pub fn bridge(bridge: &str) -> Self {
-        Self::new("POST", format!("bridges/{}", part(bridge))).with("type", "mixing,dtmf_events")
+    pub fn create_bridge(bridge: &str) -> Self {
+        Self::new("POST", format!("bridges/{}", encode_segment(bridge)))
+            .with("type", "mixing,dtmf_events")
     }
 
     /// Adds channels to a bridge, either all or none.
     pub fn join(bridge: &str, channels: &[&str]) -> Self {
-        Self::new("POST", format!("bridges/{}/addChannel", part(bridge)))
+        Self::new("POST", format!("bridges/{}/addChannel", encode_segment(bridge)))
             .with("channel", channels.join(","))
     }
 
@@ -287,19 +293,19 @@ impl Request {
     }
 
     /// Removes a channel from a bridge.
-    pub fn part(bridge: &str, channel: &str) -> Self {
-        Self::new("POST", format!("bridges/{}/removeChannel", part(bridge)))
+    pub fn leave(bridge: &str, channel: &str) -> Self {
+        Self::new("POST", format!("bridges/{}/removeChannel", encode_segment(bridge)))
             .with("channel", channel)
     }
 
     /// Destroys a bridge without hanging up its channels.
     pub fn destroy_bridge(bridge: &str) -> Self {
-        Self::new("DELETE", format!("bridges/{}", part(bridge)))
+        Self::new("DELETE", format!("bridges/{}", encode_segment(bridge)))
     }
 
     /// Records a bridge until the bridge ends.
     pub fn record(bridge: &str, name: &str) -> Self {
-        Self::new("POST", format!("bridges/{}/record", part(bridge)))
+        Self::new("POST", format!("bridges/{}/record", encode_segment(bridge)))
             .with("name", name)
             .with("format", "wav")
             .with("ifExists", "fail")
@@ -308,37 +314,40 @@ impl Request {
     /// Mutes or unmutes a live recording.
     pub fn pause_recording(name: &str, is_paused: bool) -> Self {
         let method = if is_paused { "POST" } else { "DELETE" };
-        Self::new(method, format!("recordings/live/{}/mute", part(name)))
+        Self::new(method, format!("recordings/live/{}/mute", encode_segment(name)))
     }
 
     pub fn end_recording(name: &str) -> Self {
-        Self::new("POST", format!("recordings/live/{}/stop", part(name)))
+        Self::new("POST", format!("recordings/live/{}/stop", encode_segment(name)))
     }
 
     /// Deletes a recording.
     pub fn delete_recording(name: &str) -> Self {
-        Self::new("DELETE", format!("recordings/stored/{}", part(name)))
+        Self::new("DELETE", format!("recordings/stored/{}", encode_segment(name)))
     }
 
     /// Creates a snoop channel that receives the audio of `channel`. If `whispers` is set,
     /// `channel` also hears the snoop channel.
     pub fn snoop(channel: &str, snoop: &str, application: &str, whispers: bool) -> Self {
-        Self::new("POST", format!("channels/{}/snoop/{}", part(channel), part(snoop)))
-            .with("spy", "both")
-            .with("whisper", if whispers { "out" } else { "none" })
-            .with("app", application)
-            .with("appArgs", "snoop")
+        Self::new(
+            "POST",
+            format!("channels/{}/snoop/{}", encode_segment(channel), encode_segment(snoop)),
+        )
+        .with("spy", "both")
+        .with("whisper", if whispers { "out" } else { "none" })
+        .with("app", application)
+        .with("appArgs", "snoop")
     }
 
     /// Sets the lamp that phones subscribe to as `Stasis:NAME`.
-    pub fn lamp(name: &str, is_lit: bool) -> Self {
-        Self::new("PUT", format!("deviceStates/{}", part(&format!("Stasis:{name}"))))
+    pub fn set_lamp(name: &str, is_lit: bool) -> Self {
+        Self::new("PUT", format!("deviceStates/{}", encode_segment(&format!("Stasis:{name}"))))
             .with("deviceState", if is_lit { "INUSE" } else { "NOT_INUSE" })
     }
 
     /// Reads the subscriptions of an application.
     pub fn application(application: &str) -> Self {
-        Self::new("GET", format!("applications/{}", part(application)))
+        Self::new("GET", format!("applications/{}", encode_segment(application)))
     }
 
     /// Requests a user event, to check that the application receives events.
@@ -349,13 +358,14 @@ impl Request {
     /// Suppresses events that the connector does not use.
     pub fn filter(application: &str, kinds: &[&str]) -> Self {
         let kinds: Vec<Value> = kinds.iter().map(|kind| json!({ "type": kind })).collect();
-        let request = Self::new("PUT", format!("applications/{}/eventFilter", part(application)));
+        let request =
+            Self::new("PUT", format!("applications/{}/eventFilter", encode_segment(application)));
         Self { body: Some(json!({ "disallowed": kinds })), ..request }
     }
 
     /// Subscribes to the events of phones whose calls are not in the application.
     pub fn subscribe(application: &str, source: &str) -> Self {
-        Self::new("POST", format!("applications/{}/subscription", part(application)))
+        Self::new("POST", format!("applications/{}/subscription", encode_segment(application)))
             .with("eventSource", source)
     }
 
@@ -381,13 +391,13 @@ impl Request {
     }
 
     /// Returns the method and path, for logging.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         format!("{} {}", self.method, self.path)
     }
 }
 
 /// Percent-encodes a path segment (RFC 3986, 2.1).
-fn part(text: &str) -> String {
+fn encode_segment(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for byte in text.bytes() {
         match byte {
@@ -421,32 +431,34 @@ mod tests {
 
     #[test]
     fn user_input_is_escaped_in_requests() {
-        let request = Request::music("a/b?c", "jazz & blues");
+        let request = Request::start_music("a/b?c", "jazz & blues");
         let message: Value = serde_json::from_str(&request.encode(7)).expect("JSON");
         assert_eq!(message["uri"], "channels/a%2Fb%3Fc/moh");
         assert_eq!(message["query_strings"][0]["value"], "jazz & blues");
         assert_eq!(message["request_id"], "7");
-        let request = Request::set("Kyiv, left-1.0", "TIMEOUT(absolute)", "a, b").exported();
+        let request =
+            Request::set_variable("Kyiv, left-1.0", "TIMEOUT(absolute)", "a, b").via_export();
         let message = request.expect("a variable").encode(8);
         let message: Value = serde_json::from_str(&message).expect("JSON");
         assert_eq!(message["uri"], "asterisk/variable");
         let variable = r"EXPORT(Kyiv\, left-1.0,TIMEOUT(absolute))";
         assert_eq!(message["query_strings"][0]["value"], variable);
         assert_eq!(message["query_strings"][1]["value"], "a, b");
-        assert_eq!(Request::answer("pbx1-1.0").exported(), None);
+        assert_eq!(Request::answer("pbx1-1.0").via_export(), None);
     }
 
     #[test]
     fn keeps_transfers_rewrites_only_transfer_handling() {
         let variables = [("QC_TOKEN", "7".to_owned()), (TRANSFER_HANDLING, "ari-only".to_owned())];
-        let made = Request::create("qc-7", "PJSIP/anna", "quorumcall", "agent", None, &variables);
-        let body = made.with_native_transfers("stasis-quorumcall").body.expect("a body");
+        let created =
+            Request::create("qc-7", "PJSIP/anna", "quorumcall", "agent", None, &variables);
+        let body = created.with_native_transfers("stasis-quorumcall").body.expect("a body");
         let expected = json!({ "QC_TOKEN": "7", "TRANSFER_CONTEXT": "stasis-quorumcall" });
         assert_eq!(body["variables"], expected);
-        let told = Request::set("line", TRANSFER_HANDLING, "ari-only")
+        let encoded = Request::set_variable("line", TRANSFER_HANDLING, "ari-only")
             .with_native_transfers("stasis-quorumcall");
-        assert_eq!(told, Request::set("line", TRANSFER_CONTEXT, "stasis-quorumcall"));
-        let other = Request::set("line", "CHANNEL(language)", "uk");
+        assert_eq!(encoded, Request::set_variable("line", TRANSFER_CONTEXT, "stasis-quorumcall"));
+        let other = Request::set_variable("line", "CHANNEL(language)", "uk");
         assert_eq!(other.clone().with_native_transfers("stasis-quorumcall"), other);
     }
 }

@@ -19,7 +19,7 @@ use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
 
 use super::event::Event;
 use super::lanes::Lanes;
-use super::link::Heard;
+use super::link::AriMessage;
 use super::request::Request;
 
 /// The index of the websocket that carries events.
@@ -36,7 +36,7 @@ pub(super) type Socket = WebSocketStream<TcpStream>;
 
 /// Timeouts for the connection to Asterisk.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Patience {
+pub(super) struct AriTimeouts {
     /// Timeout for a connection attempt.
     pub connect: Duration,
     /// Interval between pings.
@@ -44,112 +44,117 @@ pub(super) struct Patience {
     /// Maximum silence on the event websocket, and timeout for sending on any websocket.
     pub silence: Duration,
     /// Timeout for a list or an echo, both of which queue behind all earlier events.
-    pub answer: Duration,
+    pub response: Duration,
 }
 
 /// State carried over from earlier connections.
 #[derive(Debug, Default)]
-pub(super) struct Earlier {
+pub(super) struct ConnectionHistory {
     /// Whether a connection attempt timed out. A hung Asterisk processes that attempt when it
     /// resumes, and may hand it the application.
-    pub gave_up: bool,
+    pub has_timed_out: bool,
     /// Whether this Asterisk has ever returned an echo.
-    pub echoes: bool,
+    pub has_echoed: bool,
 }
 
 /// A request to be sent.
-pub(super) struct Ask {
+pub(super) struct QueuedRequest {
     pub number: u64,
     pub request: Request,
     /// The subject, within which requests keep their order. If `None`, the request waits for all
     /// earlier ones.
-    pub about: Option<String>,
+    pub subject: Option<String>,
 }
 
 /// A websocket's index and its next message, which is `None` once the websocket has closed.
-type Said = (usize, Option<Result<Message, SocketError>>);
+type SocketMessage = (usize, Option<Result<Message, SocketError>>);
 
 /// The open websockets: the event websocket at index 0, followed by the request websockets.
 pub(super) struct Sockets {
     application: String,
-    patience: Patience,
-    says: Vec<SplitSink<Socket, Message>>,
-    told: SelectAll<BoxStream<'static, Said>>,
+    timeouts: AriTimeouts,
+    sinks: Vec<SplitSink<Socket, Message>>,
+    streams: SelectAll<BoxStream<'static, SocketMessage>>,
     lanes: Lanes,
     /// Requests held back until all earlier ones are answered, in order.
-    last: VecDeque<Ask>,
+    deferred: VecDeque<QueuedRequest>,
     /// Unanswered list requests, with the time at which each was queued.
     lists: BTreeMap<u64, Instant>,
     /// When the outstanding echo was requested.
     echo: Option<Instant>,
     /// Whether Asterisk has the `EXPORT` function, which sets variables without using a channel's
     /// thread.
-    exports: bool,
+    has_export: bool,
 }
 
 impl Sockets {
-    pub fn new(application: &str, patience: Patience, events: Socket, lanes: Vec<Socket>) -> Self {
+    pub fn new(
+        application: &str,
+        timeouts: AriTimeouts,
+        events: Socket,
+        lanes: Vec<Socket>,
+    ) -> Self {
         let count = lanes.len();
         let sockets = std::iter::once(events).chain(lanes).map(StreamExt::split);
-        let (says, told): (Vec<_>, Vec<_>) = sockets.unzip();
-        let told = told.into_iter().enumerate().map(|(at, told)| {
-            let told = told.map(Some).chain(stream::once(async { None }));
-            told.map(move |message| (at, message)).boxed()
+        let (sinks, incoming): (Vec<_>, Vec<_>) = sockets.unzip();
+        let incoming = incoming.into_iter().enumerate().map(|(at, incoming)| {
+            let incoming = incoming.map(Some).chain(stream::once(async { None }));
+            incoming.map(move |message| (at, message)).boxed()
         });
         Self {
             application: application.to_owned(),
-            patience,
-            says,
-            told: select_all(told),
+            timeouts,
+            sinks,
+            streams: select_all(incoming),
             lanes: Lanes::new(count.max(1)),
-            last: VecDeque::new(),
+            deferred: VecDeque::new(),
             lists: BTreeMap::new(),
             echo: None,
-            exports: false,
+            has_export: false,
         }
     }
 
     /// Sets whether variables are set through `EXPORT`.
     pub fn with_export(self, has_it: bool) -> Self {
-        Self { exports: has_it, ..self }
+        Self { has_export: has_it, ..self }
     }
 
     /// Forwards requests and events until a websocket fails. Returns the reason, or `None` if the
     /// link was dropped.
-    pub async fn talk(
+    pub async fn run_loop(
         mut self,
-        asked: &mut mpsc::UnboundedReceiver<Ask>,
-        hears: &mpsc::Sender<Heard>,
-        earlier: &mut Earlier,
+        requests: &mut mpsc::UnboundedReceiver<QueuedRequest>,
+        incoming_tx: &mpsc::Sender<AriMessage>,
+        earlier: &mut ConnectionHistory,
     ) -> Option<String> {
-        let may_be_our_own = std::mem::take(&mut earlier.gave_up);
+        let may_be_our_own = std::mem::take(&mut earlier.has_timed_out);
         let opened = Instant::now();
-        let mut ping = interval_at(opened + self.patience.ping, self.patience.ping);
-        let mut last_heard = opened;
+        let mut ping = interval_at(opened + self.timeouts.ping, self.timeouts.ping);
+        let mut last_received = opened;
         loop {
             let sent = tokio::select! {
-                asked = asked.recv() => self.ask(asked?).await,
-                Some((at, message)) = self.told.next() => {
+                requests = requests.recv() => self.dispatch(requests?).await,
+                Some((at, message)) = self.streams.next() => {
                     if at == EVENT_SOCKET {
-                        last_heard = Instant::now();
+                        last_received = Instant::now();
                     }
                     match message {
-                        Some(Ok(Message::Text(text))) => match read(text.as_str()) {
+                        Some(Ok(Message::Text(text))) => match parse_message(text.as_str()) {
                             // Asterisk checks the password on each request, but does not close
                             // websockets that were opened with an old one.
-                            Some(Heard::Answered { status: UNAUTHORIZED, .. }) => {
+                            Some(AriMessage::Response { status: UNAUTHORIZED, .. }) => {
                                 let why = "Asterisk no longer accepts the user name or password";
                                 return Some(why.to_owned());
                             }
                             // Ignore the response: the echo arrives as an event.
-                            Some(Heard::Answered { number: ECHO_REQUEST_ID, .. }) => Ok(()),
-                            Some(Heard::Event(event))
+                            Some(AriMessage::Response { number: ECHO_REQUEST_ID, .. }) => Ok(()),
+                            Some(AriMessage::Event(event))
                                 if matches!(*event, Event::ChannelUserevent {}) =>
                             {
-                                (self.echo, earlier.echoes) = (None, true);
+                                (self.echo, earlier.has_echoed) = (None, true);
                                 Ok(())
                             }
-                            Some(Heard::Event(event))
+                            Some(AriMessage::Event(event))
                                 if matches!(*event, Event::ApplicationReplaced {})
                                     && may_be_our_own
                                     && opened.elapsed() < TAKEOVER_WINDOW =>
@@ -157,10 +162,10 @@ impl Sockets {
                                 let why = "superseded by an earlier connection attempt";
                                 return Some(why.to_owned());
                             }
-                            Some(heard) => {
-                                let number = heard.answers();
-                                hears.send(heard).await.ok()?;
-                                self.answered(number).await
+                            Some(parsed) => {
+                                let number = parsed.response_number();
+                                incoming_tx.send(parsed).await.ok()?;
+                                self.on_response(number).await
                             }
                             None => Ok(()),
                         },
@@ -171,7 +176,7 @@ impl Sockets {
                         Some(Err(error)) => return Some(error.to_string()),
                     }
                 }
-                _ = ping.tick() => match self.hang_reason(last_heard, earlier.echoes) {
+                _ = ping.tick() => match self.hang_reason(last_received, earlier.has_echoed) {
                     Some(why) => return Some(why),
                     None => self.ping().await,
                 },
@@ -183,21 +188,22 @@ impl Sockets {
     }
 
     /// Returns the reason if Asterisk appears hung although its websockets are open.
-    fn hang_reason(&self, last_heard: Instant, echoes: bool) -> Option<String> {
-        let Patience { silence, answer, .. } = self.patience;
-        let is_late = |since: Option<&Instant>| since.is_some_and(|since| since.elapsed() > answer);
+    fn hang_reason(&self, last_received: Instant, echoes: bool) -> Option<String> {
+        let AriTimeouts { silence, response, .. } = self.timeouts;
+        let is_late =
+            |since: Option<&Instant>| since.is_some_and(|since| since.elapsed() > response);
         // Only the event websocket has a silence timeout: the others are silent while a request
         // blocks on a channel.
-        if last_heard.elapsed() > silence {
+        if last_received.elapsed() > silence {
             return Some(format!("no data from Asterisk for {} s", silence.as_secs()));
         }
         if is_late(self.lists.values().next()) {
-            return Some(format!("no response from Asterisk for {} s", answer.as_secs()));
+            return Some(format!("no response from Asterisk for {} s", response.as_secs()));
         }
         // A websocket keeps answering pings and requests even if its application no longer receives
         // events.
         if echoes && is_late(self.echo.as_ref()) {
-            return Some(format!("no events from Asterisk for {} s", answer.as_secs()));
+            return Some(format!("no events from Asterisk for {} s", response.as_secs()));
         }
         None
     }
@@ -205,52 +211,56 @@ impl Sockets {
     async fn ping(&mut self) -> Result<(), SocketError> {
         if self.echo.is_none() {
             self.echo = Some(Instant::now());
-            let ask = Request::echo(&self.application).encode(ECHO_REQUEST_ID);
-            self.send(EVENT_SOCKET, Message::Text(Utf8Bytes::from(ask))).await?;
+            let queued = Request::echo(&self.application).encode(ECHO_REQUEST_ID);
+            self.send(EVENT_SOCKET, Message::Text(Utf8Bytes::from(queued))).await?;
         }
         self.send(EVENT_SOCKET, Message::Ping(Default::default())).await
     }
 
-    async fn ask(&mut self, ask: Ask) -> Result<(), SocketError> {
-        let Some(about) = &ask.about else {
-            self.lists.insert(ask.number, Instant::now());
-            self.last.push_back(ask);
+    async fn dispatch(&mut self, queued: QueuedRequest) -> Result<(), SocketError> {
+        let Some(about) = &queued.subject else {
+            self.lists.insert(queued.number, Instant::now());
+            self.deferred.push_back(queued);
             return self.send_deferred().await;
         };
         // Index 0 carries the events; requests use it only if there is no other websocket.
-        let lane = self.lanes.choose(ask.number, about) + 1;
-        self.say(lane.min(self.says.len() - 1), &ask).await
+        let lane = self.lanes.choose(queued.number, about) + 1;
+        self.say(lane.min(self.sinks.len() - 1), &queued).await
     }
 
     /// Sends the held-back requests that are ready. They use the event websocket, so that all
     /// earlier events arrive first.
     async fn send_deferred(&mut self) -> Result<(), SocketError> {
-        while self.last.front().is_some_and(|ask| !self.lanes.has_before(ask.number)) {
-            if let Some(ask) = self.last.pop_front() {
-                self.say(EVENT_SOCKET, &ask).await?;
+        while self
+            .deferred
+            .front()
+            .is_some_and(|queued| !self.lanes.has_in_flight_before(queued.number))
+        {
+            if let Some(queued) = self.deferred.pop_front() {
+                self.say(EVENT_SOCKET, &queued).await?;
             }
         }
         Ok(())
     }
 
-    async fn say(&mut self, at: usize, ask: &Ask) -> Result<(), SocketError> {
-        let exported = self.exports.then(|| ask.request.exported()).flatten();
-        let text = exported.as_ref().unwrap_or(&ask.request).encode(ask.number);
+    async fn say(&mut self, at: usize, queued: &QueuedRequest) -> Result<(), SocketError> {
+        let exported = self.has_export.then(|| queued.request.via_export()).flatten();
+        let text = exported.as_ref().unwrap_or(&queued.request).encode(queued.number);
         let text = Utf8Bytes::from(text);
         self.send(at, Message::Text(text)).await
     }
 
     /// Sends a message, with a timeout in case Asterisk has stopped reading.
     async fn send(&mut self, at: usize, message: Message) -> Result<(), SocketError> {
-        match timeout(self.patience.silence, self.says[at].send(message)).await {
+        match timeout(self.timeouts.silence, self.sinks[at].send(message)).await {
             Ok(sent) => sent,
             Err(_) => Err(SocketError::Io(ErrorKind::TimedOut.into())),
         }
     }
 
-    async fn answered(&mut self, number: Option<u64>) -> Result<(), SocketError> {
+    async fn on_response(&mut self, number: Option<u64>) -> Result<(), SocketError> {
         if let Some(number) = number {
-            self.lanes.answered(number);
+            self.lanes.on_response(number);
             self.lists.remove(&number);
         }
         self.send_deferred().await
@@ -258,15 +268,15 @@ impl Sockets {
 }
 
 /// Parses a message. Returns `None` if it is malformed or of no use to the connector.
-pub(super) fn read(text: &str) -> Option<Heard> {
+pub(super) fn parse_message(text: &str) -> Option<AriMessage> {
     match serde_json::from_str(text) {
         Ok(Event::Other) => None,
-        Ok(Event::Answer { request_id, status_code, message_body }) => Some(Heard::Answered {
+        Ok(Event::Answer { request_id, status_code, message_body }) => Some(AriMessage::Response {
             number: request_id.parse().ok()?,
             status: status_code,
             body: message_body,
         }),
-        Ok(event) => Some(Heard::Event(Box::new(event))),
+        Ok(event) => Some(AriMessage::Event(Box::new(event))),
         Err(error) => {
             tracing::warn!(%error, "failed to parse message from Asterisk");
             None

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use acd::naming::is_withheld;
+use acd::customer_id::is_withheld;
 use acd::reply::Reply;
 use client::{ClientError, Committed};
 use prost::Message;
@@ -13,11 +13,11 @@ use proto::stored::v1::work_command as work;
 
 use super::customer::{By, Customer};
 use super::there::ChannelAudio;
-use super::{Act, Alarm, Call, Course, Shared, Standing};
+use super::{Call, CallAction, CallContext, CallKind, CallTimer, ContactState};
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 use crate::ari::{Channel, Request};
-use crate::contact::CALLBACK;
-use crate::numbers::is_number;
+use crate::contact::CALLBACK_ATTRIBUTE;
+use crate::numbers::is_keypad_number;
 
 /// How long the caller hears ringback while waiting for the cluster, before music starts.
 const RINGBACK_DURATION: Duration = Duration::from_secs(1);
@@ -48,7 +48,7 @@ pub struct Arrival {
     /// The caller's number in E.164. Empty if unknown or unparsable.
     pub number: String,
     /// The dialled number in E.164. Empty if unknown or unparsable.
-    pub called: String,
+    pub dialled: String,
     /// The caller's display name.
     pub name: String,
     /// The priority, from 0 to 9.
@@ -64,20 +64,20 @@ pub struct Arrival {
 impl Arrival {
     /// Reads the details of a channel in `Stasis(quorumcall,call,QUEUE[,NAME=VALUE…])`. Returns
     /// `None` if the arguments name no queue.
-    pub fn new(shared: &Shared, args: &[String], channel: &Channel) -> Option<Self> {
+    pub fn new(shared: &CallContext, args: &[String], channel: &Channel) -> Option<Self> {
         let queue = args.get(1).filter(|queue| !queue.is_empty())?.clone();
         let numbers = &shared.config.numbers;
         let called = Some(&channel.dialplan.exten).filter(|called| *called != DEFAULT_EXTENSION);
         let shown = channel.caller.number.as_str();
-        let number = match is_number(shown) && is_withheld(shown) {
+        let number = match is_keypad_number(shown) && is_withheld(shown) {
             true => WITHHELD.to_owned(),
-            false => numbers.complete(shown),
+            false => numbers.normalise_caller_id(shown),
         };
         let mut arrival = Self {
             queue,
             endpoint: channel.phone().unwrap_or_default().to_owned(),
             number,
-            called: called.map(|called| numbers.complete(called)).unwrap_or_default(),
+            dialled: called.map(|called| numbers.normalise_caller_id(called)).unwrap_or_default(),
             name: channel.caller.name.clone(),
             ..Self::default()
         };
@@ -99,8 +99,8 @@ impl Arrival {
                 continue;
             }
             // Normalise the callback number, since another site may dial it.
-            let value = match name == CALLBACK {
-                true => numbers.callback(&value).unwrap_or(value),
+            let value = match name == CALLBACK_ATTRIBUTE {
+                true => numbers.callback_number(&value).unwrap_or(value),
                 false => value,
             };
             let with_it = bytes + name.len() + value.len() + 8;
@@ -115,29 +115,29 @@ impl Arrival {
 
     /// Returns the callback number. In order of preference: the cluster's (possibly from a CRM),
     /// the one entered in the IVR menu (`QC_CALLBACK`), the caller's own.
-    pub(super) fn call_back_at(&self) -> &str {
-        let asked = self.attributes.iter().find(|(name, _)| name == CALLBACK);
-        let asked = self.callback.as_ref().or(asked.map(|(_, number)| number));
-        asked.unwrap_or(&self.number)
+    pub(super) fn callback_number(&self) -> &str {
+        let requested = self.attributes.iter().find(|(name, _)| name == CALLBACK_ATTRIBUTE);
+        let requested = self.callback.as_ref().or(requested.map(|(_, number)| number));
+        requested.unwrap_or(&self.number)
     }
 
     /// Returns the caller ID shown on the agent's phone, such as `support: Ann <+380441234567>`.
-    pub(super) fn label(&self) -> String {
+    pub(super) fn caller_id(&self) -> String {
         // Drop characters that delimit a name or number in a SIP header, or an argument in
         // Asterisk.
         let plain = |text: &str| -> String {
             text.chars().filter(|c| c.is_alphanumeric() || " -+._".contains(*c)).take(60).collect()
         };
         let number = Some(self.number.as_str()).filter(|number| !number.is_empty());
-        let number = number.unwrap_or_else(|| self.call_back_at());
+        let number = number.unwrap_or_else(|| self.callback_number());
         let (name, number) = (plain(&self.name), plain(number));
         let shown = if name.is_empty() { &number } else { &name };
         let number = if number.is_empty() { "0" } else { &number };
         format!("{}: {shown} <{number}>", plain(&self.queue))
     }
 
-    fn enqueue(&self, contact: &str, site: &str) -> Command {
-        let own = [("from", &self.number), ("to", &self.called), ("name", &self.name)];
+    fn enqueue_command(&self, contact: &str, site: &str) -> Command {
+        let own = [("from", &self.number), ("to", &self.dialled), ("name", &self.name)];
         let own = own.into_iter().filter(|(_, value)| !value.is_empty());
         let own = own.map(|(name, value)| {
             let mut ends = (0..=OWN_ATTRIBUTE_BYTES_MAX.min(value.len())).rev();
@@ -160,46 +160,46 @@ impl Arrival {
 
 impl Call {
     /// Creates a call for a newly arrived channel and enqueues it.
-    pub fn arrives(
-        shared: Arc<Shared>,
+    pub fn inbound(
+        shared: Arc<CallContext>,
         contact: &str,
         channel: &Channel,
         arrival: Arrival,
     ) -> Self {
-        let customer = Customer::Here { channel: channel.id.clone(), by: By::Calling };
+        let customer = Customer::OnLine { channel: channel.id.clone(), by: By::Inbound };
         let mut call = Self::new(shared, contact, arrival, customer);
         if !channel.is_up() {
-            call.there.line(&channel.id).sound = ChannelAudio::Ringing;
+            call.pbx.line(&channel.id).audio = ChannelAudio::Ringback;
         }
-        call.acts.push(Act::Own(channel.id.clone()));
+        call.actions.push(CallAction::OwnChannel(channel.id.clone()));
         // After a restart, the connector finds the contact by this variable.
-        call.ask(Request::set(&channel.id, "QC_CONTACT", contact));
+        call.request(Request::set_variable(&channel.id, "QC_CONTACT", contact));
         call.enqueue();
-        call.standing = Standing::Arriving;
-        call.wake(RINGBACK_DURATION, Alarm::Arriving);
+        call.contact_state = ContactState::Submitted;
+        call.set_timer(RINGBACK_DURATION, CallTimer::EnqueuePending);
         call
     }
 
     pub(super) fn enqueue(&mut self) {
-        let site = self.shared.config.site.as_str();
-        let enqueue = self.arrival.enqueue(&self.contact, site);
+        let site = self.context.config.site.as_str();
+        let enqueue = self.arrival.enqueue_command(&self.contact, site);
         // A previous connector may have exited before answering the call.
-        self.standing =
-            if self.can_play_music() { Standing::Enqueuing } else { Standing::Arriving };
-        self.tell(enqueue);
+        self.contact_state =
+            if self.can_play_music() { ContactState::Enqueuing } else { ContactState::Submitted };
+        self.submit(enqueue);
     }
 
     pub(super) fn on_arrival_timeout(&mut self) {
-        if self.standing == Standing::Arriving {
-            self.standing = Standing::Enqueuing;
+        if self.contact_state == ContactState::Submitted {
+            self.contact_state = ContactState::Enqueuing;
         }
     }
 
     /// Records that the cluster has accepted the contact.
     pub(super) fn mark_enqueued(&mut self) {
-        self.standing = match self.standing {
-            Standing::Arriving | Standing::Enqueuing => Standing::Heard,
-            _ => Standing::In,
+        self.contact_state = match self.contact_state {
+            ContactState::Submitted | ContactState::Enqueuing => ContactState::EventsSeen,
+            _ => ContactState::In,
         };
         if self.is_hang_up_due() {
             self.report_hang_up();
@@ -211,16 +211,16 @@ impl Call {
         match command {
             Command::Enqueue(_) => self.on_enqueue_result(result),
             // The command was for a consultation.
-            Command::HangUp(question) if question.contact != self.contact => match result {
-                Err(error) if !is_final(&error) => self.tell(Command::HangUp(question)),
+            Command::HangUp(consult) if consult.contact != self.contact => match result {
+                Err(error) if !is_final(&error) => self.submit(Command::HangUp(consult)),
                 _ => {}
             },
             Command::HangUp(_) => match result {
                 Err(error) if !is_final(&error) => self.report_hang_up(),
                 // A customer awaiting a callback keeps their queue position.
-                Ok(_) if self.course != Course::Waits => {}
+                Ok(_) if self.kind != CallKind::Inbound => {}
                 // The hang-up overtook the enqueue, which the cluster may still accept.
-                Err(_) if self.standing.is_enqueuing() => {}
+                Err(_) if self.contact_state.is_enqueuing() => {}
                 _ => {
                     self.drop_agents();
                     self.finish();
@@ -231,13 +231,15 @@ impl Call {
                 Ok(_) => {}
                 Err(error) if is_final(&error) => {
                     if bridged.contact != self.contact || !self.withdraw_if_served() {
-                        self.acts.push(Act::Claim);
+                        self.actions.push(CallAction::Claim);
                     }
                 }
                 // The conversation continues regardless of the cluster. Retry until the cluster
                 // responds.
-                Err(_) if self.talks_by() == Some(bridged.token) || self.asks(bridged.token) => {
-                    self.tell(Command::Bridged(bridged));
+                Err(_)
+                    if self.bridged_token() == Some(bridged.token) || self.asks(bridged.token) =>
+                {
+                    self.submit(Command::Bridged(bridged));
                 }
                 Err(_) => {}
             },
@@ -245,10 +247,10 @@ impl Call {
                 // The cluster's feature level does not support failure reasons.
                 Err(ClientError::Refused { code, .. }) if code == "needs-upgrade" => {
                     let (contact, token) = (failed.contact, failed.token);
-                    self.tell(Command::BridgeFailed(BridgeFailed { contact, token }));
+                    self.submit(Command::BridgeFailed(BridgeFailed { contact, token }));
                 }
                 Err(error) if !is_final(&error) => {
-                    self.tell(Command::BridgeFailedBecause(failed));
+                    self.submit(Command::BridgeFailedBecause(failed));
                 }
                 // Another connector may own the callback by now, in which case this connector drops
                 // it.
@@ -256,36 +258,39 @@ impl Call {
                     && failed.contact == self.contact
                     && self.is_awaiting_callback() =>
                 {
-                    self.acts.push(Act::Claim);
+                    self.actions.push(CallAction::Claim);
                 }
                 _ => {}
             },
             Command::SetRecording(_) if result.as_ref().is_err_and(|error| !is_final(error)) => {
-                self.tell(command);
+                self.submit(command);
             }
             Command::RequestCallback(_) => match result {
                 Err(ClientError::Refused { code, .. }) if code == "channel-not-taken" => {
-                    self.no_callback = Some(self.arrival.queue.clone());
+                    self.callback_rejected_by = Some(self.arrival.queue.clone());
                 }
-                Err(error) if !is_final(&error) && self.is_unanswered() => self.tell(command),
+                Err(error) if !is_final(&error) && self.is_unanswered() => self.submit(command),
                 _ => {}
             },
             Command::WithdrawCallback(_) => match result {
                 Ok(_) => {}
-                Err(error) if !is_final(&error) => self.tell(command),
+                Err(error) if !is_final(&error) => self.submit(command),
                 // According to the cluster, the customer is waiting for an agent rather than a
                 // callback.
                 Err(_) => {
                     self.mark_served_confirmed();
-                    self.acts.push(Act::Claim);
+                    self.actions.push(CallAction::Claim);
                 }
             },
             Command::BridgeFailed(failed) => match result {
-                Err(error) if !is_final(&error) => self.tell(Command::BridgeFailed(failed)),
+                Err(error) if !is_final(&error) => self.submit(Command::BridgeFailed(failed)),
                 // The two may have talked, with the agent hanging up during an outage.
-                Err(_) if self.is_alone(&failed.contact) => {
+                Err(_) if self.is_customer_alone(&failed.contact) => {
                     let (contact, token) = (failed.contact, failed.token);
-                    self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
+                    self.actions.push(CallAction::SubmitWork(work::Command::End(work::End {
+                        contact,
+                        token,
+                    })));
                 }
                 _ => {}
             },
@@ -295,23 +300,23 @@ impl Call {
 
     /// Returns whether the customer of `contact` is on the line without any agent. A conferenced
     /// colleague keeps the customer after the agent leaves, even before the cluster confirms this.
-    pub(super) fn is_alone(&self, contact: &str) -> bool {
-        let has_agent = self.leg.is_some() || self.spare.is_some();
+    pub(super) fn is_customer_alone(&self, contact: &str) -> bool {
+        let has_agent = self.leg.is_some() || self.standby_leg.is_some();
         contact == self.contact && !has_agent && self.line().is_some()
     }
 
     fn on_enqueue_result(&mut self, result: Result<Committed, ClientError>) {
-        self.standing = self.standing.answered();
+        self.contact_state = self.contact_state.after_response();
         match result {
             Ok(Committed { reply: Reply::TurnedAway { why }, .. }) => {
                 self.return_to_dialplan(match why {
-                    acd::record::TurnedAway::Closed => "closed",
-                    acd::record::TurnedAway::Full => "full",
+                    acd::record::RejectReason::Closed => "closed",
+                    acd::record::RejectReason::Full => "full",
                 });
                 self.finish();
             }
             Ok(_) => {
-                if !self.standing.is_in() {
+                if !self.contact_state.is_enqueued() {
                     self.mark_enqueued();
                 }
             }
@@ -322,7 +327,7 @@ impl Call {
             }
             // Events for the contact have arrived, so the cluster has it and the customer may be
             // talking.
-            Err(_) if self.standing.is_in() => {}
+            Err(_) if self.contact_state.is_enqueued() => {}
             // The cluster may have accepted the contact after all; make sure that no phone rings
             // for it.
             Err(error) => {
@@ -335,7 +340,11 @@ impl Call {
     }
 
     /// Handles the outcome of a command submitted on an agent's behalf.
-    pub fn worked(&mut self, command: work::Command, result: Result<Committed, ClientError>) {
+    pub fn on_work_result(
+        &mut self,
+        command: work::Command,
+        result: Result<Committed, ClientError>,
+    ) {
         let is_final = result.as_ref().err().is_none_or(is_final);
         match command {
             work::Command::Accept(accept) if result.is_ok() => {
@@ -351,32 +360,37 @@ impl Call {
             }
             // The agent had hung up. A rejection means that the contact had only been offered to
             // the agent.
-            work::Command::End(end) if result.is_ok() && self.is_alone(&end.contact) => {
+            work::Command::End(end) if result.is_ok() && self.is_customer_alone(&end.contact) => {
                 self.return_to_dialplan("handled");
             }
-            work::Command::End(end) if is_final && self.is_alone(&end.contact) => {}
-            work::Command::End(_) if result.is_err() && is_final => self.acts.push(Act::Claim),
+            work::Command::End(end) if is_final && self.is_customer_alone(&end.contact) => {}
+            work::Command::End(_) if result.is_err() && is_final => {
+                self.actions.push(CallAction::Claim)
+            }
             // The queue rejected the transfer, so the contact ends with this conversation.
             work::Command::Transfer(lost) if result.is_err() && is_final => {
                 let (contact, token) = (lost.contact, lost.token);
-                self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
+                self.actions
+                    .push(CallAction::SubmitWork(work::Command::End(work::End { contact, token })));
                 self.start_release_timer();
             }
             // The phone has since retrieved the customer, and the cluster may have applied that
             // first.
-            work::Command::Hold(hold) if result.is_ok() && self.holds() == Some(false) => {
+            work::Command::Hold(hold)
+                if result.is_ok() && self.phone_hold_state() == Some(false) =>
+            {
                 let work::Hold { contact, token } = hold;
                 let retrieve = work::Retrieve { contact, token };
-                self.acts.push(Act::Work(work::Command::Retrieve(retrieve)));
+                self.actions.push(CallAction::SubmitWork(work::Command::Retrieve(retrieve)));
             }
             // Retry only if the command still matches the phone's state, by which the agent returns
             // from a consultation to the customer.
-            work::Command::Hold(_) if !is_final && self.holds() == Some(true) => {
-                self.acts.push(Act::Work(command));
+            work::Command::Hold(_) if !is_final && self.phone_hold_state() == Some(true) => {
+                self.actions.push(CallAction::SubmitWork(command));
             }
             work::Command::Hold(refused) if result.is_err() => self.on_hold_rejected(refused.token),
-            work::Command::Retrieve(_) if !is_final && self.holds() == Some(false) => {
-                self.acts.push(Act::Work(command));
+            work::Command::Retrieve(_) if !is_final && self.phone_hold_state() == Some(false) => {
+                self.actions.push(CallAction::SubmitWork(command));
             }
             work::Command::Accept(_)
             | work::Command::End(_)
@@ -384,7 +398,7 @@ impl Call {
             | work::Command::Transfer(_)
                 if !is_final =>
             {
-                self.acts.push(Act::Work(command));
+                self.actions.push(CallAction::SubmitWork(command));
             }
             _ => {}
         }

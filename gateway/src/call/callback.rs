@@ -7,54 +7,60 @@ use proto::stored::v1::contact_command::{Command, RequestCallback, WithdrawCallb
 
 use super::customer::{By, Customer};
 use super::leg::AcceptStage;
-use super::outgoing::shown;
+use super::outbound::hang_up_cause;
 use super::there::ChannelAudio;
-use super::{Act, Asked, Call, Course};
+use super::{Call, CallAction, CallKind, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
-use crate::numbers::is_customers;
+use crate::numbers::is_callback_number;
 
 impl Call {
     /// Handles a DTMF digit from a caller or an agent.
-    pub fn key(&mut self, channel: &str, key: &str, lasts: Duration) {
+    pub fn on_dtmf(&mut self, channel: &str, key: &str, duration: Duration) {
         if self.leg.as_ref().is_some_and(|leg| leg.channel == channel) {
-            return self.on_agent_dtmf(key, lasts);
+            return self.on_agent_dtmf(key, duration);
         }
-        let asks = self.shared.config.waiting.callback_key.as_deref() == Some(key);
-        if asks && self.has_line(channel) && self.is_unanswered() && self.can_call_back() {
+        let is_callback_key = self.context.config.waiting.callback_key.as_deref() == Some(key);
+        if is_callback_key
+            && self.has_customer_channel(channel)
+            && self.is_unanswered()
+            && self.can_call_back()
+        {
             let contact = self.contact.clone();
-            self.tell(Command::RequestCallback(RequestCallback { contact, not_before_ms: None }));
+            self.submit(Command::RequestCallback(RequestCallback { contact, not_before_ms: None }));
         }
     }
 
     /// Returns whether the customer is queued and not yet talking. An agent's phone may be ringing.
     pub(super) fn is_unanswered(&self) -> bool {
-        self.standing.is_in() && self.line().is_some() && self.talks_by().is_none()
+        self.contact_state.is_enqueued() && self.line().is_some() && self.bridged_token().is_none()
     }
 
     /// Returns whether announcements offer a callback: a key is configured, the customer can be
     /// dialled, and the queue has not rejected a callback.
     pub(super) fn offers_callback(&self) -> bool {
-        let has_key = self.shared.config.waiting.callback_key.is_some();
-        has_key && self.can_call_back() && self.no_callback.as_ref() != Some(&self.arrival.queue)
+        let has_key = self.context.config.waiting.callback_key.is_some();
+        has_key
+            && self.can_call_back()
+            && self.callback_rejected_by.as_ref() != Some(&self.arrival.queue)
     }
 
     /// Returns whether there is a number and a trunk to call the customer back.
     pub(super) fn can_call_back(&self) -> bool {
-        let number = self.arrival.call_back_at();
-        is_customers(number) && self.shared.config.phones.outside(number).is_some()
+        let number = self.arrival.callback_number();
+        is_callback_number(number) && self.context.config.phones.external_endpoint(number).is_some()
     }
 
     /// Converts the call into a callback, which keeps its queue position, and releases the caller.
     pub(super) fn convert_to_callback(&mut self) {
-        if self.course == Course::Waits {
-            self.course = Course::Callback;
+        if self.kind == CallKind::Inbound {
+            self.kind = CallKind::Callback;
         }
         self.drop_leg(ANSWERED_ELSEWHERE);
-        if self.line().is_some() && !self.customer.was_called() && !self.can_call_back() {
+        if self.line().is_some() && !self.customer.was_dialled() && !self.can_call_back() {
             // The queue accepts the contact only as a callback, but the customer cannot be dialled.
             let contact = self.contact.clone();
-            self.tell(Command::WithdrawCallback(WithdrawCallback { contact }));
+            self.submit(Command::WithdrawCallback(WithdrawCallback { contact }));
             return self.return_to_dialplan("closed");
         }
         self.return_to_dialplan("callback");
@@ -62,19 +68,19 @@ impl Call {
 
     /// Returns whether the customer is off the line and waiting to be called.
     pub fn is_awaiting_callback(&self) -> bool {
-        self.course != Course::Waits && self.customer == Customer::Away
+        self.kind != CallKind::Inbound && self.customer == Customer::Absent
     }
 
     /// Returns the token of the offer under which the customer is being called back, if any.
     pub fn callback_token(&self) -> Option<u64> {
-        self.leg.as_ref().filter(|_| self.course.is_callback()).map(|leg| leg.token)
+        self.leg.as_ref().filter(|_| self.kind.is_callback()).map(|leg| leg.token)
     }
 
     /// Returns whether a callback is due but this site has no trunk. This happens when the callback
     /// comes from another site.
     pub(super) fn is_trunk_missing(&self) -> bool {
-        let is_callback = self.is_awaiting_callback() && self.course.is_callback();
-        is_callback && self.shared.config.phones.outside.is_none()
+        let is_callback = self.is_awaiting_callback() && self.kind.is_callback();
+        is_callback && self.context.config.phones.outside.is_none()
     }
 
     /// Dials the customer once the agent is ready and the cluster has confirmed the offer. The
@@ -84,42 +90,42 @@ impl Call {
         let leg = self.leg.as_ref().filter(|leg| leg.is_ready() && self.is_awaiting_callback());
         let Some(leg) = leg else { return };
         let (agent, token) = (leg.channel.clone(), leg.token);
-        let is_known = self.course.is_outgoing() && !self.arrival.call_back_at().is_empty();
-        if leg.agreed < AcceptStage::DialAllowed && !is_known {
-            return self.acts.push(Act::LookUpNumber(token));
+        let is_known = self.kind.is_outbound() && !self.arrival.callback_number().is_empty();
+        if leg.acceptance < AcceptStage::DialAllowed && !is_known {
+            return self.actions.push(CallAction::LookUpNumber(token));
         }
-        let config = &self.shared.config;
-        let number = Some(self.arrival.call_back_at()).filter(|number| self.can_dial(number));
-        let endpoint = number.and_then(|number| config.phones.outside(number));
+        let config = &self.context.config;
+        let number = Some(self.arrival.callback_number()).filter(|number| self.can_dial(number));
+        let endpoint = number.and_then(|number| config.phones.external_endpoint(number));
         let Some(endpoint) = endpoint else {
             return self.on_customer_unreachable(stored::BridgeFailure::CustomerWrongNumber);
         };
         let channel = format!("qc-{token}-customer");
         // Set the caller ID as on an inbound channel, so the customer can be identified after the
         // contact closes.
-        let who = ("CALLERID(num)", self.arrival.call_back_at().to_owned());
+        let who = ("CALLERID(num)", self.arrival.callback_number().to_owned());
         let mut variables = vec![("QC_CONTACT", self.contact.clone()), who];
         if let Some(shown) = &config.phones.caller_id {
             variables.push(("CONNECTEDLINE(all)", shown.clone()));
         }
         let application = config.asterisk.application.clone();
         let args = format!("customer,{},{}", self.contact, self.arrival.queue);
-        let made =
+        let request =
             Request::create(&channel, &endpoint, &application, &args, Some(&agent), &variables);
-        self.acts.push(Act::Own(channel.clone()));
-        self.request_with_reply(made, Asked::Customer);
-        self.customer = Customer::Called { channel };
+        self.actions.push(CallAction::OwnChannel(channel.clone()));
+        self.request_with_reply(request, RequestPurpose::CustomerChannel);
+        self.customer = Customer::Ringing { channel };
         let tone = ringback_playback_id(token);
         self.stop_audio(&agent, &ChannelAudio::Silence);
-        self.ask(Request::play(&agent, &tone, &["tone:ring".to_owned()]));
-        self.there.line(&agent).sound = ChannelAudio::Tone(tone);
+        self.request(Request::play(&agent, &tone, &["tone:ring".to_owned()]));
+        self.pbx.line(&agent).audio = ChannelAudio::Tone(tone);
     }
 
     /// Handles the cluster's confirmation of an offer, along with the contact's number. Using the
     /// cluster's number makes every connector dial the same one.
     pub fn on_callback_number(&mut self, token: u64, number: Option<String>) {
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.token == token) else { return };
-        leg.agreed = AcceptStage::DialAllowed;
+        leg.acceptance = AcceptStage::DialAllowed;
         if number.is_some() {
             self.arrival.callback = Some(self.number_to_call(number.as_deref()));
         }
@@ -128,8 +134,8 @@ impl Call {
 
     /// Returns the number to dial, preferring `named` from the cluster.
     pub fn number_to_call(&self, named: Option<&str>) -> String {
-        let named = named.map(|number| self.shared.config.numbers.complete(number));
-        named.unwrap_or_else(|| self.arrival.call_back_at().to_owned())
+        let named = named.map(|number| self.context.config.numbers.normalise_caller_id(number));
+        named.unwrap_or_else(|| self.arrival.callback_number().to_owned())
     }
 
     /// Records the callback number sent to the cluster, which may come from a CRM. `None` if the
@@ -147,8 +153,8 @@ impl Call {
 
     /// Drops the call for this offer because the customer is on another channel. For a callback,
     /// this does not count as an attempt.
-    pub fn is_on_another_line(&mut self, token: u64) {
-        if self.course.is_outgoing() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
+    pub fn on_customer_moved(&mut self, token: u64) {
+        if self.kind.is_outbound() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return self.on_customer_unreachable(stored::BridgeFailure::CustomerBusy);
         }
         self.drop_callback(token);
@@ -157,35 +163,35 @@ impl Call {
     /// Returns whether a called-back customer has talked to an agent without the cluster knowing.
     /// If so, withdraws the callback so that the customer is not called again.
     pub(super) fn withdraw_if_served(&mut self) -> bool {
-        let is_served = self.course == Course::Served;
+        let is_served = self.kind == CallKind::CallbackServed;
         if is_served {
             let contact = self.contact.clone();
-            self.tell(Command::WithdrawCallback(WithdrawCallback { contact }));
+            self.submit(Command::WithdrawCallback(WithdrawCallback { contact }));
         }
         is_served
     }
 
     /// Records that the cluster knows the callback was served.
     pub(super) fn mark_served_confirmed(&mut self) {
-        if self.course == Course::Served {
-            self.course = Course::Callback;
+        if self.kind == CallKind::CallbackServed {
+            self.kind = CallKind::Callback;
         }
     }
 
     /// Handles the dialled customer answering.
     pub(super) fn on_customer_answered(&mut self) {
-        if let Customer::Called { channel } = &self.customer {
-            self.customer = Customer::Here { channel: channel.clone(), by: By::Called };
+        if let Customer::Ringing { channel } = &self.customer {
+            self.customer = Customer::OnLine { channel: channel.clone(), by: By::Outbound };
         }
     }
 
     /// Handles a failure to reach the customer.
     pub(super) fn on_customer_unreachable(&mut self, why: stored::BridgeFailure) {
-        self.customer = Customer::Away;
+        self.customer = Customer::Absent;
         if let Some(leg) = self.leg.take() {
             let contact = self.contact.clone();
             self.report_offer_failure(&contact, leg.token, why);
-            self.hang_up_leg(leg, shown(why));
+            self.hang_up_leg(leg, hang_up_cause(why));
         }
     }
 }

@@ -4,7 +4,7 @@
 use proto::stored::v1 as stored;
 
 use super::CAUSE_UNOBSERVED;
-use super::leg::{Leg, Place, Stage};
+use super::leg::{Leg, LegStage, PhoneLocation};
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NO_ANSWER};
 
 /// Causes that mean a lost channel rather than a hang-up: network out of order, no circuit, media
@@ -16,21 +16,25 @@ impl Leg {
     pub fn why(&self, cause: u32) -> stored::BridgeFailure {
         use stored::BridgeFailure as F;
         match cause {
-            _ if self.outsider().is_some() => customer_failure(cause),
+            _ if self.external_number().is_some() => customer_failure(cause),
             CAUSE_UNOBSERVED => F::NoLine,
             // The agent, or the phone on the agent's behalf, was busy, did not answer or declined.
             16 | 17 | 18 | 21 | 26 => F::AgentNoAnswer,
-            19 if self.stage >= Stage::Rings => F::AgentNoAnswer,
+            19 if self.stage >= LegStage::Ringing => F::AgentNoAnswer,
             // The provider's trunk is full or out of order, which says nothing about the phone.
-            27 | 34 if self.place == Place::External => F::NoLine,
-            _ if self.place == Place::External && CHANNEL_LOST_CAUSES.contains(&cause) => F::NoLine,
+            27 | 34 if self.location == PhoneLocation::External => F::NoLine,
+            _ if self.location == PhoneLocation::External
+                && CHANNEL_LOST_CAUSES.contains(&cause) =>
+            {
+                F::NoLine
+            }
             // The phone does not exist, is off (27, set by its site's dial plan), or immediately
             // reports itself unavailable (19).
             1 | 3 | 19 | 20 | 27 => F::AgentPhoneOff,
             // The inter-site trunk is full or has failed. Other causes concern only this phone, not
             // its whole site.
-            34 if self.place == Place::Far => F::AgentSiteUnreachable,
-            _ if self.place == Place::Far && CHANNEL_LOST_CAUSES.contains(&cause) => {
+            34 if self.location == PhoneLocation::Remote => F::AgentSiteUnreachable,
+            _ if self.location == PhoneLocation::Remote && CHANNEL_LOST_CAUSES.contains(&cause) => {
                 F::AgentSiteUnreachable
             }
             _ => F::AgentPhoneOff,
@@ -39,17 +43,17 @@ impl Leg {
 
     /// Returns the failure for an offer whose channel could not be created or whose phone does not
     /// ring.
-    pub fn unreachable(&self) -> stored::BridgeFailure {
-        match self.place {
-            Place::External => stored::BridgeFailure::NoLine,
-            Place::Far => stored::BridgeFailure::AgentSiteUnreachable,
-            Place::Here => stored::BridgeFailure::AgentPhoneOff,
+    pub fn unreachable_failure(&self) -> stored::BridgeFailure {
+        match self.location {
+            PhoneLocation::External => stored::BridgeFailure::NoLine,
+            PhoneLocation::Remote => stored::BridgeFailure::AgentSiteUnreachable,
+            PhoneLocation::Local => stored::BridgeFailure::AgentPhoneOff,
         }
     }
 }
 
 /// Returns the hang-up cause for the end of an offer. Only RONA shows as a missed call.
-pub(super) fn shown(end: stored::OfferEnd) -> u32 {
+pub(super) fn hang_up_cause(end: stored::OfferEnd) -> u32 {
     match end {
         stored::OfferEnd::Rona => NO_ANSWER,
         _ => ANSWERED_ELSEWHERE,

@@ -1,28 +1,30 @@
 //! Conferences between customer, agent and consulted colleagues, and muting.
 
 use super::Call;
-use super::comparison::With;
+use super::reconcile::ConsultAudio;
 use crate::ari::Request;
 
 impl Call {
     /// Returns whether a colleague is in conference with the customer and the agent.
     pub(super) fn is_conference(&self) -> bool {
-        self.consults.values().any(|consult| consult.with == With::Both && consult.leg.is_some())
+        self.consults
+            .values()
+            .any(|consult| consult.audio == ConsultAudio::Both && consult.leg.is_some())
     }
 
     /// Brings the consulted colleague into a conference.
-    pub(super) fn confer(&mut self, question: &str) {
-        if let Some(consult) = self.consults.get_mut(question) {
-            consult.with = With::Both;
+    pub(super) fn start_conference(&mut self, consultation: &str) {
+        if let Some(consult) = self.consults.get_mut(consultation) {
+            consult.audio = ConsultAudio::Both;
         }
     }
 
     /// Puts a consulted colleague on hold, or retrieves them.
-    pub(super) fn hold_colleague(&mut self, question: &str, is_held: bool) {
-        if let Some(consult) = self.consults.get_mut(question) {
-            consult.with = match consult.with {
-                _ if is_held => With::Nobody,
-                With::Nobody => With::Agent,
+    pub(super) fn hold_colleague(&mut self, consultation: &str, is_held: bool) {
+        if let Some(consult) = self.consults.get_mut(consultation) {
+            consult.audio = match consult.audio {
+                _ if is_held => ConsultAudio::Nobody,
+                ConsultAudio::Nobody => ConsultAudio::Agent,
                 with => with,
             };
         }
@@ -37,7 +39,7 @@ impl Call {
         if let Some(leg) = leg {
             leg.is_muted = is_muted;
             let channel = leg.channel.clone();
-            self.ask(Request::mute(&channel, is_muted));
+            self.request(Request::mute(&channel, is_muted));
         }
     }
 }

@@ -11,19 +11,19 @@ use proto::stored::v1::contact_command::{Bridged, Command, HangUp};
 use proto::stored::v1::contact_event::{Accepted, Event as Happened, Ring};
 use proto::stored::v1::work_command as work;
 
-use super::causes::shown;
-use super::comparison::With;
-use super::leg::{Leg, Stage};
-use super::{Act, Call};
+use super::causes::hang_up_cause;
+use super::leg::{Leg, LegStage};
+use super::reconcile::ConsultAudio;
+use super::{Call, CallAction};
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 
 /// A consultation with a colleague or an external party.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Consult {
-    pub whom: ConsultedParty,
+    pub party: ConsultedParty,
     /// The leg to the consulted party.
     pub leg: Option<Leg>,
-    pub with: With,
+    pub audio: ConsultAudio,
 }
 
 /// The consulted party.
@@ -32,7 +32,7 @@ pub(super) enum ConsultedParty {
     /// A colleague at the site named by the latest offer.
     Colleague { site: String },
     /// An external party, dialled under this offer.
-    Outsider { offer: Option<u64> },
+    External { offer: Option<u64> },
 }
 
 impl Default for ConsultedParty {
@@ -42,15 +42,15 @@ impl Default for ConsultedParty {
 }
 
 impl Call {
-    pub(super) fn consult_started(&mut self, contact: String) {
-        self.acts.push(Act::RouteContactEvents(contact.clone()));
+    pub(super) fn on_consult_started(&mut self, contact: String) {
+        self.actions.push(CallAction::RouteContactEvents(contact.clone()));
         self.consults.entry(contact).or_default();
     }
 
     /// Restores a consultation whose colleague was rung by a previous connector.
-    pub(super) fn restore_consultation(&mut self, contact: &str, leg: Leg, with: With) {
-        self.acts.push(Act::RouteContactEvents(contact.to_owned()));
-        let consult = Consult { leg: Some(leg), with, ..Consult::default() };
+    pub(super) fn restore_consultation(&mut self, contact: &str, leg: Leg, audio: ConsultAudio) {
+        self.actions.push(CallAction::RouteContactEvents(contact.to_owned()));
+        let consult = Consult { leg: Some(leg), audio, ..Consult::default() };
         self.consults.insert(contact.to_owned(), consult);
     }
 
@@ -59,12 +59,13 @@ impl Call {
         let leg = self.consult_leg(contact).map(|leg| (leg.token, leg.stage));
         let contact = contact.to_owned();
         match (verdict, leg) {
-            (Verdict::WithAgent(OfferToken(token)), Some((known, stage))) if known == token => {
-                if stage == Stage::Talks {
-                    self.tell(Command::Bridged(Bridged { contact, token }));
-                } else if stage == Stage::Up {
-                    self.acts
-                        .push(Act::Work(work::Command::Accept(work::Accept { contact, token })));
+            (Verdict::WithAgent(OfferToken(token)), Some((current, stage))) if current == token => {
+                if stage == LegStage::Talking {
+                    self.submit(Command::Bridged(Bridged { contact, token }));
+                } else if stage == LegStage::Up {
+                    self.actions.push(CallAction::SubmitWork(work::Command::Accept(
+                        work::Accept { contact, token },
+                    )));
                 }
                 return;
             }
@@ -89,10 +90,10 @@ impl Call {
     pub(super) fn on_consult_event(&mut self, contact: &str, event: Happened) {
         match event {
             Happened::Enqueued(new) if new.channel() == stored::Channel::Outgoing => {
-                self.consult(contact).whom = ConsultedParty::Outsider { offer: None };
+                self.consult(contact).party = ConsultedParty::External { offer: None };
             }
             Happened::Offered(offered) => {
-                if let ConsultedParty::Colleague { site } = &mut self.consult(contact).whom {
+                if let ConsultedParty::Colleague { site } = &mut self.consult(contact).party {
                     *site = offered.site;
                 }
             }
@@ -100,8 +101,8 @@ impl Call {
                 self.ring_colleague(contact, token, &agent, &phone, answers);
             }
             Happened::Accepted(Accepted { token, agent }) => {
-                let ConsultedParty::Colleague { site } = self.consult(contact).whom.clone() else {
-                    return self.ask_outside(contact, token);
+                let ConsultedParty::Colleague { site } = self.consult(contact).party.clone() else {
+                    return self.consult_external(contact, token);
                 };
                 let phone = stored::Phone { name: agent.clone(), site };
                 self.ring_colleague(contact, token, &agent, &phone, false);
@@ -109,7 +110,9 @@ impl Call {
                     leg.accept();
                 }
             }
-            Happened::OfferEnded(ended) => self.drop_colleague(ended.token, shown(ended.end())),
+            Happened::OfferEnded(ended) => {
+                self.drop_colleague(ended.token, hang_up_cause(ended.end()))
+            }
             Happened::Held(_) => self.hold_colleague(contact, true),
             Happened::Retrieved(_) => self.hold_colleague(contact, false),
             Happened::Muted(is_muted) => self.mute(contact, is_muted),
@@ -141,21 +144,21 @@ impl Call {
         if self.consult_leg(contact).is_some_and(|leg| leg.token == token) {
             return; // Duplicate event.
         }
-        let leg = self.make_leg(contact, token, agent, phone, answers);
+        let leg = self.create_leg(contact, token, agent, phone, answers);
         if let Some(before) = std::mem::replace(&mut self.consult(contact).leg, leg) {
             self.hang_up_leg(before, ANSWERED_ELSEWHERE);
         }
     }
 
     /// Returns the consultation and the colleague's leg for an offer.
-    pub(super) fn asked(&self, token: u64) -> Option<(&String, &Leg)> {
-        let mut asked = self.consults.iter();
-        asked.find_map(|(contact, consult)| {
+    pub(super) fn consult_for_offer(&self, token: u64) -> Option<(&String, &Leg)> {
+        let mut consults = self.consults.iter();
+        consults.find_map(|(contact, consult)| {
             Some((contact, consult.leg.as_ref().filter(|leg| leg.token == token)?))
         })
     }
 
-    /// Like [`asked`](Self::asked), but removes the leg from the consultation.
+    /// Like [`consult_for_offer`](Self::consult_for_offer), but removes the leg from the consultation.
     pub(super) fn take_consult_leg(&mut self, token: u64) -> Option<(String, Leg)> {
         self.consults.iter_mut().find_map(|(contact, consult)| {
             let leg = consult.leg.take_if(|leg| leg.token == token)?;
@@ -165,18 +168,19 @@ impl Call {
 
     /// Returns whether the colleague for this offer has been connected to the agent.
     pub(super) fn asks(&self, token: u64) -> bool {
-        self.asked(token).is_some_and(|(_, leg)| leg.was_connected())
+        self.consult_for_offer(token).is_some_and(|(_, leg)| leg.was_connected())
     }
 
     pub(super) fn on_colleague_gone(&mut self, channel: &str, cause: u32) {
-        let mut asked = self.consults.values().filter_map(|consult| consult.leg.as_ref());
-        let token = asked.find(|leg| leg.channel == channel).map(|leg| leg.token);
+        let mut consults = self.consults.values().filter_map(|consult| consult.leg.as_ref());
+        let token = consults.find(|leg| leg.channel == channel).map(|leg| leg.token);
         let Some((contact, leg)) = token.and_then(|token| self.take_consult_leg(token)) else {
             return;
         };
         if leg.is_ready() {
             let token = leg.token;
-            self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
+            self.actions
+                .push(CallAction::SubmitWork(work::Command::End(work::End { contact, token })));
         } else {
             self.refuse(&contact, leg, cause);
         }
@@ -189,7 +193,7 @@ impl Call {
             if let Some(leg) = consult.leg {
                 self.hang_up_leg(leg, ANSWERED_ELSEWHERE);
             }
-            self.tell(Command::HangUp(HangUp { contact }));
+            self.submit(Command::HangUp(HangUp { contact }));
         }
     }
 
@@ -198,19 +202,23 @@ impl Call {
     /// Keeps the consulted colleague's leg as the spare during a transfer, since that colleague may
     /// get the customer.
     pub(super) fn keep_spare_leg(&mut self) {
-        let talks = |leg: &Leg| leg.stage == Stage::Talks && leg.outsider().is_none();
-        let mut asked = self.consults.values_mut().filter(|consult| consult.with != With::Nobody);
-        let Some(consult) = asked.find(|consult| consult.leg.as_ref().is_some_and(talks)) else {
+        let is_talking =
+            |leg: &Leg| leg.stage == LegStage::Talking && leg.external_number().is_none();
+        let mut consults =
+            self.consults.values_mut().filter(|consult| consult.audio != ConsultAudio::Nobody);
+        let Some(consult) = consults.find(|consult| consult.leg.as_ref().is_some_and(is_talking))
+        else {
             return;
         };
         // Outside a conference, the colleague does not have the customer yet.
-        let stage = if consult.with == With::Both { Stage::Talks } else { Stage::Up };
-        self.spare = consult.leg.take().map(|leg| Leg { stage, ..leg });
+        let stage =
+            if consult.audio == ConsultAudio::Both { LegStage::Talking } else { LegStage::Up };
+        self.standby_leg = consult.leg.take().map(|leg| Leg { stage, ..leg });
     }
 
     /// Hangs up the spare leg, as when the customer goes to another agent.
     pub(super) fn drop_spare_leg(&mut self) {
-        if let Some(spare) = self.spare.take() {
+        if let Some(spare) = self.standby_leg.take() {
             self.hang_up_leg(spare, NORMAL);
         }
     }

@@ -7,7 +7,7 @@ use proto::stored::v1::contact_command::{Command, HangUp};
 
 use super::causes::customer_failure;
 use super::there::ChannelAudio;
-use super::{Act, Alarm, Call, Course, Standing};
+use super::{Call, CallAction, CallKind, CallTimer, ContactState};
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
 
@@ -15,44 +15,44 @@ use crate::ari::cause::NORMAL;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Customer {
     /// Not on the line: the call has ended, or the customer is waiting for a callback.
-    Away,
+    Absent,
     /// The customer's phone is ringing or about to ring.
-    Called {
+    Ringing {
         /// The channel to the customer's phone.
         channel: String,
     },
     /// The customer is on the line.
-    Here { channel: String, by: By },
+    OnLine { channel: String, by: By },
 }
 
 /// How the customer came to be on the line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum By {
     /// The customer called in, and returns to the originating dial plan afterwards.
-    Calling,
+    Inbound,
     /// A third party called on the customer's behalf and then connected them.
-    Connected,
+    ThirdParty,
     /// The connector dialled the customer.
-    Called,
+    Outbound,
 }
 
 impl Customer {
     /// Returns the customer's channel, if any.
     pub fn channel(&self) -> Option<&str> {
         match self {
-            Self::Away => None,
-            Self::Called { channel } | Self::Here { channel, .. } => Some(channel),
+            Self::Absent => None,
+            Self::Ringing { channel } | Self::OnLine { channel, .. } => Some(channel),
         }
     }
 
     /// Returns whether the connector dialled the customer.
-    pub fn was_called(&self) -> bool {
-        matches!(self, Self::Called { .. } | Self::Here { by: By::Called, .. })
+    pub fn was_dialled(&self) -> bool {
+        matches!(self, Self::Ringing { .. } | Self::OnLine { by: By::Outbound, .. })
     }
 
     /// Returns whether `line` is ringing the customer's phone.
-    pub fn is_called(&self, line: &str) -> bool {
-        matches!(self, Self::Called { channel } if channel == line)
+    pub fn is_ringing_on(&self, line: &str) -> bool {
+        matches!(self, Self::Ringing { channel } if channel == line)
     }
 }
 
@@ -60,7 +60,7 @@ impl Call {
     /// Returns the customer's channel if the customer is on the line.
     pub fn line(&self) -> Option<String> {
         match &self.customer {
-            Customer::Here { channel, .. } => Some(channel.clone()),
+            Customer::OnLine { channel, .. } => Some(channel.clone()),
             _ => None,
         }
     }
@@ -68,71 +68,71 @@ impl Call {
     /// Switches to `line`, which replaces the caller's channel when the caller connects the person
     /// on whose behalf they called.
     pub fn replace_caller_channel(&mut self, line: &str) {
-        let Customer::Here { channel, by } = &mut self.customer else { return };
-        self.there.replace(channel, line);
+        let Customer::OnLine { channel, by } = &mut self.customer else { return };
+        self.pbx.replace(channel, line);
         // Any hold was by the original caller's phone.
-        self.there.line(line).holds = Some(false);
+        self.pbx.line(line).is_holding = Some(false);
         line.clone_into(channel);
-        if *by == By::Calling {
-            *by = By::Connected;
+        if *by == By::Inbound {
+            *by = By::ThirdParty;
         }
-        self.acts.push(Act::Own(line.to_owned()));
+        self.actions.push(CallAction::OwnChannel(line.to_owned()));
         // After a restart, the connector finds the contact by this variable.
         let contact = self.contact.clone();
-        self.ask(Request::set(line, "QC_CONTACT", &contact));
+        self.request(Request::set_variable(line, "QC_CONTACT", &contact));
     }
 
     /// Returns whether the call may be answered to play music: it is queued, or has waited long
     /// enough for the cluster.
     pub(super) fn can_play_music(&self) -> bool {
         let rings =
-            || self.line().is_some_and(|line| self.there.sound(&line) == ChannelAudio::Ringing);
-        match self.standing {
-            Standing::Arriving => false,
-            Standing::Unknown => !rings(),
+            || self.line().is_some_and(|line| self.pbx.audio(&line) == ChannelAudio::Ringback);
+        match self.contact_state {
+            ContactState::Submitted => false,
+            ContactState::NotEnqueued => !rings(),
             _ => true,
         }
     }
 
     /// Returns whether the customer hears queue music rather than an announcement.
     pub(super) fn is_playing_queue_music(&self) -> bool {
-        self.line().is_some_and(|line| self.there.sound(&line) == ChannelAudio::Music)
+        self.line().is_some_and(|line| self.pbx.audio(&line) == ChannelAudio::Music)
     }
 
     /// Renews the time limit for which the call survives without a connector. Waiting callers also
     /// depend on the cluster, so their limit is not renewed while it is unreachable.
     pub fn renew_time_limit(&mut self, cluster_answers: bool) {
-        if self.line().is_some_and(|line| self.there.bridge_of(&line).is_some()) {
-            self.end_after(UNATTENDED_TALK_MAX);
+        if self.line().is_some_and(|line| self.pbx.bridge_of(&line).is_some()) {
+            self.set_time_limit(UNATTENDED_TALK_MAX);
         } else if cluster_answers && self.is_playing_queue_music() {
-            self.end_after(UNATTENDED_WAIT_MAX);
+            self.set_time_limit(UNATTENDED_WAIT_MAX);
         }
     }
 
-    pub(super) fn end_after(&mut self, limit: Duration) {
+    pub(super) fn set_time_limit(&mut self, limit: Duration) {
         if let Some(line) = self.line() {
-            self.ask(Request::end_after(&line, limit));
-            self.there.line(&line).limit = Some(limit);
+            self.request(Request::end_after(&line, limit));
+            self.pbx.line(&line).time_limit = Some(limit);
         }
     }
 
     /// Returns the customer to the dial plan, which reads the outcome from `QC_OUTCOME`.
     pub(super) fn return_to_dialplan(&mut self, outcome: &str) {
-        match std::mem::replace(&mut self.customer, Customer::Away) {
-            Customer::Away => {}
-            Customer::Called { channel } => self.over.push(Request::cancel(&channel, NORMAL)),
-            Customer::Here { channel, by } => {
-                if let ChannelAudio::Announcement(playback) = self.there.sound(&channel) {
-                    self.over.push(Request::stop_playing(&playback));
+        match std::mem::replace(&mut self.customer, Customer::Absent) {
+            Customer::Absent => {}
+            Customer::Ringing { channel } => self.deferred.push(Request::cancel(&channel, NORMAL)),
+            Customer::OnLine { channel, by } => {
+                if let ChannelAudio::Announcement(playback) = self.pbx.audio(&channel) {
+                    self.deferred.push(Request::stop_playing(&playback));
                 }
-                self.there.forget(&channel);
-                self.over.extend([
+                self.pbx.remove(&channel);
+                self.deferred.extend([
                     Request::stop_music(&channel),
                     Request::end_after(&channel, UNATTENDED_TALK_MAX),
-                    Request::set(&channel, "QC_OUTCOME", outcome),
+                    Request::set_variable(&channel, "QC_OUTCOME", outcome),
                     match by {
-                        By::Calling => Request::go_on(&channel),
-                        By::Connected | By::Called => {
+                        By::Inbound => Request::return_to_dialplan(&channel),
+                        By::ThirdParty | By::Outbound => {
                             Request::continue_in_dialplan(&channel, OUTCOME_CONTEXT, outcome)
                         }
                     },
@@ -142,35 +142,35 @@ impl Call {
     }
 
     pub(super) fn on_customer_gone(&mut self, cause: u32) {
-        if let Customer::Called { .. } = self.customer {
+        if let Customer::Ringing { .. } = self.customer {
             return self.on_customer_unreachable(customer_failure(cause));
         }
-        self.customer = Customer::Away;
+        self.customer = Customer::Absent;
         self.drop_agents();
         self.report_hang_up();
     }
 
     /// Reports the customer's hang-up. The command is retried until the cluster has it.
     pub(super) fn report_hang_up(&mut self) {
-        self.tell(Command::HangUp(HangUp { contact: self.contact.clone() }));
+        self.submit(Command::HangUp(HangUp { contact: self.contact.clone() }));
     }
 
     /// Returns whether the customer has hung up and is not waiting for a callback.
     pub(super) fn is_hang_up_due(&self) -> bool {
-        self.customer == Customer::Away && self.course == Course::Waits
+        self.customer == Customer::Absent && self.kind == CallKind::Inbound
     }
 
     /// Returns whether the customer is waiting and no agent's phone is ringing.
-    pub(super) fn waits(&self) -> bool {
-        self.standing.is_in()
+    pub(super) fn is_waiting(&self) -> bool {
+        self.contact_state.is_enqueued()
             && self.leg.is_none()
-            && matches!(self.customer, Customer::Here { .. })
+            && matches!(self.customer, Customer::OnLine { .. })
     }
 
     /// Handles the cluster not reporting the next step in time after the agent's leg ended. Returns
     /// the customer to the dial plan rather than leaving them in silence.
     pub(super) fn on_release_timeout(&mut self) {
-        if self.leg.as_ref().is_none_or(|leg| !leg.is_over()) {
+        if self.leg.as_ref().is_none_or(|leg| !leg.has_ended()) {
             return;
         }
         // In a conference, the customer and the colleague continue talking.
@@ -186,7 +186,7 @@ impl Call {
 
     /// Starts the timeout for the cluster to report what follows a conversation.
     pub(super) fn start_release_timer(&mut self) {
-        self.wake(RELEASE_TIMEOUT, Alarm::Parted);
+        self.set_timer(RELEASE_TIMEOUT, CallTimer::AfterConversation);
     }
 
     /// Reports to the cluster why an offer failed.
@@ -197,7 +197,7 @@ impl Call {
         why: stored::BridgeFailure,
     ) {
         let (contact, why) = (contact.to_owned(), why.into());
-        self.tell(Command::BridgeFailedBecause(stored::contact_command::BridgeFailedBecause {
+        self.submit(Command::BridgeFailedBecause(stored::contact_command::BridgeFailedBecause {
             contact,
             token,
             why,

@@ -12,10 +12,10 @@ use std::time::Duration;
 
 use proto::stored::v1::work_command as work;
 
-use super::comparison::With;
-use super::leg::{Leg, Stage};
+use super::leg::{Leg, LegStage};
+use super::reconcile::ConsultAudio;
 use super::there::ChannelAudio;
-use super::{Act, Alarm, Call};
+use super::{Call, CallAction, CallTimer};
 use crate::ari::Request;
 
 /// Delay after which even a loaded Asterisk has finished sending its current frame of music.
@@ -26,26 +26,26 @@ const MUSIC_STOP_RETRY_DELAY: Duration = Duration::from_millis(250);
 pub(super) enum Hold {
     No,
     /// Held by the phone; not yet confirmed by the cluster.
-    Asked,
+    Requested,
     /// Held by the phone, and confirmed by the cluster.
     ByPhone,
     /// Held from the desktop.
-    AtDesktop,
+    ByDesktop,
     /// Retrieved on the desktop, but now held by the phone.
     LeftToPhone,
 }
 
 impl Hold {
     /// Returns whether this state takes the customer out of the agent's bridge.
-    pub fn parts(self) -> bool {
-        matches!(self, Self::AtDesktop | Self::LeftToPhone)
+    pub fn leaves_bridge(self) -> bool {
+        matches!(self, Self::ByDesktop | Self::LeftToPhone)
     }
 }
 
 impl Call {
     /// Handles a phone holding or retrieving the other party.
     pub fn on_phone_hold(&mut self, channel: &str, holds: bool) {
-        let is_customers = self.has_line(channel);
+        let is_customers = self.has_customer_channel(channel);
         let is_agents = |leg: &&mut Leg| leg.channel == channel && leg.was_connected();
         let leg = self.leg.as_mut().filter(is_agents);
         if !is_customers && leg.is_none() {
@@ -53,18 +53,18 @@ impl Call {
         }
         // Asterisk sends this event twice. Also, a previous connector may have seen the start of
         // this hold.
-        let is_known = self.there.line(channel).holds.replace(holds) == Some(holds);
+        let is_known = self.pbx.line(channel).is_holding.replace(holds) == Some(holds);
         // A hold by the customer's phone is not reported: to the cluster, the conversation
         // continues.
         let Some(leg) = leg.filter(|_| !is_known) else { return };
         leg.hold = match leg.hold {
-            Hold::No if holds => Hold::Asked,
+            Hold::No if holds => Hold::Requested,
             // No further event will come from the cluster.
             Hold::LeftToPhone if !holds => Hold::No,
             hold => hold,
         };
         let (contact, token) = (self.contact.clone(), leg.token);
-        self.acts.push(Act::Work(match holds {
+        self.actions.push(CallAction::SubmitWork(match holds {
             true => work::Command::Hold(work::Hold { contact, token }),
             false => work::Command::Retrieve(work::Retrieve { contact, token }),
         }));
@@ -73,8 +73,8 @@ impl Call {
     /// Returns what `line` should play, given the hold state of `phone`. Returns `None`, for no
     /// change, until Asterisk has reported that state.
     pub(super) fn audio_for_hold(&self, phone: &str, line: &str) -> Option<ChannelAudio> {
-        match self.there.holds(phone) {
-            None if self.there.is_bridged_with(phone, line) => None,
+        match self.pbx.hold_state(phone) {
+            None if self.pbx.is_bridged_with(phone, line) => None,
             Some(true) if self.needs_hold_music() => Some(ChannelAudio::HoldMusic),
             _ => Some(ChannelAudio::Silence),
         }
@@ -84,7 +84,7 @@ impl Call {
     /// while it is sending a frame of music (`generator_force` in `channel.c`). This affects only
     /// bridged channels, which have their own thread.
     pub(super) fn schedule_music_stop_retry(&mut self) {
-        self.wake(MUSIC_STOP_RETRY_DELAY, Alarm::Music);
+        self.set_timer(MUSIC_STOP_RETRY_DELAY, CallTimer::MusicStopped);
     }
 
     /// Stops the customer's and the agent's music again, unless that party has since been put on
@@ -93,10 +93,10 @@ impl Call {
         let (Some(customer), Some(leg)) = (self.line(), &self.leg) else { return };
         let agent = leg.channel.clone();
         for (line, other) in [(&customer, &agent), (&agent, &customer)] {
-            let talks =
-                self.there.is_bridged_with(line, other) && self.there.holds(other) != Some(true);
-            if talks && self.there.sound(line) == ChannelAudio::Silence {
-                self.ask(Request::stop_music(line));
+            let is_talking =
+                self.pbx.is_bridged_with(line, other) && self.pbx.hold_state(other) != Some(true);
+            if is_talking && self.pbx.audio(line) == ChannelAudio::Silence {
+                self.request(Request::stop_music(line));
             }
         }
     }
@@ -112,13 +112,13 @@ impl Call {
     /// Queries the hold state of both phones in a recorded conversation. A hold may have started or
     /// ended while no connector was running, and leftover music would mask a voice.
     pub(super) fn query_phone_holds(&mut self) {
-        if self.recorded().is_none() {
+        if self.recording_name().is_none() {
             return;
         }
         if let (Some(line), Some(leg)) = (self.line(), &self.leg) {
             for line in [leg.channel.clone(), line] {
-                self.there.line(&line).sound = ChannelAudio::Unknown;
-                self.acts.push(Act::LookUpPhoneHold(line));
+                self.pbx.line(&line).audio = ChannelAudio::Unknown;
+                self.actions.push(CallAction::LookUpPhoneHold(line));
             }
         }
     }
@@ -127,36 +127,38 @@ impl Call {
     pub fn on_phone_hold_state(&mut self, channel: &str, holds: bool) {
         // A newer event from the phone takes precedence, and the response must not end a desktop
         // hold.
-        if self.there.holds(channel).is_none() && self.talk().is_some() {
+        if self.pbx.hold_state(channel).is_none() && self.talk_bridge().is_some() {
             self.on_phone_hold(channel, holds);
         }
     }
 
     /// Handles the cluster's `Held` event. After a desktop hold, the agent must no longer hear the
     /// customer. After a phone hold, the phone may already have retrieved them.
-    pub(super) fn hold(&mut self) {
-        let holds = self.holds() == Some(true);
+    pub(super) fn on_held(&mut self) {
+        let holds = self.phone_hold_state() == Some(true);
         self.change_hold(|hold| match hold {
-            Hold::Asked | Hold::ByPhone => Hold::ByPhone,
+            Hold::Requested | Hold::ByPhone => Hold::ByPhone,
             Hold::No if holds => Hold::ByPhone,
-            Hold::No | Hold::AtDesktop | Hold::LeftToPhone => Hold::AtDesktop,
+            Hold::No | Hold::ByDesktop | Hold::LeftToPhone => Hold::ByDesktop,
         });
     }
 
     /// Handles the cluster's `Retrieved` event.
-    pub(super) fn retrieve(&mut self) {
-        let holds = self.holds() == Some(true);
-        self.change_hold(|hold| if hold.parts() && holds { Hold::LeftToPhone } else { Hold::No });
+    pub(super) fn on_retrieved(&mut self) {
+        let holds = self.phone_hold_state() == Some(true);
+        self.change_hold(
+            |hold| if hold.leaves_bridge() && holds { Hold::LeftToPhone } else { Hold::No },
+        );
     }
 
     /// Handles the rejection of a phone's hold. If the customer is on hold nevertheless, the hold
     /// came from the desktop.
     pub(super) fn on_hold_rejected(&mut self, token: u64) {
-        let holds = self.holds() == Some(true);
+        let holds = self.phone_hold_state() == Some(true);
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             self.change_hold(|hold| match hold {
-                Hold::Asked => Hold::No,
-                Hold::ByPhone if !holds => Hold::AtDesktop,
+                Hold::Requested => Hold::No,
+                Hold::ByPhone if !holds => Hold::ByDesktop,
                 hold => hold,
             });
         }
@@ -165,25 +167,27 @@ impl Call {
     fn change_hold(&mut self, next: impl FnOnce(Hold) -> Hold) {
         let Some(leg) = &mut self.leg else { return };
         leg.hold = next(leg.hold);
-        if leg.hold.parts() {
+        if leg.hold.leaves_bridge() {
             // The colleagues stay with the agent.
-            for consult in self.consults.values_mut().filter(|consult| consult.with == With::Both) {
-                consult.with = With::Agent;
+            for consult in
+                self.consults.values_mut().filter(|consult| consult.audio == ConsultAudio::Both)
+            {
+                consult.audio = ConsultAudio::Agent;
             }
         }
     }
 
     /// Returns whether the agent's phone has the other party on hold, or `None` if there is no
     /// phone or its state is unknown.
-    pub(super) fn holds(&self) -> Option<bool> {
-        self.there.holds(&self.leg.as_ref()?.channel)
+    pub(super) fn phone_hold_state(&self) -> Option<bool> {
+        self.pbx.hold_state(&self.leg.as_ref()?.channel)
     }
 
     /// If the agent is talking through `endpoint`, returns the agent's channel and whether the
     /// cluster has the customer on hold.
-    pub fn talks_at(&self, endpoint: &str) -> Option<(&str, bool)> {
+    pub fn agent_channel_at(&self, endpoint: &str) -> Option<(&str, bool)> {
         let leg = self.leg.as_ref().filter(|leg| leg.endpoint == endpoint)?;
-        let is_held = matches!(leg.hold, Hold::ByPhone | Hold::AtDesktop);
-        (leg.stage == Stage::Talks).then_some((leg.channel.as_str(), is_held))
+        let is_held = matches!(leg.hold, Hold::ByPhone | Hold::ByDesktop);
+        (leg.stage == LegStage::Talking).then_some((leg.channel.as_str(), is_held))
     }
 }

@@ -4,19 +4,19 @@ use super::hold::Hold;
 
 /// The stages of a leg, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Stage {
+pub(super) enum LegStage {
     /// The channel is being created.
-    Made,
+    Creating,
     /// The phone was dialled.
     Dialled,
     /// The phone is ringing.
-    Rings,
+    Ringing,
     /// The phone dialled the customer itself, and hears ringback until they answer.
-    Dials,
+    Dialling,
     /// The phone was answered.
     Up,
     /// The agent is bridged with the customer, or a colleague with the consulting agent.
-    Talks,
+    Talking,
     /// The agent hung up. The customer hears silence until the cluster reports the next step.
     HungUp,
     /// The agent's leg is gone. The customer hears music until the cluster reports the next step.
@@ -27,22 +27,22 @@ pub(super) enum Stage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AcceptStage {
     /// Not accepted; answering the phone accepts the offer.
-    Nothing,
+    NotAccepted,
     /// Accepted on the desktop; not yet confirmed by the cluster.
-    AtDesktop,
+    Unconfirmed,
     /// Confirmed by the cluster.
-    Accepted,
+    Confirmed,
     /// The cluster has also confirmed that the customer may be dialled for this offer.
     DialAllowed,
 }
 
 /// The location of a phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum PhoneLocation {
     /// On this site's PBX.
-    Here,
+    Local,
     /// On another site's PBX.
-    Far,
+    Remote,
     /// On the public network, where ringing takes longer to start.
     External,
 }
@@ -52,11 +52,11 @@ pub(super) enum Place {
 pub(super) enum PhoneTransfer {
     No,
     /// The phone is waiting for the outcome.
-    Asked,
+    Requested,
     /// The transfer was just rejected.
-    Refused,
+    Rejected,
     /// The phone was notified of success, and will hang up.
-    Told,
+    Notified,
 }
 
 /// The leg to an agent's phone.
@@ -68,13 +68,13 @@ pub(super) struct Leg {
     pub channel: String,
     /// The phone in `pjsip.conf`, or the trunk to it. Empty if unknown.
     pub endpoint: String,
-    pub agreed: AcceptStage,
-    pub place: Place,
-    pub stage: Stage,
+    pub acceptance: AcceptStage,
+    pub location: PhoneLocation,
+    pub stage: LegStage,
     pub hold: Hold,
     /// Whether the phone is muted.
     pub is_muted: bool,
-    pub passing: PhoneTransfer,
+    pub transfer: PhoneTransfer,
 }
 
 impl Leg {
@@ -85,45 +85,45 @@ impl Leg {
             agent: agent.to_owned(),
             channel: channel.to_owned(),
             endpoint: String::new(),
-            agreed: AcceptStage::Nothing,
-            place: Place::Here,
-            stage: Stage::Made,
+            acceptance: AcceptStage::NotAccepted,
+            location: PhoneLocation::Local,
+            stage: LegStage::Creating,
             hold: Hold::No,
             is_muted: false,
-            passing: PhoneTransfer::No,
+            transfer: PhoneTransfer::No,
         }
     }
 
     /// Returns whether the agent is on the line.
-    pub fn is_there(&self) -> bool {
-        matches!(self.stage, Stage::Dials | Stage::Up | Stage::Talks)
+    pub fn is_on_line(&self) -> bool {
+        matches!(self.stage, LegStage::Dialling | LegStage::Up | LegStage::Talking)
     }
 
     /// Returns whether the agent is on the line and has accepted the contact, so the two can be
     /// bridged.
     pub fn is_ready(&self) -> bool {
-        self.stage == Stage::Talks || self.is_there() && self.has_accepted()
+        self.stage == LegStage::Talking || self.is_on_line() && self.has_accepted()
     }
 
     /// Returns whether the leg was ever bridged, even if it has since ended.
     pub fn was_connected(&self) -> bool {
-        self.stage >= Stage::Talks
+        self.stage >= LegStage::Talking
     }
 
     /// Returns whether the leg has ended after a conversation.
-    pub fn is_over(&self) -> bool {
-        self.stage >= Stage::HungUp
+    pub fn has_ended(&self) -> bool {
+        self.stage >= LegStage::HungUp
     }
 
     /// Returns whether the cluster has confirmed the acceptance.
     pub fn has_accepted(&self) -> bool {
-        self.agreed >= AcceptStage::Accepted
+        self.acceptance >= AcceptStage::Confirmed
     }
 
     /// Records the cluster's confirmation. Returns `true` if it is new.
     pub fn accept(&mut self) -> bool {
         let is_new = !self.has_accepted();
-        self.agreed = self.agreed.max(AcceptStage::Accepted);
+        self.acceptance = self.acceptance.max(AcceptStage::Confirmed);
         is_new
     }
 }

@@ -20,29 +20,29 @@
 //! Two invariants take priority: a cluster outage never ends a conversation, and a caller always
 //! hears something.
 
-mod act;
+mod action;
+mod announcements;
 mod arrival;
-mod asker;
 mod callback;
 mod causes;
 mod channels;
-mod comparison;
 mod conference;
 mod consult;
 mod customer;
+mod external;
 mod hold;
 mod leg;
-mod listener;
-mod outgoing;
-mod outsider;
-mod parting;
+mod leg_end;
+mod monitoring;
+mod outbound;
 mod phones;
+mod reconcile;
 mod recording;
+mod requester;
 mod resume;
 mod ringing;
 mod there;
 mod verdict;
-mod waiting;
 
 #[cfg(test)]
 mod tests;
@@ -58,58 +58,58 @@ use proto::stored::v1::work_command::{self as work, Command as WorkCommand};
 
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
-use crate::config::Config;
+use crate::config::ConnectorConfig;
 
 use consult::Consult;
 use customer::Customer;
-use leg::{Leg, PhoneTransfer, Place};
-use listener::Listener;
-use outgoing::Outgoing;
+use leg::{Leg, PhoneLocation, PhoneTransfer};
+use monitoring::Monitor;
+use outbound::OutboundOrigin;
 use recording::Recording;
-use there::There;
+use there::PbxState;
 
-pub use act::{Act, Alarm, Asked};
+pub use action::{CallAction, CallTimer, RequestPurpose};
+pub use announcements::QueueEstimate;
 pub use arrival::Arrival;
-pub use asker::Asker;
-pub use parting::TRANSFER_TIMEOUT;
-pub use recording::Part;
+pub use leg_end::TRANSFER_TIMEOUT;
+pub use recording::NewPart;
+pub use requester::ListenRequester;
 pub use resume::Inventory;
-pub use waiting::QueueEstimate;
 
 /// Pseudo-cause for a channel that ended, or was never created, while Asterisk was unreachable.
 const CAUSE_UNOBSERVED: u32 = 0;
 
 /// The state of the call's contact in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Standing {
+enum ContactState {
     /// Not enqueued, as far as this connector knows.
-    Unknown,
+    NotEnqueued,
     /// The enqueue was just submitted. The caller hears ringback.
-    Arriving,
+    Submitted,
     /// The enqueue is still unanswered. The caller hears music.
     Enqueuing,
     /// The enqueue is still unanswered, but events for the contact have arrived.
-    Heard,
+    EventsSeen,
     /// The cluster has the contact.
     In,
     /// The cluster has given up on the contact, but the conversation continues.
     Untracked,
 }
 
-impl Standing {
-    fn is_in(self) -> bool {
-        matches!(self, Self::Heard | Self::In | Self::Untracked)
+impl ContactState {
+    fn is_enqueued(self) -> bool {
+        matches!(self, Self::EventsSeen | Self::In | Self::Untracked)
     }
 
     fn is_enqueuing(self) -> bool {
-        matches!(self, Self::Arriving | Self::Enqueuing | Self::Heard)
+        matches!(self, Self::Submitted | Self::Enqueuing | Self::EventsSeen)
     }
 
     /// Returns the state after the cluster has responded to the enqueue.
-    fn answered(self) -> Self {
+    fn after_response(self) -> Self {
         match self {
-            Self::Arriving | Self::Enqueuing => Self::Unknown,
-            Self::Heard => Self::In,
+            Self::Submitted | Self::Enqueuing => Self::NotEnqueued,
+            Self::EventsSeen => Self::In,
             other => other,
         }
     }
@@ -117,24 +117,24 @@ impl Standing {
 
 /// The kind of call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Course {
+enum CallKind {
     /// An inbound call, with the customer waiting on the line.
-    Waits,
+    Inbound,
     /// The customer is to be called back.
     Callback,
     /// A callback that has been served; not yet confirmed by the cluster.
-    Served,
+    CallbackServed,
     /// An agent's outbound call.
-    Outgoing(Outgoing),
+    Outbound(OutboundOrigin),
 }
 
-impl Course {
+impl CallKind {
     fn is_callback(self) -> bool {
-        matches!(self, Self::Callback | Self::Served)
+        matches!(self, Self::Callback | Self::CallbackServed)
     }
 
-    fn is_outgoing(self) -> bool {
-        matches!(self, Self::Outgoing(_))
+    fn is_outbound(self) -> bool {
+        matches!(self, Self::Outbound(_))
     }
 }
 
@@ -149,71 +149,71 @@ enum PendingConfirmation {
 }
 
 /// Data shared by all calls of a connector.
-pub struct Shared {
+pub struct CallContext {
     /// The connector's configuration.
-    pub config: Config,
+    pub config: ConnectorConfig,
     /// The connector's start time, in seconds since the Unix epoch.
-    pub begun: u32,
+    pub started_at: u32,
 }
 
 /// One customer's call.
 pub struct Call {
-    shared: Arc<Shared>,
+    context: Arc<CallContext>,
     /// The contact's id.
     contact: String,
     arrival: Arrival,
     customer: Customer,
-    standing: Standing,
-    awaits: PendingConfirmation,
-    course: Course,
+    contact_state: ContactState,
+    pending_confirmation: PendingConfirmation,
+    kind: CallKind,
     /// The queue that rejected a callback request.
-    no_callback: Option<String>,
+    callback_rejected_by: Option<String>,
     /// The leg to the agent's phone, ringing or talking.
     leg: Option<Leg>,
     /// The token, agent and site of the latest offer, for agents without a phone on the roster.
-    offered: Option<(u64, String, String)>,
+    last_offer: Option<(u64, String, String)>,
     /// Offers named by the cluster whose events have not arrived yet, with their contacts.
-    unheard: BTreeMap<u64, String>,
+    expected_offers: BTreeMap<u64, String>,
     /// Consultations, by contact id.
     consults: BTreeMap<String, Consult>,
     /// The leg of a consulted colleague who may get the customer. After a conference, the two are
     /// already talking.
-    spare: Option<Leg>,
+    standby_leg: Option<Leg>,
     /// Monitoring supervisors.
-    listeners: Vec<Listener>,
+    monitors: Vec<Monitor>,
     recording: Recording,
     /// The call's known state in Asterisk.
-    there: There,
+    pbx: PbxState,
     /// Deferred requests that hang up channels or return them to the dial plan. Sent once the
     /// channels have left their bridge.
-    over: Vec<Request>,
+    deferred: Vec<Request>,
     /// Counter that keeps bridge and playback ids unique.
-    made: u32,
-    acts: Vec<Act>,
+    id_counter: u32,
+    actions: Vec<CallAction>,
 }
 
 impl Call {
-    fn new(shared: Arc<Shared>, contact: &str, arrival: Arrival, customer: Customer) -> Self {
+    fn new(context: Arc<CallContext>, contact: &str, arrival: Arrival, customer: Customer) -> Self {
         Self {
-            shared,
+            context,
             contact: contact.to_owned(),
             arrival,
             customer,
-            standing: Standing::Unknown,
-            awaits: PendingConfirmation::Nothing,
-            course: Course::Waits,
-            no_callback: None,
+            contact_state: ContactState::NotEnqueued,
+            pending_confirmation: PendingConfirmation::Nothing,
+            kind: CallKind::Inbound,
+            callback_rejected_by: None,
             leg: None,
-            offered: None,
-            unheard: BTreeMap::new(),
+            last_offer: None,
+            expected_offers: BTreeMap::new(),
             consults: BTreeMap::new(),
-            spare: None,
-            listeners: Vec::new(),
+            standby_leg: None,
+            monitors: Vec::new(),
             recording: Recording::default(),
-            there: There::default(),
-            over: Vec::new(),
-            made: 0,
-            acts: Vec::new(),
+            pbx: PbxState::default(),
+            deferred: Vec::new(),
+            id_counter: 0,
+            actions: Vec::new(),
         }
     }
 
@@ -223,19 +223,19 @@ impl Call {
     }
 
     /// Takes the pending actions.
-    pub fn acts(&mut self) -> Vec<Act> {
-        self.arrange();
-        std::mem::take(&mut self.acts)
+    pub fn take_actions(&mut self) -> Vec<CallAction> {
+        self.reconcile();
+        std::mem::take(&mut self.actions)
     }
 
     /// Flushes the pending requests, then drops the call.
     fn finish(&mut self) {
-        self.arrange();
-        self.acts.push(Act::Forget);
+        self.reconcile();
+        self.actions.push(CallAction::DropCall);
     }
 
     /// Returns the token of the offer under which customer and agent were bridged.
-    pub fn talks_by(&self) -> Option<u64> {
+    pub fn bridged_token(&self) -> Option<u64> {
         self.leg.as_ref().filter(|leg| leg.was_connected()).map(|leg| leg.token)
     }
 
@@ -243,60 +243,62 @@ impl Call {
     /// no transfer is in progress.
     pub fn ends_with(&self, line: &str) -> bool {
         let has_customer = |leg: &Leg| leg.channel == line && leg.was_connected();
-        let stays =
-            |leg: &Leg| !matches!(leg.passing, PhoneTransfer::Asked | PhoneTransfer::Refused);
-        self.leg.as_ref().is_some_and(|leg| has_customer(leg) && stays(leg))
+        let is_transferring =
+            |leg: &Leg| !matches!(leg.transfer, PhoneTransfer::Requested | PhoneTransfer::Rejected);
+        self.leg.as_ref().is_some_and(|leg| has_customer(leg) && is_transferring(leg))
     }
 
     /// Returns whether `line` leads to an agent's phone on another site's PBX.
     pub fn is_remote_phone(&self, line: &str) -> bool {
-        self.leg.as_ref().is_some_and(|leg| leg.channel == line && leg.place == Place::Far)
+        self.leg
+            .as_ref()
+            .is_some_and(|leg| leg.channel == line && leg.location == PhoneLocation::Remote)
     }
 
     /// Returns whether the caller is on the line from this phone or trunk.
     pub fn is_from_endpoint(&self, endpoint: &str) -> bool {
-        matches!(self.customer, Customer::Here { .. }) && self.arrival.endpoint == endpoint
+        matches!(self.customer, Customer::OnLine { .. }) && self.arrival.endpoint == endpoint
     }
 
-    fn ask(&mut self, request: Request) {
-        self.acts.push(Act::Ask(request, Asked::Nothing));
+    fn request(&mut self, request: Request) {
+        self.actions.push(CallAction::SendRequest(request, RequestPurpose::Ignored));
     }
 
-    fn request_with_reply(&mut self, request: Request, asked: Asked) {
-        self.acts.push(Act::Ask(request, asked));
+    fn request_with_reply(&mut self, request: Request, asked: RequestPurpose) {
+        self.actions.push(CallAction::SendRequest(request, asked));
     }
 
-    fn tell(&mut self, command: Command) {
-        self.acts.push(Act::Submit(command));
+    fn submit(&mut self, command: Command) {
+        self.actions.push(CallAction::Submit(command));
     }
 
-    fn wake(&mut self, after: Duration, alarm: Alarm) {
-        self.acts.push(Act::Wake(after, alarm));
+    fn set_timer(&mut self, after: Duration, alarm: CallTimer) {
+        self.actions.push(CallAction::SetTimer(after, alarm));
     }
 
     /// Returns a fresh bridge or playback id. Reused ids can crash Asterisk
     /// (asterisk/asterisk#211).
     fn new_id(&mut self, what: &str) -> String {
-        self.made += 1;
-        format!("qc-{what}-{}-{}", self.contact, self.made)
+        self.id_counter += 1;
+        format!("qc-{what}-{}-{}", self.contact, self.id_counter)
     }
 
     // -- Cluster events ---------------------------------------------------------------------------
 
     /// Handles an event for this contact or one of its consultations.
     pub fn happened(&mut self, contact: &str, event: Happened) {
-        self.is_heard(&event);
+        self.note_event(&event);
         if contact != self.contact {
             return self.on_consult_event(contact, event);
         }
         // Any event shows that the cluster has the contact.
-        if !self.standing.is_in() {
+        if !self.contact_state.is_enqueued() {
             self.mark_enqueued();
         }
         match event {
             Happened::Offered(offered) => {
                 self.arrival.queue = offered.queue;
-                self.offered = Some((offered.token, offered.agent, offered.site));
+                self.last_offer = Some((offered.token, offered.agent, offered.site));
             }
             Happened::Ring(ring) => {
                 let stored::contact_event::Ring { token, agent, phone, answers } = ring;
@@ -304,36 +306,36 @@ impl Call {
                     self.ring(token, &agent, &phone, answers);
                 }
             }
-            Happened::Accepted(accepted) => self.accepted(accepted.token, &accepted.agent),
+            Happened::Accepted(accepted) => self.on_accepted(accepted.token, &accepted.agent),
             Happened::OfferEnded(ended) => {
-                self.on_offer_ended(ended.token, causes::shown(ended.end()))
+                self.on_offer_ended(ended.token, causes::hang_up_cause(ended.end()))
             }
             Happened::Queued(_) => {
                 self.drop_spare_leg();
                 self.end_consultations();
             }
             Happened::Connected(_) => self.mark_served_confirmed(),
-            Happened::Held(_) => self.hold(),
-            Happened::Retrieved(_) => self.retrieve(),
-            Happened::Transferred(_) => self.passed_on(),
+            Happened::Held(_) => self.on_held(),
+            Happened::Retrieved(_) => self.on_retrieved(),
+            Happened::Transferred(_) => self.on_transferred(),
             Happened::WrapUpStarted(agent) => self.on_wrap_up_started(&agent),
             Happened::BecameCallback(_) => self.convert_to_callback(),
             // A customer who answered after the connect timeout is not kept on the line until the
             // next attempt.
             Happened::ScheduledUntilMs(_) if self.line().is_some() => self.convert_to_callback(),
-            Happened::ConsultStarted(consult) => self.consult_started(consult),
-            Happened::ConferenceStarted(question) => self.confer(&question),
+            Happened::ConsultStarted(consult) => self.on_consult_started(consult),
+            Happened::ConferenceStarted(consultation) => self.start_conference(&consultation),
             Happened::Muted(is_muted) => self.mute(contact, is_muted),
             Happened::RecordingAsked(on) => self.on_record_request(on),
             Happened::PassedOut(passed_out) => self.transfer_external(&passed_out.number),
-            Happened::Overheard(overheard) => self.overheard(overheard),
-            Happened::Closed(record) => self.closed(record.outcome()),
+            Happened::Overheard(overheard) => self.on_monitor_requested(overheard),
+            Happened::Closed(record) => self.on_closed(record.outcome()),
             _ => {}
         }
     }
 
     /// Handles the contact being closed.
-    fn closed(&mut self, outcome: stored::Outcome) {
+    fn on_closed(&mut self, outcome: stored::Outcome) {
         use stored::Outcome as O;
         // The agent or this connector was unreachable for too long, but the two are still talking.
         if matches!(outcome, O::Orphaned | O::Withdrawn | O::LostIngress)
@@ -341,7 +343,7 @@ impl Call {
         {
             return;
         }
-        if outcome == O::LostIngress && !self.has_talked() && self.enters_anew() {
+        if outcome == O::LostIngress && !self.has_agent_hung_up() && self.re_enqueue() {
             return;
         }
         let word = match outcome {
@@ -368,7 +370,7 @@ impl Call {
 
     /// Handles a transfer. The customer hears music until the next agent, possibly the consulted
     /// colleague, takes over.
-    fn passed_on(&mut self) {
+    fn on_transferred(&mut self) {
         self.notify_transfer_outcome(true);
         self.keep_spare_leg();
         self.drop_leg(NORMAL);
@@ -379,7 +381,7 @@ impl Call {
         self.drop_spare_leg();
         self.drop_leg(ANSWERED_ELSEWHERE);
         self.end_consultations();
-        self.drop_listeners();
+        self.drop_monitors();
     }
 
     /// Transfers the customer to an external number. The dial plan dials it, unless that number is
@@ -391,10 +393,10 @@ impl Call {
         }
         self.drop_agents();
         if let Some(line) = self.line() {
-            self.ask(Request::set(&line, "QC_TRANSFER", number));
+            self.request(Request::set_variable(&line, "QC_TRANSFER", number));
             // If the number does not exist, the dial plan returns the caller to this queue.
             let queue = self.arrival.queue.clone();
-            self.ask(Request::set(&line, "QC_QUEUE", &queue));
+            self.request(Request::set_variable(&line, "QC_QUEUE", &queue));
         }
         self.return_to_dialplan("transfer");
     }
@@ -404,29 +406,29 @@ impl Call {
     pub fn transfer_external_untracked(&mut self, number: &str) {
         let Some(token) = self.leg.as_ref().map(|leg| leg.token) else { return };
         let contact = self.contact.clone();
-        self.acts.push(Act::Work(WorkCommand::End(work::End { contact, token })));
+        self.actions.push(CallAction::SubmitWork(WorkCommand::End(work::End { contact, token })));
         self.transfer_external(number);
     }
 
     /// Handles an expired timer.
-    pub fn on_timer(&mut self, alarm: Alarm) {
+    pub fn on_timer(&mut self, alarm: CallTimer) {
         match alarm {
-            Alarm::Arriving => self.on_arrival_timeout(),
-            Alarm::Announce(count) => self.on_announcement_due(count),
-            Alarm::Silent(token) => self.is_silent(token),
-            Alarm::Unheard(token) => self.on_offer_event_timeout(token),
-            Alarm::PassedOn(token) => self.on_transfer_timeout(token),
-            Alarm::Refused(token) => self.keep_with_agent(token),
-            Alarm::Parted => self.on_release_timeout(),
-            Alarm::Music => self.retry_music_stop(),
-            Alarm::Beep(count) => self.play_pending_beeps(count),
+            CallTimer::EnqueuePending => self.on_arrival_timeout(),
+            CallTimer::Announce(count) => self.on_announcement_due(count),
+            CallTimer::NoRing(token) => self.on_ring_timeout(token),
+            CallTimer::NoPhoneEvent(token) => self.on_offer_event_timeout(token),
+            CallTimer::TransferPending(token) => self.on_transfer_timeout(token),
+            CallTimer::TransferRejected(token) => self.keep_with_agent(token),
+            CallTimer::AfterConversation => self.on_release_timeout(),
+            CallTimer::MusicStopped => self.retry_music_stop(),
+            CallTimer::Beep(count) => self.play_pending_beeps(count),
         }
     }
 
     /// Returns the live legs of agents and consulted parties.
     fn legs(&self) -> impl Iterator<Item = &Leg> {
         let asked = self.consults.values().filter_map(|consult| consult.leg.as_ref());
-        self.leg.iter().chain(&self.spare).chain(asked).filter(|leg| !leg.is_over())
+        self.leg.iter().chain(&self.standby_leg).chain(asked).filter(|leg| !leg.has_ended())
     }
 
     /// Returns the leg of each offer with its contact, which is this call's or a consultation's.
@@ -438,7 +440,7 @@ impl Call {
 
     fn legs_mut(&mut self) -> impl Iterator<Item = &mut Leg> {
         let asked = self.consults.values_mut().filter_map(|consult| consult.leg.as_mut());
-        self.leg.iter_mut().chain(&mut self.spare).chain(asked).filter(|leg| !leg.is_over())
+        self.leg.iter_mut().chain(&mut self.standby_leg).chain(asked).filter(|leg| !leg.has_ended())
     }
 
     fn leg_mut(&mut self, channel: &str) -> Option<&mut Leg> {

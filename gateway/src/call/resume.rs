@@ -7,14 +7,14 @@ use proto::stored::v1::contact_command::{Bridged, Command};
 
 use super::arrival::Arrival;
 use super::callback::ringback_playback_id;
-use super::comparison::With;
 use super::customer::{By, Customer};
 use super::hold::Hold;
-use super::leg::{AcceptStage, Leg, Place, Stage};
+use super::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
+use super::reconcile::ConsultAudio;
 use super::there::ChannelAudio;
 use super::{
-    Act, Alarm, CAUSE_UNOBSERVED, Call, Course, NO_RING_TIMEOUT, PendingConfirmation, Shared,
-    Standing,
+    CAUSE_UNOBSERVED, Call, CallAction, CallContext, CallKind, CallTimer, ContactState,
+    NO_RING_TIMEOUT, PendingConfirmation,
 };
 use crate::ari::{Bridge, Channel};
 
@@ -28,13 +28,17 @@ pub struct Inventory {
 
 impl Inventory {
     fn bridge_of(&self, channel: &str) -> Option<&Bridge> {
-        self.bridges.iter().find(|bridge| bridge.has(channel))
+        self.bridges.iter().find(|bridge| bridge.contains(channel))
     }
 }
 
 impl Call {
     /// Restores a call from a previous connector. Returns `None` if `channel` is not a customer's.
-    pub fn found(shared: Arc<Shared>, channel: &Channel, there: &Inventory) -> Option<Self> {
+    pub fn restore(
+        shared: Arc<CallContext>,
+        channel: &Channel,
+        inventory: &Inventory,
+    ) -> Option<Self> {
         let contact = channel.variable("QC_CONTACT")?;
         // The application data is `quorumcall,call,QUEUE,…`; the arguments follow the application
         // name.
@@ -58,78 +62,80 @@ impl Call {
         };
         let id = channel.id.clone();
         let by = match is_on_new_line {
-            _ if was_called => By::Called,
-            true => By::Connected,
-            false => By::Calling,
+            _ if was_called => By::Outbound,
+            true => By::ThirdParty,
+            false => By::Inbound,
         };
         let customer = match channel.is_up() {
             // The customer's phone is ringing.
-            false if was_called => Customer::Called { channel: id },
-            _ => Customer::Here { channel: id, by },
+            false if was_called => Customer::Ringing { channel: id },
+            _ => Customer::OnLine { channel: id, by },
         };
         let mut call = Self::new(shared, contact, arrival, customer);
         if was_called {
-            call.course = Course::Callback;
+            call.kind = CallKind::Callback;
         }
-        call.acts.push(Act::Own(channel.id.clone()));
-        for line in there.channels.values() {
+        call.actions.push(CallAction::OwnChannel(channel.id.clone()));
+        for line in inventory.channels.values() {
             let Some(phone) = RecoveredLeg::of(line) else { continue };
             if phone.contact == contact {
-                call.is_for(&phone);
-                call.leg = call.recover_leg(line, &phone, there).or(call.leg.take());
-            } else if phone.about.as_deref() == Some(contact)
-                && let Some(leg) = call.recover_leg(line, &phone, there)
+                call.adopt_queue(&phone);
+                call.leg = call.recover_leg(line, &phone, inventory).or(call.leg.take());
+            } else if phone.parent_contact.as_deref() == Some(contact)
+                && let Some(leg) = call.recover_leg(line, &phone, inventory)
             {
-                let talk = there.bridge_of(&channel.id);
-                let joins = talk.is_some_and(|bridge| bridge.has(&line.id));
-                let with = if joins { With::Both } else { With::Agent };
+                let talk_bridge = inventory.bridge_of(&channel.id);
+                let joins = talk_bridge.is_some_and(|bridge| bridge.contains(&line.id));
+                let with = if joins { ConsultAudio::Both } else { ConsultAudio::Agent };
                 call.restore_consultation(&phone.contact, leg, with);
             }
         }
         if call.leg.is_none() && call.line().is_none() {
             return None; // The customer is being dialled, but no agent is waiting.
         }
-        call.see(there);
-        if was_called && call.talk().is_some() {
-            call.course = Course::Served;
+        call.sync_bridges(inventory);
+        if was_called && call.talk_bridge().is_some() {
+            call.kind = CallKind::CallbackServed;
         }
-        let there_alone = there.bridge_of(&channel.id).filter(|_| call.leg.is_none());
-        call.awaits = match there_alone.is_some_and(|bridge| bridge.id.starts_with(TALK)) {
-            true => PendingConfirmation::VerdictAgentGone,
-            false => PendingConfirmation::Verdict,
-        };
-        let line = call.leg.as_ref().and_then(|leg| there.channels.get(&leg.channel));
+        let there_alone = inventory.bridge_of(&channel.id).filter(|_| call.leg.is_none());
+        call.pending_confirmation =
+            match there_alone.is_some_and(|bridge| bridge.id.starts_with(TALK_BRIDGE_PREFIX)) {
+                true => PendingConfirmation::VerdictAgentGone,
+                false => PendingConfirmation::Verdict,
+            };
+        let line = call.leg.as_ref().and_then(|leg| inventory.channels.get(&leg.channel));
         call.recover_recording(line.and_then(|line| line.variable("QC_RECORDING")));
         call.query_phone_holds();
         // Start bridge and playback ids at the connector's start time, so that they are unique
         // across connectors.
-        call.made = call.shared.begun;
+        call.id_counter = call.context.started_at;
         Some(call)
     }
 
     /// Creates a call for a customer awaiting a callback, whose original call ended before this
     /// connector started.
-    pub fn absent(shared: Arc<Shared>, contact: &str) -> Self {
-        let mut call = Self::new(shared, contact, Arrival::default(), Customer::Away);
-        (call.standing, call.course) = (Standing::In, Course::Callback);
-        call.made = call.shared.begun;
+    pub fn restore_callback(shared: Arc<CallContext>, contact: &str) -> Self {
+        let mut call = Self::new(shared, contact, Arrival::default(), Customer::Absent);
+        (call.contact_state, call.kind) = (ContactState::In, CallKind::Callback);
+        call.id_counter = call.context.started_at;
         call
     }
 
-    /// Like [`absent`](Self::absent), when the calling agent's phone is already ringing or up.
+    /// Like [`restore_callback`](Self::restore_callback), when the calling agent's phone is already ringing or up.
     pub fn recover_with_caller(
-        shared: Arc<Shared>,
+        shared: Arc<CallContext>,
         line: &Channel,
-        there: &Inventory,
+        inventory: &Inventory,
     ) -> Option<Self> {
-        let is_free = there.bridge_of(&line.id).is_none();
-        let phone = RecoveredLeg::of(line).filter(|phone| phone.about.is_none() && is_free)?;
-        let mut call = Self::absent(shared, &phone.contact);
-        call.is_for(&phone);
-        let leg = call.recover_leg(line, &phone, there)?;
-        if leg.is_there() {
+        let is_free = inventory.bridge_of(&line.id).is_none();
+        let phone =
+            RecoveredLeg::of(line).filter(|phone| phone.parent_contact.is_none() && is_free)?;
+        let mut call = Self::restore_callback(shared, &phone.contact);
+        call.adopt_queue(&phone);
+        let leg = call.recover_leg(line, &phone, inventory)?;
+        if leg.is_on_line() {
             // The phone may be playing ringback, which will be restarted.
-            call.there.line(&line.id).sound = ChannelAudio::Tone(ringback_playback_id(leg.token));
+            call.pbx.line(&line.id).audio = ChannelAudio::Tone(ringback_playback_id(leg.token));
         }
         call.leg = Some(leg);
         Some(call)
@@ -137,7 +143,7 @@ impl Call {
 
     /// Adopts the leg's queue, since the customer may have moved from the one named in the dial
     /// plan.
-    fn is_for(&mut self, phone: &RecoveredLeg) {
+    fn adopt_queue(&mut self, phone: &RecoveredLeg) {
         if !phone.queue.is_empty() {
             self.arrival.queue.clone_from(&phone.queue);
         }
@@ -147,34 +153,35 @@ impl Call {
         &mut self,
         line: &Channel,
         phone: &RecoveredLeg,
-        there: &Inventory,
+        inventory: &Inventory,
     ) -> Option<Leg> {
-        let bridge = there.bridge_of(&line.id);
+        let bridge = inventory.bridge_of(&line.id);
         let has_customer =
-            |bridge: &Bridge| self.customer.channel().is_some_and(|line| bridge.has(line));
+            |bridge: &Bridge| self.customer.channel().is_some_and(|line| bridge.contains(line));
         // Only a desktop hold removes the customer from the bridge. The agent must not become
         // audible unexpectedly.
-        let is_held =
-            bridge.is_some_and(|bridge| bridge.id.starts_with(TALK) && !has_customer(bridge));
+        let is_held = bridge.is_some_and(|bridge| {
+            bridge.id.starts_with(TALK_BRIDGE_PREFIX) && !has_customer(bridge)
+        });
         // The consulted party may have hung up in the meantime.
-        let talks = is_held || bridge.is_some_and(|bridge| bridge.channels.len() > 1);
+        let is_talking = is_held || bridge.is_some_and(|bridge| bridge.channels.len() > 1);
         let stage = match line.state.as_str() {
-            "Up" if talks => Stage::Talks,
-            "Up" => Stage::Up,
-            _ if phone.has_dialled => Stage::Dials,
-            "Ringing" | "Ring" => Stage::Rings,
+            "Up" if is_talking => LegStage::Talking,
+            "Up" => LegStage::Up,
+            _ if phone.has_dialled => LegStage::Dialling,
+            "Ringing" | "Ring" => LegStage::Ringing,
             // The phone may never have been dialled. The channel is hung up, and the cluster offers
             // the contact again.
             _ => return None,
         };
-        if self.customer.was_called() && !talks {
-            self.there.line(&line.id).sound = ChannelAudio::Tone(ringback_playback_id(phone.token));
+        if self.customer.was_dialled() && !is_talking {
+            self.pbx.line(&line.id).audio = ChannelAudio::Tone(ringback_playback_id(phone.token));
         }
-        self.acts.push(Act::Own(line.id.clone()));
+        self.actions.push(CallAction::OwnChannel(line.id.clone()));
         Some(Leg {
-            agreed: if talks { AcceptStage::Accepted } else { AcceptStage::Nothing },
+            acceptance: if is_talking { AcceptStage::Confirmed } else { AcceptStage::NotAccepted },
             stage,
-            hold: if is_held { Hold::AtDesktop } else { Hold::No },
+            hold: if is_held { Hold::ByDesktop } else { Hold::No },
             // Assumed, so that a colleague who gets the customer is unmuted.
             is_muted: true,
             endpoint: line.phone().unwrap_or_default().to_owned(),
@@ -183,45 +190,47 @@ impl Call {
     }
 
     /// Returns the channels that should exist, for comparison with Asterisk's inventory.
-    pub fn lines(&self) -> Vec<String> {
+    pub fn expected_channels(&self) -> Vec<String> {
         let legs = self.legs().map(|leg| leg.channel.clone());
         legs.chain(self.customer.channel().map(str::to_owned)).collect()
     }
 
     /// Returns the ids of this call's bridges.
     pub fn bridges(&self) -> impl Iterator<Item = &str> {
-        self.there.bridges.iter().map(|bridge| bridge.id.as_str()).chain(self.monitor_bridges())
+        self.pbx.bridges.iter().map(|bridge| bridge.id.as_str()).chain(self.monitor_bridges())
     }
 
     /// Returns whether `channel` belongs to this call.
     pub fn owns_channel(&self, channel: &str) -> bool {
-        self.lines().iter().any(|line| line == channel) || self.listens(channel)
+        self.expected_channels().iter().any(|line| line == channel)
+            || self.is_monitor_channel(channel)
     }
 
     /// Applies missed events by comparing with Asterisk's inventory. `lines` are the channels that
     /// the call had when the inventory was requested.
-    pub fn compare(&mut self, lines: &[String], there: &Inventory) {
+    pub fn catch_up(&mut self, lines: &[String], inventory: &Inventory) {
         for line in lines {
-            match there.channels.get(line) {
-                None => self.gone(line, CAUSE_UNOBSERVED),
-                Some(channel) if channel.is_up() => self.changed(line, true),
+            match inventory.channels.get(line) {
+                None => self.on_channel_gone(line, CAUSE_UNOBSERVED),
+                Some(channel) if channel.is_up() => self.on_channel_state(line, true),
                 Some(_) => self.check_dialled(line),
             }
         }
-        if self.there.is_in_doubt {
-            self.resend_lost_requests(there);
+        if self.pbx.is_uncertain {
+            self.resend_lost_requests(inventory);
         }
     }
 
     /// Repeats requests that were lost with the connection to Asterisk.
-    fn resend_lost_requests(&mut self, there: &Inventory) {
-        self.see(there);
+    fn resend_lost_requests(&mut self, inventory: &Inventory) {
+        self.sync_bridges(inventory);
         self.reset_lost_joins();
-        let talks = |leg: &&Leg| leg.stage == Stage::Talks && self.talk().is_some();
-        if let Some(token) = self.leg.as_ref().filter(talks).map(|leg| leg.token) {
+        let is_talking =
+            |leg: &&Leg| leg.stage == LegStage::Talking && self.talk_bridge().is_some();
+        if let Some(token) = self.leg.as_ref().filter(is_talking).map(|leg| leg.token) {
             // The cluster may not know that the two are bridged.
             let contact = self.contact.clone();
-            self.tell(Command::Bridged(Bridged { contact, token }));
+            self.submit(Command::Bridged(Bridged { contact, token }));
             self.resend_record_request();
             self.query_phone_holds();
         }
@@ -230,16 +239,18 @@ impl Call {
     /// Starts the no-ring timer for an undialled leg. A channel is dialled when Asterisk reports
     /// it, so the phone never rings if that event was lost.
     fn check_dialled(&mut self, line: &str) {
-        let is_made = |leg: &&mut Leg| leg.stage == Stage::Made && leg.place != Place::External;
+        let is_made = |leg: &&mut Leg| {
+            leg.stage == LegStage::Creating && leg.location != PhoneLocation::External
+        };
         if let Some(token) = self.leg_mut(line).filter(is_made).map(|leg| leg.token) {
-            self.wake(NO_RING_TIMEOUT, Alarm::Silent(token));
+            self.set_timer(NO_RING_TIMEOUT, CallTimer::NoRing(token));
         }
     }
 
-    /// Records that requests and events were lost while Asterisk was unreachable. [`Call::compare`]
+    /// Records that requests and events were lost while Asterisk was unreachable. [`Call::catch_up`]
     /// recovers them.
-    pub fn lost_touch(&mut self) {
-        self.there.lost_touch();
+    pub fn on_asterisk_lost(&mut self) {
+        self.pbx.on_asterisk_lost();
     }
 }
 
@@ -251,7 +262,7 @@ struct RecoveredLeg {
     /// Empty if unknown.
     agent: String,
     /// For a consultation, the customer's contact.
-    about: Option<String>,
+    parent_contact: Option<String>,
     /// Empty if the connector that created the channel did not record it.
     queue: String,
     has_dialled: bool,
@@ -262,10 +273,14 @@ impl RecoveredLeg {
         let args = stasis_arguments(line);
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
         let has_dialled = args.first() == Some(&"dial");
-        let (contact, token, agent, about, queue) = match args[..] {
+        let (contact, token, agent, parent_contact, queue) = match args[..] {
             ["agent", contact, token, agent] => (contact, token, agent, "", ""),
-            ["agent", contact, token, agent, about] => (contact, token, agent, about, ""),
-            ["agent", contact, token, agent, about, queue] => (contact, token, agent, about, queue),
+            ["agent", contact, token, agent, parent_contact] => {
+                (contact, token, agent, parent_contact, "")
+            }
+            ["agent", contact, token, agent, parent_contact, queue] => {
+                (contact, token, agent, parent_contact, queue)
+            }
             ["dial", queue, ..] => ("", "", "", "", queue),
             _ => return None,
         };
@@ -273,9 +288,10 @@ impl RecoveredLeg {
         // customer.
         let contact = line.variable("QC_CONTACT").unwrap_or(contact).to_owned();
         let token = line.variable("QC_TOKEN").unwrap_or(token).parse().ok()?;
-        let about = Some(about.to_owned()).filter(|about| !about.is_empty() && *about != contact);
+        let parent_contact = Some(parent_contact.to_owned())
+            .filter(|parent_contact| !parent_contact.is_empty() && *parent_contact != contact);
         let (agent, queue) = (agent.to_owned(), queue.to_owned());
-        Some(Self { contact, token, agent, about, queue, has_dialled })
+        Some(Self { contact, token, agent, parent_contact, queue, has_dialled })
     }
 }
 
@@ -286,4 +302,4 @@ fn stasis_arguments(channel: &Channel) -> Vec<String> {
 }
 
 /// The id prefix of bridges in which customer and agent talk.
-const TALK: &str = "qc-talk-";
+const TALK_BRIDGE_PREFIX: &str = "qc-talk-";

@@ -5,8 +5,8 @@ use proto::stored::v1::contact_command::{BridgeFailed, Bridged, Command};
 use proto::stored::v1::work_command as work;
 
 use super::hold::Hold;
-use super::leg::{AcceptStage, Leg, Place, Stage};
-use super::{Act, Asked, Call, Course};
+use super::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
+use super::{Call, CallAction, CallKind, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 
@@ -21,7 +21,9 @@ impl Call {
         }
         if self.is_outbound_abandoned() {
             let contact = self.contact.clone();
-            return self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
+            return self
+                .actions
+                .push(CallAction::SubmitWork(work::Command::End(work::End { contact, token })));
         }
         if self.withdraw_if_served() {
             return;
@@ -32,12 +34,12 @@ impl Call {
             // Do not ring the agent. The cluster has another site's connector place the call.
             return self.report_offer_failure(&contact, token, stored::BridgeFailure::NoLine);
         }
-        if let Some(spare) = self.spare.take_if(|spare| spare.agent == agent) {
+        if let Some(spare) = self.standby_leg.take_if(|spare| spare.agent == agent) {
             // The consulted colleague is already on the line.
-            let leg = Leg { token, agreed: AcceptStage::AtDesktop, hold: Hold::No, ..spare };
+            let leg = Leg { token, acceptance: AcceptStage::Unconfirmed, hold: Hold::No, ..spare };
             // Transfers from the phone identify the contact by these variables.
-            self.ask(Request::set(&leg.channel, "QC_CONTACT", &contact));
-            self.ask(Request::set(&leg.channel, "QC_TOKEN", &token.to_string()));
+            self.request(Request::set_variable(&leg.channel, "QC_CONTACT", &contact));
+            self.request(Request::set_variable(&leg.channel, "QC_TOKEN", &token.to_string()));
             let is_muted = leg.is_muted;
             self.leg = Some(leg);
             if is_muted {
@@ -45,12 +47,12 @@ impl Call {
             }
             return;
         }
-        self.leg = self.make_leg(&contact, token, agent, phone, answers);
+        self.leg = self.create_leg(&contact, token, agent, phone, answers);
     }
 
     /// Creates the leg to a phone. If there is no route to it, reports the failure and returns
     /// `None`.
-    pub(super) fn make_leg(
+    pub(super) fn create_leg(
         &mut self,
         contact: &str,
         token: u64,
@@ -58,13 +60,13 @@ impl Call {
         phone: &stored::Phone,
         answers: bool,
     ) -> Option<Leg> {
-        let config = &self.shared.config;
+        let config = &self.context.config;
         let own = config.site.as_str();
         // External phones are dialled over this site's trunk, whatever the agent's site.
-        let place = match phone.site == own {
-            _ if phone.name.starts_with('+') => Place::External,
-            true => Place::Here,
-            false => Place::Far,
+        let location = match phone.site == own {
+            _ if phone.name.starts_with('+') => PhoneLocation::External,
+            true => PhoneLocation::Local,
+            false => PhoneLocation::Remote,
         };
         let Some(endpoint) = config.phones.endpoint(own, &phone.name, &phone.site) else {
             tracing::warn!(
@@ -81,17 +83,17 @@ impl Call {
             ("QC_TOKEN", token.to_string()),
             // Have Asterisk report the phone's transfers and leave them to the connector.
             ("PJSIP_TRANSFER_HANDLING()", "ari-only".to_owned()),
-            ("CONNECTEDLINE(all)", self.arrival.label()),
+            ("CONNECTEDLINE(all)", self.arrival.caller_id()),
         ];
-        if place == Place::Far {
+        if location == PhoneLocation::Remote {
             variables.push(("PJSIP_HEADER(add,X-QC-Contact)", contact.to_owned()));
             variables.push(("PJSIP_HEADER(add,X-QC-Token)", token.to_string()));
         }
         if !answers {
             // The agent has accepted on the desktop, so ask the phone to auto-answer.
-            let header = match place {
-                Place::Far => ("PJSIP_HEADER(add,X-QC-Answer)", "now".to_owned()),
-                Place::Here | Place::External => {
+            let header = match location {
+                PhoneLocation::Remote => ("PJSIP_HEADER(add,X-QC-Answer)", "now".to_owned()),
+                PhoneLocation::Local | PhoneLocation::External => {
                     ("PJSIP_HEADER(add,Call-Info)", "<sip:quorumcall>;answer-after=0".to_owned())
                 }
             };
@@ -103,13 +105,13 @@ impl Call {
         let args = format!("agent,{contact},{token},{agent},{about},{}", self.arrival.queue);
         let application = config.asterisk.application.clone();
         let of = self.customer.channel().map(str::to_owned);
-        let made =
+        let request =
             Request::create(&channel, &endpoint, &application, &args, of.as_deref(), &variables);
-        self.acts.push(Act::Own(channel.clone()));
-        self.request_with_reply(made, Asked::Line(token));
-        let endpoint = resource(&endpoint).to_owned();
-        let agreed = if answers { AcceptStage::Nothing } else { AcceptStage::AtDesktop };
-        Some(Leg { agreed, place, endpoint, ..Leg::new(token, agent, &channel) })
+        self.actions.push(CallAction::OwnChannel(channel.clone()));
+        self.request_with_reply(request, RequestPurpose::AgentChannel(token));
+        let endpoint = endpoint_of(&endpoint).to_owned();
+        let acceptance = if answers { AcceptStage::NotAccepted } else { AcceptStage::Unconfirmed };
+        Some(Leg { acceptance, location, endpoint, ..Leg::new(token, agent, &channel) })
     }
 
     /// Returns the default phone for an agent with none on the roster: named after the agent, at
@@ -118,22 +120,22 @@ impl Call {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return None;
         }
-        let site = match &self.offered {
+        let site = match &self.last_offer {
             Some((offer, _, site)) if *offer == token => site.clone(),
-            _ => self.shared.config.site.as_str().to_owned(),
+            _ => self.context.config.site.as_str().to_owned(),
         };
         Some(stored::Phone { name: agent.to_owned(), site })
     }
 
     /// Handles the cluster's confirmation that the agent has accepted.
-    pub(super) fn accepted(&mut self, token: u64, agent: &str) {
+    pub(super) fn on_accepted(&mut self, token: u64, agent: &str) {
         if let Some(phone) = self.default_phone(token, agent) {
             self.ring(token, agent, &phone, false);
         }
         let Some(leg) = &mut self.leg else { return };
         if leg.accept() && leg.was_connected() {
             // A conference has become a two-party conversation.
-            return self.joined(token, true);
+            return self.on_bridged(token, true);
         }
         // A previously consulted colleague is not getting the customer.
         self.drop_spare_leg();
@@ -145,61 +147,64 @@ impl Call {
         let Some((contact, leg)) = self.offers().find(|(_, leg)| leg.channel == channel) else {
             return;
         };
-        if leg.agreed == AcceptStage::Nothing {
+        if leg.acceptance == AcceptStage::NotAccepted {
             let (contact, token) = (contact.to_owned(), leg.token);
-            self.acts.push(Act::Work(work::Command::Accept(work::Accept { contact, token })));
+            self.actions.push(CallAction::SubmitWork(work::Command::Accept(work::Accept {
+                contact,
+                token,
+            })));
         } else if contact == self.contact {
             self.call_customer();
         }
     }
 
     /// Handles the outcome of bridging the parties of an offer.
-    pub(super) fn joined(&mut self, token: u64, is_done: bool) {
+    pub(super) fn on_bridged(&mut self, token: u64, is_done: bool) {
         let is_own = self.leg.as_ref().is_some_and(|leg| leg.token == token);
-        let contact = match self.asked(token) {
+        let contact = match self.consult_for_offer(token) {
             _ if is_own => self.contact.clone(),
-            Some((question, _)) => question.clone(),
+            Some((consultation, _)) => consultation.clone(),
             None => return, // The offer has since ended.
         };
         if !is_done {
             // One party has just hung up. A later event shows which.
-            self.tell(Command::BridgeFailed(BridgeFailed { contact, token }));
+            self.submit(Command::BridgeFailed(BridgeFailed { contact, token }));
             return match is_own {
                 true => self.drop_leg(NORMAL),
                 false => self.drop_colleague(token, NORMAL),
             };
         }
-        self.tell(Command::Bridged(Bridged { contact, token }));
+        self.submit(Command::Bridged(Bridged { contact, token }));
         if is_own {
-            if self.course.is_callback() {
-                self.course = Course::Served;
+            if self.kind.is_callback() {
+                self.kind = CallKind::CallbackServed;
             }
-            self.record();
+            self.request_recording();
         }
     }
 
     // -- Phones that do not ring ------------------------------------------------------------------------
 
     pub(super) fn on_no_channel(&mut self, token: u64) {
-        self.fail_offer(token, Leg::unreachable);
+        self.fail_offer(token, Leg::unreachable_failure);
     }
 
     /// Fails an offer whose phone has not started ringing in time.
-    pub(super) fn is_silent(&mut self, token: u64) {
-        let is_silent = |leg: &&Leg| leg.token == token && leg.stage < Stage::Rings;
+    pub(super) fn on_ring_timeout(&mut self, token: u64) {
+        let is_silent = |leg: &&Leg| leg.token == token && leg.stage < LegStage::Ringing;
         let stage = self.legs().find(is_silent).map(|leg| leg.stage);
         match stage {
             None => {}
             // The phone was never dialled, so the agent is not at fault.
-            Some(Stage::Made) => self.fail_offer(token, |_| stored::BridgeFailure::NoLine),
+            Some(LegStage::Creating) => self.fail_offer(token, |_| stored::BridgeFailure::NoLine),
             Some(_) => self.on_no_channel(token),
         }
     }
 
     /// Fails the offer ringing on `line` because its agent is in another call. Returns the offer's
     /// token, or `None` if the phone has been answered or is no longer ringing.
-    pub fn give_back(&mut self, line: &str) -> Option<u64> {
-        let rings = |leg: &Leg| leg.channel == line && leg.stage <= Stage::Rings;
+    pub fn fail_busy_offer(&mut self, line: &str) -> Option<u64> {
+        let rings = |leg: &Leg| leg.channel == line && leg.stage <= LegStage::Ringing;
         let token = self.offers().find(|(_, leg)| rings(leg))?.1.token;
         self.fail_offer(token, |_| stored::BridgeFailure::NoLine);
         Some(token)
@@ -220,7 +225,7 @@ impl Call {
 }
 
 /// Extracts the endpoint from a dial string: `kyiv` from `PJSIP/201@kyiv`, `201` from `PJSIP/201`.
-fn resource(dialled: &str) -> &str {
+fn endpoint_of(dialled: &str) -> &str {
     let dialled = dialled.strip_prefix("PJSIP/").unwrap_or(dialled);
     match (dialled.split_once('/'), dialled.rsplit_once('@')) {
         (Some((endpoint, _uri)), _) => endpoint,

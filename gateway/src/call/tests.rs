@@ -6,10 +6,10 @@ mod callbacks;
 mod causes;
 mod colleagues;
 mod conference;
-mod forgotten;
+mod external;
 mod hold;
-mod outgoing;
-mod outsiders;
+mod orphaned;
+mod outbound;
 mod recording;
 mod restart;
 mod transfers;
@@ -21,50 +21,50 @@ use client::{ClientError, Committed};
 use proto::stored::v1::contact_event::{self as event, OfferEnded, Offered, Ring, Transferred};
 
 use super::*;
-use crate::ari::{Caller, Channel, Login};
-use crate::config::{Phones, Recordings, Waiting};
+use crate::ari::{AriLogin, Caller, Channel};
+use crate::config::{PhoneRoutes, RecordingsConfig, WaitingConfig};
 use crate::numbers::NumberPlan;
 
 const CALLER: &str = "pbx1-1.0";
 
-fn shared() -> Arc<Shared> {
-    let login = Login {
+fn shared() -> Arc<CallContext> {
+    let login = AriLogin {
         address: "127.0.0.1:8088".into(),
         path: "/ari".into(),
         user: "quorumcall".into(),
         password: String::new(),
         application: "quorumcall".into(),
     };
-    let config = Config {
+    let config = ConnectorConfig {
         site: SiteId::new("lviv").expect("a valid ID"),
         asterisk: login,
         has_transfer_fix: false,
         numbers: NumberPlan::default(),
-        phones: Phones {
+        phones: PhoneRoutes {
             sites: BTreeMap::new(),
             outside: Some("PJSIP/{number}@trunk".into()),
             caller_id: None,
-            ring_for: Duration::from_secs(20),
-            ring_customers_for: Duration::from_secs(30),
-            tell_when_overheard: false,
+            agent_ring_timeout: Duration::from_secs(20),
+            customer_ring_timeout: Duration::from_secs(30),
+            beep_on_monitor: false,
         },
-        waiting: Waiting {
+        waiting: WaitingConfig {
             music: String::new(),
-            announce_every: Some(Duration::from_secs(30)),
+            announce_interval: Some(Duration::from_secs(30)),
             callback_key: Some("1".into()),
-            callback_sound: None,
-            patience: Duration::from_secs(15),
+            callback_prompt: None,
+            cluster_timeout: Duration::from_secs(15),
         },
-        recordings: Recordings {
+        recordings: RecordingsConfig {
             record_key: "*2".into(),
             pause_key: "*3".into(),
-            ..Recordings::default()
+            ..RecordingsConfig::default()
         },
         queues: BTreeMap::new(),
         breaks: BTreeMap::new(),
         lookup_secret: None,
     };
-    Arc::new(Shared { config, begun: 1_000 })
+    Arc::new(CallContext { config, started_at: 1_000 })
 }
 
 fn caller() -> Channel {
@@ -73,93 +73,96 @@ fn caller() -> Channel {
 }
 
 /// A call under test, with helpers for inspecting its pending actions.
-struct Story {
+struct Scenario {
     call: Call,
 }
 
-impl Story {
+impl Scenario {
     /// Creates a call with a queued caller.
     fn waiting() -> Self {
         let shared = shared();
         let args = ["call".to_owned(), "support".to_owned()];
         let arrival = Arrival::new(&shared, &args, &caller()).expect("a queue");
-        let mut story = Self { call: Call::arrives(shared, CALLER, &caller(), arrival) };
-        assert_eq!(story.wants()[1..2], ["tell enqueue"]);
-        story.enqueued(Ok(in_queue()));
-        assert_eq!(story.wants(), ["POST answer", "POST moh", "wake announce"]);
-        story
+        let mut scenario = Self { call: Call::inbound(shared, CALLER, &caller(), arrival) };
+        assert_eq!(scenario.take_actions()[1..2], ["tell enqueue"]);
+        scenario.on_enqueued(Ok(in_queue()));
+        assert_eq!(scenario.take_actions(), ["POST answer", "POST moh", "wake announce"]);
+        scenario
     }
 
     /// Creates a call in which Anna, a phone-only agent, is talking to the customer.
     fn talking() -> Self {
-        let mut story = Self::waiting();
-        story.ring(7, "anna", true);
-        story.call.started("qc-7");
-        story.call.changed("qc-7", true);
-        story.accepts(7);
-        story.call.answered(Asked::Joined(7), 204);
-        story.wants();
-        story
+        let mut scenario = Self::waiting();
+        scenario.ring(7, "anna", true);
+        scenario.call.on_channel_started("qc-7");
+        scenario.call.on_channel_state("qc-7", true);
+        scenario.accept(7);
+        scenario.call.on_response(RequestPurpose::Bridging(7), 204);
+        scenario.take_actions();
+        scenario
     }
 
-    fn enqueued(&mut self, result: Result<Committed, ClientError>) {
+    fn on_enqueued(&mut self, result: Result<Committed, ClientError>) {
         self.call.on_command_result(Command::Enqueue(stored::Enqueue::default()), result);
     }
 
     fn ring(&mut self, token: u64, agent: &str, answers: bool) {
         let phone = Some(stored::Phone { name: agent.into(), site: "lviv".into() });
         let agent = agent.to_owned();
-        self.happens(Happened::Ring(Ring { token, agent, phone, answers }));
+        self.apply_event(Happened::Ring(Ring { token, agent, phone, answers }));
     }
 
-    fn accepts(&mut self, token: u64) {
+    fn accept(&mut self, token: u64) {
         let accept = work::Accept { contact: CALLER.into(), token };
-        self.call.worked(WorkCommand::Accept(accept), Ok(done()));
+        self.call.on_work_result(WorkCommand::Accept(accept), Ok(committed()));
     }
 
-    fn happens(&mut self, what: Happened) {
+    fn apply_event(&mut self, what: Happened) {
         self.call.happened(CALLER, what);
     }
 
     /// Sends DTMF digits from the agent.
     fn press(&mut self, keys: &str) {
-        keys.chars().for_each(|key| self.call.key("qc-7", &key.to_string(), Duration::ZERO));
+        keys.chars().for_each(|key| self.call.on_dtmf("qc-7", &key.to_string(), Duration::ZERO));
     }
 
     /// Returns the new part for which the call requests a recording decision, if any.
-    fn part(&mut self) -> Option<Part> {
-        self.call.acts().into_iter().find_map(|act| match act {
-            Act::Record(part) => Some(part),
+    fn take_new_part(&mut self) -> Option<NewPart> {
+        self.call.take_actions().into_iter().find_map(|action| match action {
+            CallAction::LookUpRecording(part) => Some(part),
             _ => None,
         })
     }
 
     /// Returns whether the last `POST` adds channels to a bridge, with no audio started afterwards.
-    fn connects(&mut self) -> bool {
-        let wants = self.wants();
+    fn ends_bridged(&mut self) -> bool {
+        let wants = self.take_actions();
         wants.iter().rfind(|want| want.starts_with("POST")).is_some_and(|w| w == "POST addChannel")
     }
 
     /// Takes the pending actions in short form: a request's last path segment, or a command's name.
     /// Requests to Asterisk are sorted first, since commands to the cluster are independent of
     /// them.
-    fn wants(&mut self) -> Vec<String> {
-        let mut acts = self.call.acts();
-        acts.sort_by_key(|act| match act {
-            Act::Ask(..) => 0,
-            Act::Wake(_, Alarm::Announce(_)) => 1,
+    fn take_actions(&mut self) -> Vec<String> {
+        let mut actions = self.call.take_actions();
+        actions.sort_by_key(|action| match action {
+            CallAction::SendRequest(..) => 0,
+            CallAction::SetTimer(_, CallTimer::Announce(_)) => 1,
             _ => 2,
         });
-        acts.into_iter()
-            .filter_map(|act| {
-                Some(match act {
+        actions
+            .into_iter()
+            .filter_map(|action| {
+                Some(match action {
                     // Time limits are tested separately.
-                    Act::Ask(request, _) if limit(&request).is_some() => return None,
+                    CallAction::SendRequest(request, _) if limit(&request).is_some() => {
+                        return None;
+                    }
                     // So is the repeated stopping of music.
-                    Act::Wake(_, Alarm::Music) => return None,
-                    Act::Ask(request, _) => {
-                        let words = request.words();
-                        let (method, path) = words.split_once(' ')?;
+                    CallAction::SetTimer(_, CallTimer::MusicStopped) => return None,
+                    CallAction::SendRequest(request, _) => {
+                        let text = request.describe();
+                        let (method, path) = text.split_once(' ')?;
                         let last = match path.split('/').collect::<Vec<_>>()[..] {
                             ["channels", "create"] => "create",
                             ["recordings", "live", _, what] => what,
@@ -169,22 +172,24 @@ impl Story {
                         };
                         format!("{method} {last}")
                     }
-                    Act::Submit(command) => format!("tell {}", told(&command)),
-                    Act::Work(command) => format!("work {}", worked(&command)),
+                    CallAction::Submit(command) => format!("tell {}", command_name(&command)),
+                    CallAction::SubmitWork(command) => {
+                        format!("work {}", work_command_name(&command))
+                    }
                     // Fire the beep timer immediately.
-                    Act::Wake(_, alarm @ Alarm::Beep(_)) => {
+                    CallAction::SetTimer(_, alarm @ CallTimer::Beep(_)) => {
                         self.call.on_timer(alarm);
-                        assert_eq!(self.wants(), ["POST play"]);
+                        assert_eq!(self.take_actions(), ["POST play"]);
                         "beep".to_owned()
                     }
-                    Act::Wake(_, alarm) => {
+                    CallAction::SetTimer(_, alarm) => {
                         let alarm = format!("{alarm:?}").to_lowercase();
                         format!("wake {}", alarm.split('(').next()?)
                     }
-                    Act::Own(_)
-                    | Act::RouteContactEvents(_)
-                    | Act::Record(_)
-                    | Act::Recorded(_) => {
+                    CallAction::OwnChannel(_)
+                    | CallAction::RouteContactEvents(_)
+                    | CallAction::LookUpRecording(_)
+                    | CallAction::RecordingEnded(_) => {
                         return None;
                     }
                     other => format!("{other:?}").to_lowercase(),
@@ -202,7 +207,7 @@ fn limit(request: &Request) -> Option<u64> {
     query[1]["value"].as_str().filter(|_| is_limit)?.parse().ok()
 }
 
-fn told(command: &Command) -> &'static str {
+fn command_name(command: &Command) -> &'static str {
     match command {
         Command::Enqueue(_) => "enqueue",
         Command::HangUp(_) => "hang-up",
@@ -217,7 +222,7 @@ fn told(command: &Command) -> &'static str {
     }
 }
 
-fn worked(command: &WorkCommand) -> &'static str {
+fn work_command_name(command: &WorkCommand) -> &'static str {
     match command {
         WorkCommand::Accept(_) => "accept",
         WorkCommand::Decline(_) => "decline",
@@ -227,7 +232,7 @@ fn worked(command: &WorkCommand) -> &'static str {
     }
 }
 
-fn done() -> Committed {
+fn committed() -> Committed {
     Committed { index: 9, reply: Reply::Done }
 }
 
@@ -235,7 +240,7 @@ fn in_queue() -> Committed {
     Committed { index: 1, reply: Reply::Enqueued { seq: Seq(1), arrived: LogTime(1) } }
 }
 
-fn away() -> ClientError {
+fn unavailable() -> ClientError {
     ClientError::Unavailable { within: Duration::ZERO, last: String::new() }
 }
 
@@ -249,110 +254,113 @@ fn nothing() -> event::Nothing {
 
 #[test]
 fn phone_only_agent_accepts_by_answering() {
-    let mut story = Story::waiting();
-    story.ring(7, "anna", true);
-    assert_eq!(story.wants(), ["POST create"]);
-    story.call.started("qc-7");
-    assert_eq!(story.wants(), ["POST dial", "wake silent"]);
-    story.call.changed("qc-7", false);
-    story.call.changed("qc-7", true);
-    assert_eq!(story.wants(), ["work accept"]);
-    story.accepts(7);
+    let mut scenario = Scenario::waiting();
+    scenario.ring(7, "anna", true);
+    assert_eq!(scenario.take_actions(), ["POST create"]);
+    scenario.call.on_channel_started("qc-7");
+    assert_eq!(scenario.take_actions(), ["POST dial", "wake silent"]);
+    scenario.call.on_channel_state("qc-7", false);
+    scenario.call.on_channel_state("qc-7", true);
+    assert_eq!(scenario.take_actions(), ["work accept"]);
+    scenario.accept(7);
     let connects = ["DELETE moh", "POST qc-talk-pbx1-1.0-2", "POST addChannel"];
-    assert_eq!(story.wants(), connects);
-    story.call.answered(Asked::Joined(7), 204);
-    assert_eq!(story.wants(), ["tell bridged"]);
+    assert_eq!(scenario.take_actions(), connects);
+    scenario.call.on_response(RequestPurpose::Bridging(7), 204);
+    assert_eq!(scenario.take_actions(), ["tell bridged"]);
     // The event arrives twice when the phone's endpoint is also subscribed to.
-    story.call.changed("qc-7", true);
-    assert!(story.wants().is_empty());
+    scenario.call.on_channel_state("qc-7", true);
+    assert!(scenario.take_actions().is_empty());
 }
 
 #[test]
 fn desktop_agent_phone_rings_after_accept() {
-    let mut story = Story::waiting();
-    story.happens(Happened::Offered(Offered {
+    let mut scenario = Scenario::waiting();
+    scenario.apply_event(Happened::Offered(Offered {
         token: 7,
         agent: "anna".into(),
         ..Offered::default()
     }));
-    assert!(story.wants().is_empty());
-    story.ring(7, "anna", false);
-    story.happens(Happened::Accepted(event::Accepted { token: 7, agent: "anna".into() }));
-    assert_eq!(story.wants(), ["POST create"]);
-    story.call.started("qc-7");
-    story.call.changed("qc-7", true);
-    assert_eq!(story.wants()[1..4], ["DELETE moh", "POST qc-talk-pbx1-1.0-2", "POST addChannel"]);
+    assert!(scenario.take_actions().is_empty());
+    scenario.ring(7, "anna", false);
+    scenario.apply_event(Happened::Accepted(event::Accepted { token: 7, agent: "anna".into() }));
+    assert_eq!(scenario.take_actions(), ["POST create"]);
+    scenario.call.on_channel_started("qc-7");
+    scenario.call.on_channel_state("qc-7", true);
+    assert_eq!(
+        scenario.take_actions()[1..4],
+        ["DELETE moh", "POST qc-talk-pbx1-1.0-2", "POST addChannel"]
+    );
 }
 
 #[test]
 fn caller_hang_up_cancels_ringing_phone() {
-    let mut story = Story::waiting();
-    story.ring(7, "anna", true);
-    story.call.started("qc-7");
-    story.wants();
-    story.call.left(CALLER);
-    assert_eq!(story.wants(), ["DELETE qc-7", "tell hang-up"]);
+    let mut scenario = Scenario::waiting();
+    scenario.ring(7, "anna", true);
+    scenario.call.on_channel_started("qc-7");
+    scenario.take_actions();
+    scenario.call.left(CALLER);
+    assert_eq!(scenario.take_actions(), ["DELETE qc-7", "tell hang-up"]);
     // The cluster is unreachable, so the connector retries until it succeeds.
     let hang_up = || Command::HangUp(stored::contact_command::HangUp { contact: CALLER.into() });
-    story.call.on_command_result(hang_up(), Err(away()));
-    assert_eq!(story.wants(), ["tell hang-up"]);
-    story.call.on_command_result(hang_up(), Ok(done()));
-    assert_eq!(story.wants(), ["forget"]);
+    scenario.call.on_command_result(hang_up(), Err(unavailable()));
+    assert_eq!(scenario.take_actions(), ["tell hang-up"]);
+    scenario.call.on_command_result(hang_up(), Ok(committed()));
+    assert_eq!(scenario.take_actions(), ["forget"]);
 }
 
 #[test]
 fn agent_hang_up_returns_customer_to_dial_plan() {
-    let mut story = Story::talking();
-    story.call.gone("qc-7", 16);
-    assert_eq!(story.wants(), ["work end", "wake parted"]);
-    story.happens(Happened::WrapUpStarted("anna".into()));
-    let goes_on = ["DELETE qc-talk-pbx1-1.0-2", "DELETE moh", "POST variable", "POST continue"];
-    assert_eq!(story.wants(), goes_on);
+    let mut scenario = Scenario::talking();
+    scenario.call.on_channel_gone("qc-7", 16);
+    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    scenario.apply_event(Happened::WrapUpStarted("anna".into()));
+    let continued = ["DELETE qc-talk-pbx1-1.0-2", "DELETE moh", "POST variable", "POST continue"];
+    assert_eq!(scenario.take_actions(), continued);
 }
 
 #[test]
 fn hang_up_is_reported_if_early_end_was_rejected() {
-    let mut story = Story::talking();
-    story.call.gone("qc-7", 16);
-    story.wants();
+    let mut scenario = Scenario::talking();
+    scenario.call.on_channel_gone("qc-7", 16);
+    scenario.take_actions();
     // `End` was rejected because the cluster did not know of the conversation yet.
-    story.call.on_timer(Alarm::Parted);
-    assert_eq!(story.wants().last().map(String::as_str), Some("tell hang-up"));
+    scenario.call.on_timer(CallTimer::AfterConversation);
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("tell hang-up"));
 }
 
 #[test]
 fn customer_is_requeued_if_agent_hangs_up_before_bridge() {
-    let mut story = Story::waiting();
-    story.ring(7, "anna", true);
-    story.call.started("qc-7");
-    story.call.changed("qc-7", true);
-    story.accepts(7);
-    story.wants();
+    let mut scenario = Scenario::waiting();
+    scenario.ring(7, "anna", true);
+    scenario.call.on_channel_started("qc-7");
+    scenario.call.on_channel_state("qc-7", true);
+    scenario.accept(7);
+    scenario.take_actions();
     // Asterisk adds neither channel if one is gone.
-    story.call.answered(Asked::Joined(7), 400);
-    let wants = story.wants();
+    scenario.call.on_response(RequestPurpose::Bridging(7), 400);
+    let wants = scenario.take_actions();
     assert_eq!(wants[..3], ["DELETE qc-talk-pbx1-1.0-2", "DELETE qc-7", "POST moh"]);
     assert_eq!(wants[3..], ["wake announce", "tell bridge-failed"]);
 }
 
 #[test]
 fn customer_is_requeued_when_agent_channel_is_lost() {
-    let mut story = Story::talking();
-    story.call.gone("qc-7", 44);
+    let mut scenario = Scenario::talking();
+    scenario.call.on_channel_gone("qc-7", 44);
     let ends = "DELETE qc-talk-pbx1-1.0-2";
-    assert_eq!(story.wants(), [ends, "POST moh", "wake announce", "work something else"]);
-    story.happens(Happened::Transferred(Transferred::default()));
-    assert!(story.wants().is_empty(), "the caller is already waiting");
-    story.ring(8, "borys", true);
-    assert_eq!(story.wants(), ["POST create"]);
+    assert_eq!(scenario.take_actions(), [ends, "POST moh", "wake announce", "work something else"]);
+    scenario.apply_event(Happened::Transferred(Transferred::default()));
+    assert!(scenario.take_actions().is_empty(), "the caller is already waiting");
+    scenario.ring(8, "borys", true);
+    assert_eq!(scenario.take_actions(), ["POST create"]);
 }
 
 #[test]
 fn transferring_phone_is_left_to_hang_up() {
-    let mut story = Story::talking();
-    story.call.on_phone_transfer("qc-7");
-    story.happens(Happened::Transferred(Transferred::default()));
-    let wants = story.wants();
+    let mut scenario = Scenario::talking();
+    scenario.call.on_phone_transfer("qc-7");
+    scenario.apply_event(Happened::Transferred(Transferred::default()));
+    let wants = scenario.take_actions();
     assert_eq!(wants[..2], ["DELETE qc-talk-pbx1-1.0-2", "POST moh"]);
     assert!(wants.contains(&"notifytransferred(\"qc-7\")".to_owned()), "{wants:?}");
     assert!(!wants.contains(&"DELETE qc-7".to_owned()), "{wants:?}");
@@ -360,31 +368,31 @@ fn transferring_phone_is_left_to_hang_up() {
 
 #[test]
 fn conversation_survives_cluster_outage() {
-    let mut story = Story::talking();
-    let bridged = event_of_bridge();
-    story.call.on_command_result(Command::Bridged(bridged), Err(away()));
-    assert_eq!(story.wants(), ["tell bridged"]);
+    let mut scenario = Scenario::talking();
+    let bridged = bridged_command();
+    scenario.call.on_command_result(Command::Bridged(bridged), Err(unavailable()));
+    assert_eq!(scenario.take_actions(), ["tell bridged"]);
 }
 
 #[test]
 fn current_phone_hold_state_is_retried_after_outage() {
-    let mut story = Story::talking();
+    let mut scenario = Scenario::talking();
     let hold = || work::Hold { contact: CALLER.into(), token: 7 };
-    story.call.on_phone_hold("qc-7", true);
-    assert_eq!(story.wants(), ["work hold"]);
-    story.call.worked(WorkCommand::Hold(hold()), Err(away()));
-    assert_eq!(story.wants(), ["work hold"]);
-    story.call.on_phone_hold("qc-7", false);
-    story.wants();
+    scenario.call.on_phone_hold("qc-7", true);
+    assert_eq!(scenario.take_actions(), ["work hold"]);
+    scenario.call.on_work_result(WorkCommand::Hold(hold()), Err(unavailable()));
+    assert_eq!(scenario.take_actions(), ["work hold"]);
+    scenario.call.on_phone_hold("qc-7", false);
+    scenario.take_actions();
     // The hold has ended by now.
-    story.call.worked(WorkCommand::Hold(hold()), Err(away()));
-    assert!(story.wants().is_empty());
+    scenario.call.on_work_result(WorkCommand::Hold(hold()), Err(unavailable()));
+    assert!(scenario.take_actions().is_empty());
     let retrieve = work::Retrieve { contact: CALLER.into(), token: 7 };
-    story.call.worked(WorkCommand::Retrieve(retrieve), Err(away()));
-    assert_eq!(story.wants().len(), 1);
+    scenario.call.on_work_result(WorkCommand::Retrieve(retrieve), Err(unavailable()));
+    assert_eq!(scenario.take_actions().len(), 1);
 }
 
-fn event_of_bridge() -> stored::contact_command::Bridged {
+fn bridged_command() -> stored::contact_command::Bridged {
     stored::contact_command::Bridged { contact: CALLER.into(), token: 7 }
 }
 
@@ -402,9 +410,9 @@ fn oversized_caller_data_is_trimmed_to_fit() {
     let args = ["call".to_owned(), "support".to_owned()];
     let arrival = Arrival::new(&shared(), &args, &caller).expect("a queue");
     assert!(arrival.attributes.len() > 20);
-    let mut call = Call::arrives(shared(), CALLER, &caller, arrival);
-    let enqueue = call.acts().into_iter().find_map(|act| match act {
-        Act::Submit(Command::Enqueue(enqueue)) => Some(enqueue),
+    let mut call = Call::inbound(shared(), CALLER, &caller, arrival);
+    let enqueue = call.take_actions().into_iter().find_map(|action| match action {
+        CallAction::Submit(Command::Enqueue(enqueue)) => Some(enqueue),
         _ => None,
     });
     let attributes = enqueue.expect("the call is enqueued").attributes;
@@ -418,7 +426,7 @@ fn called_number_is_set_only_if_trunk_reports_it() {
         let mut caller = caller();
         caller.dialplan.exten = extension.into();
         let arrival = Arrival::new(&shared(), &args, &caller).expect("a queue");
-        assert_eq!(arrival.called, called);
+        assert_eq!(arrival.dialled, called);
     }
 }
 
@@ -426,108 +434,108 @@ fn called_number_is_set_only_if_trunk_reports_it() {
 fn time_limit_is_minutes_when_waiting_and_hours_when_talking() {
     const MINUTES: u64 = 600;
     const HOURS: u64 = 43_200;
-    let limits = |story: &mut Story| -> Vec<u64> {
-        let acts = story.call.acts().into_iter();
-        let asks = acts.filter_map(|act| match act {
-            Act::Ask(request, _) => Some(request),
+    let limits = |scenario: &mut Scenario| -> Vec<u64> {
+        let actions = scenario.call.take_actions().into_iter();
+        let requests = actions.filter_map(|action| match action {
+            CallAction::SendRequest(request, _) => Some(request),
             _ => None,
         });
         // The connector may exit at any time, so the limit must be extended before bridging.
-        let before = asks.take_while(|request| !request.words().ends_with("/addChannel"));
+        let before = requests.take_while(|request| !request.describe().ends_with("/addChannel"));
         before.filter_map(|request| limit(&request)).collect()
     };
-    let mut story = Story::waiting();
-    story.call.renew_time_limit(true);
-    assert_eq!(limits(&mut story), [MINUTES]);
+    let mut scenario = Scenario::waiting();
+    scenario.call.renew_time_limit(true);
+    assert_eq!(limits(&mut scenario), [MINUTES]);
     // The cluster does not respond. An announcement does not renew the limit.
-    story.call.renew_time_limit(false);
-    story.call.on_timer(Alarm::Announce(1));
-    story.call.announce(Some(QueueEstimate { ahead: 0, wait: None }));
-    story.call.said("qc-say-pbx1-1.0-2");
-    assert_eq!(story.call.there.sound(CALLER), there::ChannelAudio::Music);
-    assert!(limits(&mut story).is_empty());
-    story.ring(7, "anna", true);
-    story.call.started("qc-7");
-    story.call.changed("qc-7", true);
-    assert!(limits(&mut story).is_empty());
-    story.accepts(7);
-    assert_eq!(limits(&mut story), [HOURS]);
-    story.call.renew_time_limit(false);
-    assert_eq!(limits(&mut story), [HOURS]);
-    story.happens(Happened::Held(nothing()));
-    assert_eq!(limits(&mut story), [MINUTES]);
-    story.happens(Happened::Retrieved(nothing()));
-    assert_eq!(limits(&mut story), [HOURS]);
+    scenario.call.renew_time_limit(false);
+    scenario.call.on_timer(CallTimer::Announce(1));
+    scenario.call.announce(Some(QueueEstimate { ahead: 0, wait: None }));
+    scenario.call.on_playback_finished("qc-say-pbx1-1.0-2");
+    assert_eq!(scenario.call.pbx.audio(CALLER), there::ChannelAudio::Music);
+    assert!(limits(&mut scenario).is_empty());
+    scenario.ring(7, "anna", true);
+    scenario.call.on_channel_started("qc-7");
+    scenario.call.on_channel_state("qc-7", true);
+    assert!(limits(&mut scenario).is_empty());
+    scenario.accept(7);
+    assert_eq!(limits(&mut scenario), [HOURS]);
+    scenario.call.renew_time_limit(false);
+    assert_eq!(limits(&mut scenario), [HOURS]);
+    scenario.apply_event(Happened::Held(nothing()));
+    assert_eq!(limits(&mut scenario), [MINUTES]);
+    scenario.apply_event(Happened::Retrieved(nothing()));
+    assert_eq!(limits(&mut scenario), [HOURS]);
     // The dial plan may connect the customer to another party.
-    let mut story = Story::waiting();
-    story.call.transfer_external("+380441234567");
-    assert_eq!(limits(&mut story), [HOURS]);
+    let mut scenario = Scenario::waiting();
+    scenario.call.transfer_external("+380441234567");
+    assert_eq!(limits(&mut scenario), [HOURS]);
 }
 
 #[test]
 fn late_enqueue_failure_does_not_end_conversation() {
-    let mut story = Story::talking();
-    story.enqueued(Err(away()));
-    assert!(story.wants().is_empty());
+    let mut scenario = Scenario::talking();
+    scenario.on_enqueued(Err(unavailable()));
+    assert!(scenario.take_actions().is_empty());
 }
 
 #[test]
 fn hang_up_that_overtakes_enqueue_is_resent() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
-    let mut story = Story { call: Call::arrives(shared(), CALLER, &caller(), arrival) };
-    story.call.left(CALLER);
-    story.wants();
+    let mut scenario = Scenario { call: Call::inbound(shared(), CALLER, &caller(), arrival) };
+    scenario.call.left(CALLER);
+    scenario.take_actions();
     let gone = stored::contact_command::HangUp { contact: CALLER.into() };
-    story.call.on_command_result(Command::HangUp(gone.clone()), Err(refused()));
-    assert!(story.wants().is_empty());
-    story.enqueued(Ok(in_queue()));
-    assert_eq!(story.wants(), ["tell hang-up"]);
+    scenario.call.on_command_result(Command::HangUp(gone.clone()), Err(refused()));
+    assert!(scenario.take_actions().is_empty());
+    scenario.on_enqueued(Ok(in_queue()));
+    assert_eq!(scenario.take_actions(), ["tell hang-up"]);
     // The customer is gone when the offer arrives, so no phone rings.
-    story.ring(7, "anna", true);
-    assert!(story.wants().is_empty());
-    story.call.on_command_result(Command::HangUp(gone), Ok(done()));
-    assert_eq!(story.wants(), ["forget"]);
+    scenario.ring(7, "anna", true);
+    assert!(scenario.take_actions().is_empty());
+    scenario.call.on_command_result(Command::HangUp(gone), Ok(committed()));
+    assert_eq!(scenario.take_actions(), ["forget"]);
 }
 
 #[test]
 fn announcements_start_even_if_music_is_already_playing() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
-    let mut story = Story { call: Call::arrives(shared(), CALLER, &caller(), arrival) };
-    story.call.on_timer(Alarm::Arriving);
-    story.wants();
-    story.enqueued(Ok(in_queue()));
-    assert_eq!(story.wants(), ["wake announce"]);
+    let mut scenario = Scenario { call: Call::inbound(shared(), CALLER, &caller(), arrival) };
+    scenario.call.on_timer(CallTimer::EnqueuePending);
+    scenario.take_actions();
+    scenario.on_enqueued(Ok(in_queue()));
+    assert_eq!(scenario.take_actions(), ["wake announce"]);
     // The customer is transferred from hold to another queue. The last announcement fell due during
     // the conversation.
-    let mut story = Story::talking();
-    story.call.on_timer(Alarm::Announce(1));
-    story.happens(Happened::Held(nothing()));
-    story.wants();
-    story.happens(Happened::Transferred(Transferred::default()));
-    assert_eq!(story.wants().last().map(String::as_str), Some("wake announce"));
+    let mut scenario = Scenario::talking();
+    scenario.call.on_timer(CallTimer::Announce(1));
+    scenario.apply_event(Happened::Held(nothing()));
+    scenario.take_actions();
+    scenario.apply_event(Happened::Transferred(Transferred::default()));
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("wake announce"));
 }
 
 #[test]
 fn enqueue_timeout_returns_caller_to_dial_plan() {
     let shared = shared();
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
-    let mut story = Story { call: Call::arrives(shared, CALLER, &caller(), arrival) };
-    story.wants();
-    story.call.on_timer(Alarm::Arriving);
-    assert_eq!(story.wants(), ["POST answer", "POST moh"]);
-    story.enqueued(Err(away()));
-    let wants = story.wants();
+    let mut scenario = Scenario { call: Call::inbound(shared, CALLER, &caller(), arrival) };
+    scenario.take_actions();
+    scenario.call.on_timer(CallTimer::EnqueuePending);
+    assert_eq!(scenario.take_actions(), ["POST answer", "POST moh"]);
+    scenario.on_enqueued(Err(unavailable()));
+    let wants = scenario.take_actions();
     assert_eq!(wants, ["DELETE moh", "POST variable", "POST continue", "tell hang-up"]);
 }
 
 #[test]
 fn ended_offer_returns_customer_to_music() {
-    let mut story = Story::talking();
-    story.happens(Happened::Held(nothing()));
-    assert_eq!(story.wants(), ["POST removeChannel", "POST moh"]);
-    story.happens(Happened::Retrieved(nothing()));
-    assert_eq!(story.wants()[0], "DELETE moh");
-    story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
-    let wants = story.wants();
+    let mut scenario = Scenario::talking();
+    scenario.apply_event(Happened::Held(nothing()));
+    assert_eq!(scenario.take_actions(), ["POST removeChannel", "POST moh"]);
+    scenario.apply_event(Happened::Retrieved(nothing()));
+    assert_eq!(scenario.take_actions()[0], "DELETE moh");
+    scenario.apply_event(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
+    let wants = scenario.take_actions();
     assert_eq!(wants[1..], ["DELETE qc-7", "POST moh", "wake announce"]);
 }

@@ -14,7 +14,7 @@ pub(super) enum ChannelAudio {
     #[default]
     Silence,
     /// Ringback, because the call has not been answered yet.
-    Ringing,
+    Ringback,
     /// A tone, with its playback id.
     Tone(String),
     /// Queue music.
@@ -29,45 +29,45 @@ pub(super) enum ChannelAudio {
 
 /// The known state of a channel.
 #[derive(Debug, Default)]
-pub(super) struct Line {
-    pub sound: ChannelAudio,
+pub(super) struct ChannelState {
+    pub audio: ChannelAudio,
     /// Whether the phone has the other party on hold, or `None` if it has not reported since the
     /// last connection to Asterisk.
-    pub holds: Option<bool>,
+    pub is_holding: Option<bool>,
     /// The time limit last set for the call, or `None` if the dial plan's limit applies.
-    pub limit: Option<Duration>,
+    pub time_limit: Option<Duration>,
 }
 
 /// The channels and bridges of a call.
 #[derive(Debug, Default)]
-pub(super) struct There {
+pub(super) struct PbxState {
     pub bridges: Vec<Bridge>,
-    lines: BTreeMap<String, Line>,
+    channels: BTreeMap<String, ChannelState>,
     /// Whether Asterisk was unreachable and may have missed the latest requests.
-    pub is_in_doubt: bool,
+    pub is_uncertain: bool,
 }
 
-impl There {
-    pub fn line(&mut self, channel: &str) -> &mut Line {
-        self.lines.entry(channel.to_owned()).or_default()
+impl PbxState {
+    pub fn line(&mut self, channel: &str) -> &mut ChannelState {
+        self.channels.entry(channel.to_owned()).or_default()
     }
 
-    pub fn sound(&self, channel: &str) -> ChannelAudio {
-        self.lines.get(channel).map(|line| line.sound.clone()).unwrap_or_default()
+    pub fn audio(&self, channel: &str) -> ChannelAudio {
+        self.channels.get(channel).map(|line| line.audio.clone()).unwrap_or_default()
     }
 
     /// Returns whether the phone on `channel` has the other party on hold, or `None` if unknown.
-    pub fn holds(&self, channel: &str) -> Option<bool> {
-        self.lines.get(channel)?.holds
+    pub fn hold_state(&self, channel: &str) -> Option<bool> {
+        self.channels.get(channel)?.is_holding
     }
 
     pub fn bridge_of(&self, channel: &str) -> Option<&Bridge> {
-        self.bridges.iter().find(|bridge| bridge.has(channel))
+        self.bridges.iter().find(|bridge| bridge.contains(channel))
     }
 
     /// Returns whether two channels are in the same bridge.
     pub fn is_bridged_with(&self, one: &str, other: &str) -> bool {
-        self.bridge_of(one).is_some_and(|bridge| bridge.has(other))
+        self.bridge_of(one).is_some_and(|bridge| bridge.contains(other))
     }
 
     /// Returns whether `channel` shares no bridge with another channel of the call.
@@ -76,8 +76,8 @@ impl There {
     }
 
     /// Removes a channel that has ended or is about to.
-    pub fn forget(&mut self, channel: &str) {
-        self.lines.remove(channel);
+    pub fn remove(&mut self, channel: &str) {
+        self.channels.remove(channel);
         for bridge in &mut self.bridges {
             bridge.channels.retain(|line| line != channel);
         }
@@ -85,7 +85,7 @@ impl There {
 
     /// Records that Asterisk replaced the channel `before` with `line`.
     pub fn replace(&mut self, before: &str, line: &str) {
-        self.lines.remove(before);
+        self.channels.remove(before);
         for channel in self.bridges.iter_mut().flat_map(|bridge| &mut bridge.channels) {
             if channel == before {
                 line.clone_into(channel);
@@ -94,8 +94,8 @@ impl There {
     }
 
     /// Records that requests and events were lost while Asterisk was unreachable.
-    pub fn lost_touch(&mut self) {
-        self.is_in_doubt = true;
-        self.lines.values_mut().for_each(|line| line.holds = None);
+    pub fn on_asterisk_lost(&mut self) {
+        self.is_uncertain = true;
+        self.channels.values_mut().for_each(|line| line.is_holding = None);
     }
 }

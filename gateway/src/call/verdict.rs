@@ -11,9 +11,9 @@ use proto::stored::v1::work_command as work;
 
 use super::customer::Customer;
 use super::hold::Hold;
-use super::leg::{Leg, Stage};
+use super::leg::{Leg, LegStage};
 use super::there::ChannelAudio;
-use super::{Act, Alarm, Arrival, Call, Course, PendingConfirmation, Standing};
+use super::{Arrival, Call, CallAction, CallKind, CallTimer, ContactState, PendingConfirmation};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 
@@ -22,14 +22,15 @@ const LATE_EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Call {
     /// Applies the cluster's verdict on the contact.
-    pub fn judge(&mut self, verdict: Verdict) {
-        self.standing = self.standing.answered();
-        let awaited = std::mem::replace(&mut self.awaits, PendingConfirmation::Nothing);
+    pub fn apply_verdict(&mut self, verdict: Verdict) {
+        self.contact_state = self.contact_state.after_response();
+        let awaited =
+            std::mem::replace(&mut self.pending_confirmation, PendingConfirmation::Nothing);
         let was_left = awaited == PendingConfirmation::VerdictAgentGone;
-        let has_talked = was_left || self.has_talked();
+        let has_talked = was_left || self.has_agent_hung_up();
         match verdict {
             Verdict::Waiting => {
-                self.standing = Standing::In;
+                self.contact_state = ContactState::In;
                 if self.is_hang_up_due() {
                     return self.report_hang_up();
                 }
@@ -41,15 +42,15 @@ impl Call {
                 self.drop_leg(ANSWERED_ELSEWHERE);
             }
             Verdict::WithAgent(token) => {
-                self.standing = Standing::In;
+                self.contact_state = ContactState::In;
                 if was_left {
                     // The previous connector may have exited before reporting the bridge, in which
                     // case the customer would be offered to another agent.
                     let (contact, token) = (self.contact.clone(), token.0);
-                    self.tell(Command::Bridged(Bridged { contact, token }));
+                    self.submit(Command::Bridged(Bridged { contact, token }));
                 }
-                match self.is_alone(&self.contact) {
-                    true => self.acts.push(Act::LookUpAgentlessHandling(token.0)),
+                match self.is_customer_alone(&self.contact) {
+                    true => self.actions.push(CallAction::LookUpAgentlessHandling(token.0)),
                     false => self.on_assigned_verdict(token.0),
                 }
             }
@@ -60,7 +61,7 @@ impl Call {
                 self.enqueue();
             }
             Verdict::Closed | Verdict::NotYours | Verdict::Unknown => {
-                if verdict == Verdict::Closed && !has_talked && self.enters_anew() {
+                if verdict == Verdict::Closed && !has_talked && self.re_enqueue() {
                     return;
                 }
                 self.drop_agents();
@@ -77,30 +78,30 @@ impl Call {
         if self.leg.as_ref().is_some_and(|leg| leg.token != token) {
             return; // The customer has since been offered to another agent, who may be talking.
         }
-        match to.filter(|_| self.is_alone(&self.contact)) {
-            Some(to) => self.give_to(to, token),
+        match to.filter(|_| self.is_customer_alone(&self.contact)) {
+            Some(to) => self.transfer_to(to, token),
             None => self.on_assigned_verdict(token),
         }
     }
 
     /// Enqueues the caller as a new contact, since the cluster does not reopen one that it has
     /// given up on. Returns `false` if no inbound caller is on the line.
-    pub(super) fn enters_anew(&mut self) -> bool {
-        let Some(line) = self.line().filter(|_| !self.customer.was_called()) else { return false };
+    pub(super) fn re_enqueue(&mut self) -> bool {
+        let Some(line) = self.line().filter(|_| !self.customer.was_dialled()) else { return false };
         self.drop_agents();
-        self.arrange();
-        match self.there.sound(&line) {
+        self.reconcile();
+        match self.pbx.audio(&line) {
             // The new call assumes that the channel is up, and would otherwise play inaudible
             // music.
-            ChannelAudio::Ringing => self.ask(Request::answer(&line)),
+            ChannelAudio::Ringback => self.request(Request::answer(&line)),
             // The end of the announcement would also stop the music, which should continue until
             // the new contact starts its own.
-            ChannelAudio::Announcement(playback) => self.ask(Request::stop_playing(&playback)),
+            ChannelAudio::Announcement(playback) => self.request(Request::stop_playing(&playback)),
             _ => {}
         }
-        self.customer = Customer::Away;
+        self.customer = Customer::Absent;
         let arrival = Arrival { announcement: 0, ..std::mem::take(&mut self.arrival) };
-        self.acts.push(Act::Reenqueue { line, arrival });
+        self.actions.push(CallAction::Reenqueue { line, arrival });
         true
     }
 
@@ -109,21 +110,23 @@ impl Call {
     pub(super) fn detach_if_talking(&mut self) -> bool {
         let (has_customer, is_conference) = (self.line().is_some(), self.is_conference());
         // In a conference, the colleague keeps talking after the agent hangs up.
-        let is_there = |leg: &Leg| !leg.is_over() || is_conference;
-        let talks = |leg: &&mut Leg| has_customer && leg.was_connected() && is_there(leg);
-        let Some(leg) = self.leg.as_mut().filter(talks) else { return false };
+        let is_live = |leg: &Leg| !leg.has_ended() || is_conference;
+        let is_talking = |leg: &&mut Leg| has_customer && leg.was_connected() && is_live(leg);
+        let Some(leg) = self.leg.as_mut().filter(is_talking) else { return false };
         // A hold could no longer be ended, and no callback must follow.
         leg.hold = Hold::No;
-        self.course = Course::Waits;
-        if std::mem::replace(&mut self.standing, Standing::Untracked) != Standing::Untracked {
-            self.acts.push(Act::ReportPhoneInUse);
+        self.kind = CallKind::Inbound;
+        if std::mem::replace(&mut self.contact_state, ContactState::Untracked)
+            != ContactState::Untracked
+        {
+            self.actions.push(CallAction::ReportPhoneInUse);
         }
         true
     }
 
     /// Returns whether the agent has just hung up on the customer.
-    pub(super) fn has_talked(&self) -> bool {
-        self.leg.as_ref().is_some_and(|leg| leg.stage == Stage::HungUp)
+    pub(super) fn has_agent_hung_up(&self) -> bool {
+        self.leg.as_ref().is_some_and(|leg| leg.stage == LegStage::HungUp)
     }
 
     fn on_assigned_verdict(&mut self, token: u64) {
@@ -138,13 +141,14 @@ impl Call {
         match &self.leg {
             Some(leg) if leg.token == token && leg.was_connected() => {
                 // The cluster may not know that the two are bridged.
-                self.tell(Command::Bridged(Bridged { contact, token }));
+                self.submit(Command::Bridged(Bridged { contact, token }));
             }
             Some(leg) if leg.token == token => {
-                if leg.is_there() && !leg.has_accepted() {
+                if leg.is_on_line() && !leg.has_accepted() {
                     // `Accept` is idempotent.
-                    self.acts
-                        .push(Act::Work(work::Command::Accept(work::Accept { contact, token })));
+                    self.actions.push(CallAction::SubmitWork(work::Command::Accept(
+                        work::Accept { contact, token },
+                    )));
                 }
             }
             _ => {
@@ -157,27 +161,27 @@ impl Call {
     /// Waits for the event of an offer named in a verdict. The event may follow shortly, or may
     /// have gone to a connector that did not handle it.
     pub(super) fn await_offer_event(&mut self, token: u64, contact: String) {
-        self.unheard.insert(token, contact);
-        self.wake(LATE_EVENT_TIMEOUT, Alarm::Unheard(token));
+        self.expected_offers.insert(token, contact);
+        self.set_timer(LATE_EVENT_TIMEOUT, CallTimer::NoPhoneEvent(token));
     }
 
-    pub(super) fn is_heard(&mut self, event: &Happened) {
+    pub(super) fn note_event(&mut self, event: &Happened) {
         match event {
             Happened::Ring(Ring { token, .. })
             | Happened::Accepted(Accepted { token, .. })
-            | Happened::OfferEnded(OfferEnded { token, .. }) => self.unheard.remove(token),
+            | Happened::OfferEnded(OfferEnded { token, .. }) => self.expected_offers.remove(token),
             _ => None,
         };
     }
 
     /// Fails an offer whose event never arrived.
     pub(super) fn on_offer_event_timeout(&mut self, token: u64) {
-        let Some(contact) = self.unheard.remove(&token) else { return };
+        let Some(contact) = self.expected_offers.remove(&token) else { return };
         match contact == self.contact && self.is_awaiting_callback() {
             // Without a reason this would count as a failed attempt, although the customer was
             // never dialled.
             true => self.report_offer_failure(&contact, token, stored::BridgeFailure::NoLine),
-            false => self.tell(Command::BridgeFailed(BridgeFailed { contact, token })),
+            false => self.submit(Command::BridgeFailed(BridgeFailed { contact, token })),
         }
     }
 }

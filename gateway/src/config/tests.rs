@@ -5,11 +5,11 @@ use std::fs;
 
 use super::*;
 
-fn load(text: &str) -> Result<Config, String> {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("gateway.toml");
+fn load(text: &str) -> Result<ConnectorConfig, String> {
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("gateway.toml");
     fs::write(&path, text).expect("a file");
-    Config::load(&path).map_err(|error| error.to_string())
+    ConnectorConfig::load(&path).map_err(|error| error.to_string())
 }
 
 #[test]
@@ -28,23 +28,23 @@ fn trunk_name_defaults_to_site_name() {
     let text = "identity = \"me\"\nsite = \"lviv\"\n[asterisk]\npassword = \"x\"\n\
                 [phones.sites]\nodesa = \"PJSIP/{phone}@by-sea\"\n";
     let phones = load(text).expect("a configuration").phones;
-    assert_eq!((phones.city("kyiv"), phones.city("by-sea")), ("kyiv", "odesa"));
+    assert_eq!((phones.site_of_trunk("kyiv"), phones.site_of_trunk("by-sea")), ("kyiv", "odesa"));
 }
 
 #[test]
 fn http_needs_no_asterisk_but_requires_tls_off_loopback() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("gateway.toml");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("gateway.toml");
     let load = |http: &str| {
         let text = format!("identity = \"me\"\nsite = \"lviv\"\n[http]\n{http}\n");
         fs::write(&path, text).expect("a file");
-        Served::load(&path).map_err(|error| error.to_string())
+        ServicesConfig::load(&path).map_err(|error| error.to_string())
     };
-    let here = load("listen = \"127.0.0.1:8080\"").expect("a configuration");
-    assert!(here.connector.is_none() && here.http.is_some_and(|http| http.tls.is_none()));
+    let local = load("listen = \"127.0.0.1:8080\"").expect("a configuration");
+    assert!(local.connector.is_none() && local.http.is_some_and(|http| http.tls.is_none()));
     let files = "listen = \"[::]:443\"\ncertificate = \"c.pem\"\nkey = \"k.pem\"";
     let tls = load(files).expect("a configuration").http.and_then(|http| http.tls);
-    assert_eq!(tls.map(|tls| tls.key), Some(folder.path().join("k.pem")));
+    assert_eq!(tls.map(|tls| tls.key), Some(dir.path().join("k.pem")));
     for (http, words) in [
         ("listen = \"0.0.0.0:80\"", "certificate"),
         ("listen = \"127.0.0.1:80\"\nkey = \"k.pem\"", "must be set together"),
@@ -57,20 +57,20 @@ fn http_needs_no_asterisk_but_requires_tls_off_loopback() {
 
 #[test]
 fn pages_section_requires_http_section() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("gateway.toml");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("gateway.toml");
     let load = |sections: &str| {
         let text = format!("identity = \"me\"\nsite = \"lviv\"\n{sections}\n");
         fs::write(&path, text).expect("a file");
-        Served::load(&path).map_err(|error| error.to_string())
+        ServicesConfig::load(&path).map_err(|error| error.to_string())
     };
     let pages = "[pages]\naddress = \"http://127.0.0.1:8080\"";
-    let here = "[http]\nlisten = \"127.0.0.1:8080\"";
-    let served = load(&format!("{here}\n{pages}")).expect("a configuration");
+    let local = "[http]\nlisten = \"127.0.0.1:8080\"";
+    let served = load(&format!("{local}\n{pages}")).expect("a configuration");
     assert!(served.http.is_some_and(|http| http.pages.is_some()));
     let refused = load(pages).err().expect("no listener is configured");
     assert!(refused.contains("[http]"), "{refused}");
-    let tls = format!("{here}\ncertificate = \"c.pem\"\nkey = \"k.pem\"\n{pages}");
+    let tls = format!("{local}\ncertificate = \"c.pem\"\nkey = \"k.pem\"\n{pages}");
     let refused = load(&tls).err().expect("the pages would be unreachable for the browser");
     assert!(refused.contains("pages.address"), "{refused}");
 }
@@ -120,20 +120,20 @@ fn values_are_checked_as_in_centre_toml() {
     }
     let times = format!("{head}[waiting]\npatience = \"1m30s\"\nannounce_every = \"45 s\"");
     let waiting = load(&times).expect("a configuration").waiting;
-    assert_eq!(waiting.patience.as_secs(), 90);
-    assert_eq!(waiting.announce_every, Some(Duration::from_secs(45)));
+    assert_eq!(waiting.cluster_timeout.as_secs(), 90);
+    assert_eq!(waiting.announce_interval, Some(Duration::from_secs(45)));
 }
 
 #[test]
 fn files_saved_on_windows_are_read() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let path = folder.path().join("gateway.toml");
+    let dir = tempfile::tempdir().expect("a folder");
+    let path = dir.path().join("gateway.toml");
     let text =
         "\u{feff}identity = \"me\"\r\nsite = \"lviv\"\r\n[asterisk]\r\npassword_file = \"p\"\r\n";
     let bytes: Vec<_> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
     fs::write(&path, bytes).expect("a file");
-    fs::write(folder.path().join("p"), "\u{feff}secret\r\n").expect("a file");
-    assert_eq!(Config::load(&path).expect("a configuration").asterisk.password, "secret");
+    fs::write(dir.path().join("p"), "\u{feff}secret\r\n").expect("a file");
+    assert_eq!(ConnectorConfig::load(&path).expect("a configuration").asterisk.password, "secret");
 }
 
 #[test]
@@ -160,13 +160,13 @@ fn sample_shows_every_key_with_its_default() {
     let short = load(sample).expect("a configuration");
     let long = load(&spelt_out).expect("a configuration");
     assert!(short.asterisk == long.asterisk);
-    let times = |c: &Config| {
+    let times = |c: &ConnectorConfig| {
         let (phones, waiting) = (&c.phones, &c.waiting);
-        let ring = (phones.ring_for, phones.ring_customers_for);
-        (ring, waiting.announce_every, waiting.patience)
+        let ring = (phones.agent_ring_timeout, phones.customer_ring_timeout);
+        (ring, waiting.announce_interval, waiting.cluster_timeout)
     };
     assert_eq!(times(&short), times(&long));
-    let dial = |c: &Config, site| c.phones.endpoint("kyiv", "201", site);
+    let dial = |c: &ConnectorConfig, site| c.phones.endpoint("kyiv", "201", site);
     for site in ["kyiv", "lviv"] {
         assert_eq!(dial(&short, site), dial(&long, site));
     }

@@ -7,54 +7,56 @@ use crate::ari::{Channel, Request};
 use crate::call::{Arrival, Call};
 
 impl Connector {
-    pub(super) fn started(&mut self, args: &[String], channel: &Channel) {
+    pub(super) fn on_channel_started(&mut self, args: &[String], channel: &Channel) {
         self.untrack_phone_channel(&channel.id);
         match args.first().map(String::as_str) {
-            Some("call") => self.arrives(args, channel),
-            Some("dial") if channel.variable("QC_TOKEN").is_none() => self.dials(args, channel),
+            Some("call") => self.on_caller_arrived(args, channel),
+            Some("dial") if channel.variable("QC_TOKEN").is_none() => {
+                self.on_agent_dialled(args, channel)
+            }
             Some("duty") => self.on_feature_code(args, channel),
             Some("player") => self.on_player_started(channel),
             Some("csat") => self.on_csat_rating(args, channel),
             Some("left") => self.on_local_phone_gone(channel),
-            None if self.is_sent(channel) => self.on_channel_transferred(channel),
+            None if self.is_transferred_here(channel) => self.on_channel_transferred(channel),
             // The channel's call has ended, or belonged to a previous connector.
             _ if self.call_for_channel(&channel.id).is_none() => {
-                self.ask(Request::hang_up(&channel.id, NORMAL));
+                self.request(Request::hang_up(&channel.id, NORMAL));
             }
-            _ => self.with_owner(&channel.id, |call, id| call.started(id)),
+            _ => self.with_owner(&channel.id, |call, id| call.on_channel_started(id)),
         }
         if self.is_other_call(&channel.id) {
             self.track_phone_channel(channel);
         }
     }
 
-    pub(super) fn arrives(&mut self, args: &[String], channel: &Channel) {
+    pub(super) fn on_caller_arrived(&mut self, args: &[String], channel: &Channel) {
         let owner = self.call_for_channel(&channel.id);
-        if owner.is_some_and(|call| call.has_line(&channel.id)) {
+        if owner.is_some_and(|call| call.has_customer_channel(&channel.id)) {
             return; // Already found by reconciliation.
         }
-        let Some(arrival) = Arrival::new(&self.shared, args, channel) else {
+        let Some(arrival) = Arrival::new(&self.context, args, channel) else {
             tracing::error!(
                 exten = channel.dialplan.exten,
                 "the dial plan passed no queue; expected Stasis(…,call,QUEUE)"
             );
-            return self.ask(Request::go_on(&channel.id));
+            return self.request(Request::return_to_dialplan(&channel.id));
         };
         // The caller may have been queued before and returned through the dial plan.
         let contact = match channel.variable("QC_CONTACT") {
             None => channel.id.clone(),
             Some(before) => next_contact_id(&channel.id, before),
         };
-        let call = Call::arrives(self.shared.clone(), &contact, channel, arrival);
-        self.take_in(call);
+        let call = Call::inbound(self.context.clone(), &contact, channel, arrival);
+        self.add_call(call);
     }
 
     /// Enqueues a waiting caller again after their contact was closed.
-    pub(super) fn enters_anew(&mut self, before: &str, line: String, arrival: Arrival) {
+    pub(super) fn re_enqueue(&mut self, before: &str, line: String, arrival: Arrival) {
         let contact = next_contact_id(&line, before);
         let channel = Channel { id: line, state: "Up".to_owned(), ..Channel::default() };
         tracing::info!(contact, before, "re-enqueuing a waiting caller whose contact was closed");
-        self.take_in(Call::arrives(self.shared.clone(), &contact, &channel, arrival));
+        self.add_call(Call::inbound(self.context.clone(), &contact, &channel, arrival));
     }
 }
 

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::inquiries::PendingQueries;
+use super::queries::PendingQueries;
 use super::transfer_fault::TransferFault;
-use super::{Connector, Due};
-use crate::ari::{Event, Heard, Link, Request};
-use crate::call::{Asked, Call};
-use crate::config::Config;
+use super::{Connector, Scheduled};
+use crate::ari::{AriLink, AriMessage, Event, Request};
+use crate::call::{Call, RequestPurpose};
+use crate::config::ConnectorConfig;
 use crate::error::GatewayError;
 
 /// Once Asterisk has been unreachable for this long, its callers are no longer offered.
@@ -32,14 +32,14 @@ const FILTERED_EVENTS: [&str; 9] = [
 ];
 
 /// The state of the connection to Asterisk.
-pub(super) enum Reach {
+pub(super) enum AsteriskState {
     /// Asterisk has never accepted the login. The address may be wrong.
-    Never {
+    NeverConnected {
         /// Whether Asterisk is known to be unreachable.
-        is_away: bool,
+        is_unreachable: bool,
     },
     Connected,
-    Away {
+    Disconnected {
         /// When Asterisk's address started refusing connections.
         refused_since: Option<Instant>,
     },
@@ -47,79 +47,79 @@ pub(super) enum Reach {
 
 /// The link to Asterisk and its pending requests.
 pub(super) struct Asterisk {
-    pub link: Link,
-    pub reach: Reach,
+    pub link: AriLink,
+    pub state: AsteriskState,
     /// Requests whose responses a call is waiting for.
-    pub asked: HashMap<u64, (String, Asked)>,
-    pub inquiries: PendingQueries,
+    pub pending: HashMap<u64, (String, RequestPurpose)>,
+    pub queries: PendingQueries,
     pub transfer_fault: TransferFault,
 }
 
 impl Asterisk {
     /// Starts connecting to Asterisk.
-    pub fn new(config: &Config) -> Self {
+    pub fn new(config: &ConnectorConfig) -> Self {
         Self {
-            link: Link::open(config.asterisk.clone()),
-            reach: Reach::Never { is_away: false },
-            asked: HashMap::new(),
-            inquiries: PendingQueries::default(),
+            link: AriLink::open(config.asterisk.clone()),
+            state: AsteriskState::NeverConnected { is_unreachable: false },
+            pending: HashMap::new(),
+            queries: PendingQueries::default(),
             transfer_fault: TransferFault::default(),
         }
     }
 
     /// Discards the pending requests, which will not be answered after a reconnection.
-    fn lost_touch(&mut self) {
-        self.asked.clear();
-        self.inquiries.lost_touch();
+    fn on_asterisk_lost(&mut self) {
+        self.pending.clear();
+        self.queries.on_asterisk_lost();
     }
 }
 
 impl Connector {
-    pub(super) fn on_asterisk_message(&mut self, heard: Heard) -> Result<(), GatewayError> {
-        match heard {
-            Heard::Open => {
-                tracing::info!(site = %self.shared.config.site, "connected to Asterisk");
-                if let Reach::Never { .. } =
-                    std::mem::replace(&mut self.asterisk.reach, Reach::Connected)
+    pub(super) fn on_asterisk_message(&mut self, message: AriMessage) -> Result<(), GatewayError> {
+        match message {
+            AriMessage::Connected => {
+                tracing::info!(site = %self.context.config.site, "connected to Asterisk");
+                if let AsteriskState::NeverConnected { .. } =
+                    std::mem::replace(&mut self.asterisk.state, AsteriskState::Connected)
                 {
-                    self.timeline.note(Instant::now(), Due::Recordings);
+                    self.timeline.schedule(Instant::now(), Scheduled::ReviewRecordings);
                 }
                 self.request_version();
-                let application = self.shared.config.asterisk.application.clone();
-                self.ask(Request::filter(&application, &FILTERED_EVENTS));
+                let application = self.context.config.asterisk.application.clone();
+                self.request(Request::filter(&application, &FILTERED_EVENTS));
                 // Subscribe to this site's phones, to see their transfers even in calls hosted by
                 // another site.
-                self.ask(Request::subscribe(&application, "endpoint:PJSIP"));
+                self.request(Request::subscribe(&application, "endpoint:PJSIP"));
                 let lamps = self
                     .phones
                     .agents
                     .lamps()
-                    .map(|(phone, lit)| Request::lamp(&format!("ready-{phone}"), lit));
+                    .map(|(phone, lit)| Request::set_lamp(&format!("ready-{phone}"), lit));
                 for lamp in lamps.collect::<Vec<_>>() {
-                    self.ask(lamp);
+                    self.request(lamp);
                 }
-                self.asterisk.lost_touch();
-                self.unowned.lost_touch();
-                self.transfers.lost_touch();
-                self.phones.lost_touch();
-                self.calls.values_mut().for_each(Call::lost_touch);
+                self.asterisk.on_asterisk_lost();
+                self.unowned.on_asterisk_lost();
+                self.transfers.on_asterisk_lost();
+                self.phones.on_asterisk_lost();
+                self.calls.values_mut().for_each(Call::on_asterisk_lost);
                 self.reconciliation.on_reconnected();
                 self.reconcile();
                 // The response follows reconciliation, so the calls on each endpoint are known by
                 // then.
                 self.request_endpoint_states();
             }
-            Heard::Lost { why, has_ended } => self.on_asterisk_lost(&why, has_ended),
-            Heard::Refused { why } => {
-                if let Reach::Never { .. } = self.asterisk.reach {
-                    return Err(GatewayError::Refused { why });
+            AriMessage::Disconnected { why, has_exited } => self.on_asterisk_lost(&why, has_exited),
+            AriMessage::Rejected { why } => {
+                if let AsteriskState::NeverConnected { .. } = self.asterisk.state {
+                    return Err(GatewayError::LoginRejected { why });
                 }
-                self.asterisk.reach = Reach::Away { refused_since: None };
+                self.asterisk.state = AsteriskState::Disconnected { refused_since: None };
                 tracing::error!(why, "Asterisk rejected the connector");
             }
-            Heard::Answered { number, status, body } => {
+            AriMessage::Response { number, status, body } => {
                 if self.on_inventory_response(number, status, &body)
-                    || self.asterisk.inquiries.is_answer(number, status, &body)
+                    || self.asterisk.queries.deliver(number, status, &body)
                     || self.on_version_response(number, &body)
                     || self.on_probe_settings(number, &body)
                     || self.on_endpoint_states(number, &body)
@@ -127,31 +127,35 @@ impl Connector {
                 {
                     return Ok(());
                 }
-                if let Some((contact, asked)) = self.asterisk.asked.remove(&number) {
-                    self.with_call(&contact, |call| call.answered(asked, status));
+                if let Some((contact, pending)) = self.asterisk.pending.remove(&number) {
+                    self.with_call(&contact, |call| call.on_response(pending, status));
                 }
             }
-            Heard::Event(event) => return self.on_ari_event(*event),
+            AriMessage::Event(event) => return self.on_ari_event(*event),
         }
         Ok(())
     }
 
     fn on_asterisk_lost(&mut self, why: &str, has_ended: bool) {
         let now = Instant::now();
-        if let Reach::Connected | Reach::Never { is_away: false } = self.asterisk.reach {
+        if let AsteriskState::Connected | AsteriskState::NeverConnected { is_unreachable: false } =
+            self.asterisk.state
+        {
             tracing::warn!(why, "lost connection to Asterisk; established calls continue");
-            self.timeline.note(now + UNREACHABLE_TIMEOUT, Due::Leave);
+            self.timeline.schedule(now + UNREACHABLE_TIMEOUT, Scheduled::CloseStreams);
         }
-        self.asterisk.reach = match self.asterisk.reach {
-            Reach::Never { .. } => Reach::Never { is_away: true },
-            Reach::Away { refused_since: Some(since) } if has_ended => {
-                Reach::Away { refused_since: Some(since) }
+        self.asterisk.state = match self.asterisk.state {
+            AsteriskState::NeverConnected { .. } => {
+                AsteriskState::NeverConnected { is_unreachable: true }
+            }
+            AsteriskState::Disconnected { refused_since: Some(since) } if has_ended => {
+                AsteriskState::Disconnected { refused_since: Some(since) }
             }
             _ => {
                 if has_ended {
-                    self.timeline.note(now + EXITED_TIMEOUT, Due::FreeAgents);
+                    self.timeline.schedule(now + EXITED_TIMEOUT, Scheduled::ReleaseAgents);
                 }
-                Reach::Away { refused_since: has_ended.then_some(now) }
+                AsteriskState::Disconnected { refused_since: has_ended.then_some(now) }
             }
         };
     }
@@ -159,8 +163,8 @@ impl Connector {
     fn on_ari_event(&mut self, event: Event) -> Result<(), GatewayError> {
         match event {
             Event::StasisStart { args, channel, replace_channel } => match replace_channel {
-                Some(replaced) => self.is_replaced(&replaced.id, &channel),
-                None => self.started(&args, &channel),
+                Some(replaced) => self.on_channel_replaced(&replaced.id, &channel),
+                None => self.on_channel_started(&args, &channel),
             },
             Event::ChannelCreated { channel } => {
                 self.track_customer_channel(&channel);
@@ -169,7 +173,7 @@ impl Connector {
             Event::ChannelStateChange { channel } => {
                 self.track_customer_channel(&channel);
                 self.track_phone_channel(&channel);
-                self.guard(&channel);
+                self.check_phone_busy(&channel);
                 if self.owners.get(&channel.id).is_none() {
                     self.protect_channel(&channel);
                 }
@@ -179,13 +183,13 @@ impl Connector {
                     self.on_player_answered(&channel.id);
                     self.record_second_call(&channel);
                 }
-                self.with_owner(&channel.id, |call, id| call.changed(id, is_up));
+                self.with_owner(&channel.id, |call, id| call.on_channel_state(id, is_up));
             }
             Event::ChannelHangupRequest { channel } | Event::StasisEnd { channel } => {
                 self.on_stasis_end(&channel);
-                self.unowned.keys.remove(&channel.id);
+                self.unowned.feature_codes.remove(&channel.id);
                 self.on_pair_channel_ended(&channel.id);
-                self.transfers.hangs_up(&channel.id);
+                self.transfers.on_hang_up(&channel.id);
                 // For an agent's channel, the cause arrives when it is destroyed.
                 self.with_owner(&channel.id, |call, id| call.left(id));
             }
@@ -198,7 +202,7 @@ impl Connector {
                 self.on_pair_channel_ended(&channel.id);
                 self.on_channel_ended(&channel.id, cause);
                 self.on_transfer_channel_ended(&channel.id);
-                self.unowned.keys.remove(&channel.id);
+                self.unowned.feature_codes.remove(&channel.id);
                 self.on_player_ended(&channel.id, cause);
             }
             Event::ChannelHold { channel } => {
@@ -209,14 +213,14 @@ impl Connector {
                 self.with_owner(&channel.id, |call, id| call.on_phone_hold(id, false));
             }
             Event::ChannelDtmfReceived { channel, digit, duration_ms } => {
-                let lasts = Duration::from_millis(duration_ms);
-                self.with_owner(&channel.id, |call, id| call.key(id, &digit, lasts));
+                let duration = Duration::from_millis(duration_ms);
+                self.with_owner(&channel.id, |call, id| call.on_dtmf(id, &digit, duration));
             }
             Event::ChannelTransfer { refer_to, referred_by, state } => {
                 let transfer = crate::ari::Transfer::new(*refer_to, *referred_by);
                 tracing::debug!(line = transfer.by.id, to = transfer.to, state, "a transfer");
                 if state.is_none() {
-                    self.pass_on(transfer);
+                    self.on_phone_transfer(transfer);
                 }
             }
             Event::BridgeAttendedTransfer {
@@ -228,21 +232,23 @@ impl Connector {
             } => {
                 let one = (*one, transferee.map(|channel| *channel));
                 let other = (*other, transfer_target.map(|channel| *channel));
-                let transfer = crate::ari::Transfer::joined([one, other]);
+                let transfer = crate::ari::Transfer::completed([one, other]);
                 if let Some(transfer) = transfer {
                     self.on_native_transfer(transfer, result == "Success");
                 }
             }
             Event::BridgeBlindTransfer { result, channel, exten, replace_channel } => {
-                if result == "Success" && replace_channel.is_some_and(|by| self.is_sent(&by)) {
+                if result == "Success"
+                    && replace_channel.is_some_and(|by| self.is_transferred_here(&by))
+                {
                     self.on_blind_transfer(*channel, exten);
                 }
             }
             Event::PeerStatusChange { endpoint } => self.on_endpoint_changed(&endpoint),
             Event::PlaybackFinished { playback } => {
-                self.with_owner(&playback.id, |call, id| call.said(id));
+                self.with_owner(&playback.id, |call, id| call.on_playback_finished(id));
                 self.owners.remove(&playback.id);
-                self.played(&playback.id);
+                self.on_recording_played(&playback.id);
             }
             Event::RecordingFailed { recording } => {
                 let (name, cause) = (recording.name, recording.cause);

@@ -1,21 +1,21 @@
 //! Handles cluster events about calls and agents.
 
-use client::{ClientError, Committed, IngressNews};
+use client::{ClientError, Committed, IngressUpdate};
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, HangUp};
 use proto::stored::v1::contact_event::{Event as Happened, Overheard};
 
 use super::Connector;
 use crate::ari::Request;
-use crate::call::{Asker, Call};
+use crate::call::{Call, ListenRequester};
 use crate::phone_agents::PhoneAgentEvent;
 
 impl Connector {
-    pub(super) fn on_cluster_event(&mut self, news: IngressNews) {
+    pub(super) fn on_cluster_event(&mut self, news: IngressUpdate) {
         match news {
-            IngressNews::Attached { endpoint, streams } => {
+            IngressUpdate::Attached { endpoint, streams } => {
                 tracing::info!(endpoint, streams, "connected to the cluster");
-                self.phones.far.on_cluster_connected(self.streams.is_attached());
+                self.phones.remote.on_cluster_connected(self.streams.on_attached());
                 self.discover_nodes();
                 if streams == 1 {
                     // The last reconciliation may have had no response, or one from the other side
@@ -23,36 +23,36 @@ impl Connector {
                     self.find_lost_calls();
                 }
             }
-            IngressNews::Detached { endpoint, why, streams } => {
+            IngressUpdate::Detached { endpoint, why, streams } => {
                 tracing::warn!(endpoint, why, streams, "lost a stream to the cluster");
                 if streams == 0 {
-                    self.calls.values_mut().for_each(Call::lost_cluster);
-                    self.phones.far.lost_cluster();
+                    self.calls.values_mut().for_each(Call::on_cluster_lost);
+                    self.phones.remote.on_cluster_lost();
                 }
             }
-            IngressNews::Answered { tag, command, result } => {
-                self.streams.is_answered(tag);
+            IngressUpdate::Answered { tag, command, result } => {
+                self.streams.mark_answered(tag);
                 self.on_cluster_response(command, result);
                 self.streams.end_retry();
             }
             // Already delivered by the previous streams.
-            IngressNews::Happened { index, .. } | IngressNews::Verdict { index, .. }
+            IngressUpdate::Happened { index, .. } | IngressUpdate::Verdict { index, .. }
                 if self.streams.is_repeated(index) => {}
-            IngressNews::Happened { index, event } => {
-                self.streams.has_happened(index);
+            IngressUpdate::Happened { index, event } => {
+                self.streams.mark_delivered(index);
                 if let Some(what) = event.event {
                     self.happened(&event.contact, what);
                 }
             }
-            IngressNews::Verdict { contact, verdict, .. } => {
+            IngressUpdate::Verdict { contact, verdict, .. } => {
                 tracing::debug!(contact, ?verdict);
-                match self.questions.get(&contact).cloned() {
+                match self.consultations.get(&contact).cloned() {
                     Some(about) => {
                         self.with_call(&about, |call| {
                             call.apply_consult_verdict(&contact, verdict)
                         });
                     }
-                    None => self.with_call(&contact, |call| call.judge(verdict)),
+                    None => self.with_call(&contact, |call| call.apply_verdict(verdict)),
                 }
             }
         }
@@ -60,23 +60,23 @@ impl Connector {
 
     fn on_cluster_response(&mut self, command: Command, result: Result<Committed, ClientError>) {
         if result.is_ok() {
-            self.sides.note_answer();
-            self.reconciliation.note_answer();
+            self.sides.note_executed();
+            self.reconciliation.note_quorum();
         }
         if let Command::HangUp(HangUp { contact }) = &command
             && (result.is_ok() || !self.calls.contains_key(contact))
         {
             self.streams.forget_hang_up(contact);
         }
-        if self.sides.is_between() && self.is_unanswered_enqueue(&command, &result) {
+        if self.sides.is_switching() && self.is_unanswered_enqueue(&command, &result) {
             // Retry, so that no caller is rejected just before the other side can serve them.
-            return self.tell(command);
+            return self.submit(command);
         }
         if self.retry_corrected_enqueue(&command, &result) {
             return;
         }
         if let Some(contact) = command_contact_id(&command) {
-            let about = self.questions.get(contact).cloned();
+            let about = self.consultations.get(contact).cloned();
             let contact = about.unwrap_or_else(|| contact.to_owned());
             self.with_call(&contact, |call| call.on_command_result(command, result));
         }
@@ -103,14 +103,16 @@ impl Connector {
             // The contact may have closed long ago.
             return self.play_recording(contact, played);
         }
-        if self.is_in_use(contact, &what) {
+        if self.reject_if_busy(contact, &what) {
             return;
         }
-        if let Some(about) = self.questions.get(contact).cloned() {
+        if let Some(about) = self.consultations.get(contact).cloned() {
             if let Happened::Overheard(Overheard { phone: Some(phone), .. }) = what {
                 // Consultations cannot be monitored.
-                let mut asker = Asker::new(contact, phone, self.shared.config.site.as_str());
-                return self.submit_phone_report(asker.hears(stored::ListenerPhone::Unreachable));
+                let mut requester =
+                    ListenRequester::new(contact, phone, self.context.config.site.as_str());
+                return self
+                    .submit_phone_report(requester.report(stored::ListenerPhone::Unreachable));
             }
             return self.with_call(&about, |call| call.happened(contact, what));
         }
@@ -119,33 +121,41 @@ impl Connector {
         };
         if matches!(&what, Happened::Enqueued(new) if is_outgoing(new)) {
             self.streams.current.hold(contact, None);
-            self.calls.insert(contact.to_owned(), Call::outgoing(self.shared.clone(), contact));
+            self.calls
+                .insert(contact.to_owned(), Call::desktop_outbound(self.context.clone(), contact));
         }
         let is_offered =
             matches!(what, Happened::Offered(_) | Happened::Ring(_) | Happened::Accepted(_));
         if !self.calls.contains_key(contact) && is_offered {
             // A callback requested before this connector started.
             self.streams.current.hold(contact, None);
-            self.calls.insert(contact.to_owned(), Call::absent(self.shared.clone(), contact));
+            self.calls
+                .insert(contact.to_owned(), Call::restore_callback(self.context.clone(), contact));
         }
         self.with_call(contact, |call| call.happened(contact, what));
     }
 
     pub(super) fn on_phone_agent_event(&mut self, news: PhoneAgentEvent) {
         match news {
-            PhoneAgentEvent::Answered { line, is_done } => self.answer_feature_code(line, is_done),
+            PhoneAgentEvent::Outcome { line, succeeded } => {
+                self.answer_feature_code(line, succeeded)
+            }
             // Another agent is using the phone by now.
             PhoneAgentEvent::Availability { agent, phone, ready: false }
-                if self.phones.agents.agent_at(&phone).is_some_and(|there| there != agent) => {}
+                if self
+                    .phones
+                    .agents
+                    .agent_at(&phone)
+                    .is_some_and(|occupant| occupant != agent) => {}
             PhoneAgentEvent::Availability { agent, phone, ready } => {
                 self.phones.agents.record_lamp(&phone, ready);
                 if ready {
-                    let site = self.shared.config.site.as_str().to_owned();
+                    let site = self.context.config.site.as_str().to_owned();
                     self.check_ready(vec![(agent, stored::Phone { name: phone.clone(), site })]);
                 }
-                self.ask(Request::lamp(&format!("ready-{phone}"), ready));
+                self.request(Request::set_lamp(&format!("ready-{phone}"), ready));
             }
-            PhoneAgentEvent::Over { agent } => self.phones.agents.over(&agent),
+            PhoneAgentEvent::SessionEnded { agent } => self.phones.agents.remove_ended(&agent),
         }
     }
 
@@ -153,9 +163,9 @@ impl Connector {
     pub(super) fn hang_up_lost(&mut self, contacts: Vec<String>) {
         for contact in contacts {
             let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_awaiting_callback());
-            if !is_here && !self.questions.contains_key(&contact) {
+            if !is_here && !self.consultations.contains_key(&contact) {
                 tracing::info!(contact, "call ended while the connector was disconnected");
-                self.tell(Command::HangUp(HangUp { contact }));
+                self.submit(Command::HangUp(HangUp { contact }));
             }
         }
     }

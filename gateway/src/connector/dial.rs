@@ -4,13 +4,13 @@
 use proto::stored::v1::agent_command::{Call as Calls, Command};
 
 use super::Connector;
-use super::errands::Done;
+use super::errands::BackgroundResult;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
 use crate::call::Call;
 
 /// An outbound call dialled on an agent's phone.
-pub(super) struct Dialled {
+pub(super) struct DialledCall {
     line: Channel,
     agent: Option<String>,
     queue: String,
@@ -18,8 +18,8 @@ pub(super) struct Dialled {
 }
 
 impl Connector {
-    pub(super) fn dials(&mut self, args: &[String], line: &Channel) {
-        if !self.unowned.keys.insert(line.id.clone()) {
+    pub(super) fn on_agent_dialled(&mut self, args: &[String], line: &Channel) {
+        if !self.unowned.feature_codes.insert(line.id.clone()) {
             return; // Already found by reconciliation.
         }
         let (Some(queue), Some(number), Some(phone)) = (args.get(1), args.get(2), line.phone())
@@ -27,41 +27,46 @@ impl Connector {
             tracing::error!(
                 "the dial plan passed no queue and number; expected Stasis(…,dial,QUEUE,NUMBER)"
             );
-            return self.ask(Request::hang_up(&line.id, BUSY));
+            return self.request(Request::hang_up(&line.id, BUSY));
         };
-        let number = self.shared.config.numbers.complete(number);
+        let number = self.context.config.numbers.normalise_caller_id(number);
         let (queue, line) = (queue.clone(), line.clone());
         let agent = self.agent_of(phone);
         self.spawn_request(async move {
             let agent = agent
                 .await
                 .inspect_err(|error| tracing::warn!(%error, "failed to look up the phone's agent"));
-            Some(Done::Dials(Dialled { line, agent: agent.ok().flatten(), queue, number }))
+            Some(BackgroundResult::AgentDialled(DialledCall {
+                line,
+                agent: agent.ok().flatten(),
+                queue,
+                number,
+            }))
         });
     }
 
     /// Continues an outbound call once its agent is known. The cluster must approve the call before
     /// the customer is dialled.
-    pub(super) fn continue_outbound_call(&mut self, dialled: Dialled) {
-        let Dialled { line, agent, queue, number } = dialled;
+    pub(super) fn continue_outbound_call(&mut self, dialled: DialledCall) {
+        let DialledCall { line, agent, queue, number } = dialled;
         // The phone may have hung up.
-        if !self.unowned.keys.remove(&line.id) {
+        if !self.unowned.feature_codes.remove(&line.id) {
             return;
         }
         let Some(agent) = agent.filter(|_| !self.report_if_connected(&number)) else {
-            return self.ask(Request::hang_up(&line.id, BUSY));
+            return self.request(Request::hang_up(&line.id, BUSY));
         };
         let contact = line.id.clone();
         self.streams.current.hold(&contact, None);
-        self.take_in(Call::dialled(self.shared.clone(), &line, &agent, &queue, &number));
+        self.add_call(Call::phone_outbound(self.context.clone(), &line, &agent, &queue, &number));
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
             let calls =
                 Calls { agent, contact: contact.clone(), queue, number, ..Calls::default() };
-            let given = cluster.give(Command::Call(calls)).await;
+            let given = cluster.submit(Command::Call(calls)).await;
             let given = given
                 .inspect_err(|error| tracing::warn!(%error, "outbound call from phone rejected"));
-            Some(Done::OutboundVerdict { contact, is_allowed: given.is_ok() })
+            Some(BackgroundResult::OutboundVerdict { contact, is_allowed: given.is_ok() })
         });
     }
 }

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::far::Talk;
-use super::{Connector, Due};
+use super::remote::Conversation;
+use super::{Connector, Scheduled};
 use crate::ari::{Channel, Request};
 use crate::call::TRANSFER_TIMEOUT;
 
@@ -27,7 +27,7 @@ const REQUEUE_CAUSE: u32 = 38;
 
 /// A transfer requested by a phone.
 #[derive(Debug)]
-struct Asked {
+struct RequestedTransfer {
     at: Instant,
     stage: HangUpStage,
 }
@@ -35,10 +35,10 @@ struct Asked {
 #[derive(Debug)]
 enum HangUpStage {
     /// The transfer is pending, and the phone is still connected.
-    Talks,
+    Connected,
     /// The transfer is pending, and the phone has hung up. Holds the channel to the other site.
     HungUp(String),
-    Refused,
+    Rejected,
 }
 
 /// What to do with an inter-site channel whose local phone has hung up.
@@ -47,7 +47,7 @@ enum ChannelAction {
     /// The conversation is over.
     EndConversation,
     /// A transfer is pending in the cluster.
-    Waits,
+    Wait,
     /// The transfer was rejected, and the customer needs another agent.
     NeedsAgent,
 }
@@ -55,36 +55,46 @@ enum ChannelAction {
 /// Recent transfers by local phones whose customers are hosted by another site.
 #[derive(Debug, Default)]
 pub(super) struct EarlyHangUps {
-    asked: HashMap<Talk, Asked>,
+    transfers: HashMap<Conversation, RequestedTransfer>,
 }
 
 impl EarlyHangUps {
     /// Records a phone's transfer request.
-    pub fn asks(&mut self, talk: Talk, now: Instant) {
+    pub fn asks(&mut self, conversation: Conversation, now: Instant) {
         // Older transfers have been decided.
-        self.asked.retain(|_, asked| now < asked.at + TRANSFER_HANG_UP_WINDOW + TRANSFER_TIMEOUT);
-        self.asked.insert(talk, Asked { at: now, stage: HangUpStage::Talks });
+        self.transfers
+            .retain(|_, requested| now < requested.at + TRANSFER_HANG_UP_WINDOW + TRANSFER_TIMEOUT);
+        self.transfers
+            .insert(conversation, RequestedTransfer { at: now, stage: HangUpStage::Connected });
     }
 
     /// Records that a transfer was rejected. Returns the inter-site channel if the phone has
     /// already hung up.
-    fn refused(&mut self, talk: &Talk) -> Option<String> {
-        let asked = self.asked.get_mut(talk)?;
-        match std::mem::replace(&mut asked.stage, HangUpStage::Refused) {
+    fn refused(&mut self, conversation: &Conversation) -> Option<String> {
+        let requested = self.transfers.get_mut(conversation)?;
+        match std::mem::replace(&mut requested.stage, HangUpStage::Rejected) {
             HangUpStage::HungUp(line) => Some(line),
-            HangUpStage::Talks | HangUpStage::Refused => None,
+            HangUpStage::Connected | HangUpStage::Rejected => None,
         }
     }
 
     /// Decides what to do with a channel whose phone has hung up.
-    fn hangs_up(&mut self, talk: &Talk, line: &str, now: Instant) -> ChannelAction {
-        let is_early = |asked: &&mut Asked| now < asked.at + TRANSFER_HANG_UP_WINDOW;
-        match self.asked.get_mut(talk).filter(is_early) {
+    fn on_hang_up(
+        &mut self,
+        conversation: &Conversation,
+        line: &str,
+        now: Instant,
+    ) -> ChannelAction {
+        let is_early =
+            |requested: &&mut RequestedTransfer| now < requested.at + TRANSFER_HANG_UP_WINDOW;
+        match self.transfers.get_mut(conversation).filter(is_early) {
             None => ChannelAction::EndConversation,
-            Some(Asked { stage: HangUpStage::Refused, .. }) => ChannelAction::NeedsAgent,
-            Some(asked) => {
-                asked.stage = HangUpStage::HungUp(line.to_owned());
-                ChannelAction::Waits
+            Some(RequestedTransfer { stage: HangUpStage::Rejected, .. }) => {
+                ChannelAction::NeedsAgent
+            }
+            Some(requested) => {
+                requested.stage = HangUpStage::HungUp(line.to_owned());
+                ChannelAction::Wait
             }
         }
     }
@@ -94,32 +104,35 @@ impl Connector {
     /// Handles the inter-site channel of a local phone that has hung up.
     pub(super) fn on_local_phone_gone(&mut self, line: &Channel) {
         let now = Instant::now();
-        let talk = Talk::of(line);
-        let fate = talk.map(|talk| self.transfers.early_hang_ups.hangs_up(&talk, &line.id, now));
-        match fate.unwrap_or(ChannelAction::EndConversation) {
-            ChannelAction::EndConversation => self.ask(Request::go_on(&line.id)),
-            ChannelAction::Waits => {
-                self.timeline.note(now + TRANSFER_TIMEOUT, Due::NeedsAgent(line.id.clone()));
+        let conversation = Conversation::of(line);
+        let action = conversation.map(|conversation| {
+            self.transfers.early_hang_ups.on_hang_up(&conversation, &line.id, now)
+        });
+        match action.unwrap_or(ChannelAction::EndConversation) {
+            ChannelAction::EndConversation => self.request(Request::return_to_dialplan(&line.id)),
+            ChannelAction::Wait => {
+                self.timeline
+                    .schedule(now + TRANSFER_TIMEOUT, Scheduled::HangUpUnattended(line.id.clone()));
             }
             ChannelAction::NeedsAgent => self.schedule_requeue_hang_up(line.id.clone()),
         }
     }
 
     /// Handles the rejection of a local phone's transfer of a customer hosted by another site.
-    pub(super) fn on_remote_transfer_rejected(&mut self, talk: &Talk) {
-        if let Some(line) = self.transfers.early_hang_ups.refused(talk) {
+    pub(super) fn on_remote_transfer_rejected(&mut self, conversation: &Conversation) {
+        if let Some(line) = self.transfers.early_hang_ups.refused(conversation) {
             self.schedule_requeue_hang_up(line);
         }
     }
 
     fn schedule_requeue_hang_up(&mut self, line: String) {
-        self.timeline.note(Instant::now() + UNHOLD_DELAY, Due::NeedsAgent(line));
+        self.timeline.schedule(Instant::now() + UNHOLD_DELAY, Scheduled::HangUpUnattended(line));
     }
 
     /// Hangs up a channel so that the other site requeues the customer. The channel may have ended
     /// already.
     pub(super) fn hang_up_for_requeue(&mut self, line: &str) {
-        self.ask(Request::hang_up(line, REQUEUE_CAUSE));
+        self.request(Request::hang_up(line, REQUEUE_CAUSE));
     }
 }
 
@@ -127,25 +140,25 @@ impl Connector {
 mod tests {
     use super::*;
 
-    fn talk(token: u64) -> Talk {
-        Talk { contact: "pbx2-1.0".into(), token }
+    fn conversation(token: u64) -> Conversation {
+        Conversation { contact: "pbx2-1.0".into(), token }
     }
 
     #[test]
     fn channel_is_kept_only_after_recent_transfer_request() {
-        let (mut early, asked) = (EarlyHangUps::default(), Instant::now());
-        early.asks(talk(7), asked);
+        let (mut early, requested) = (EarlyHangUps::default(), Instant::now());
+        early.asks(conversation(7), requested);
         assert_eq!(
-            early.hangs_up(&talk(8), "trunk", asked),
+            early.on_hang_up(&conversation(8), "trunk", requested),
             ChannelAction::EndConversation,
             "the agent has another customer"
         );
-        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::Waits);
-        assert_eq!(early.refused(&talk(7)).as_deref(), Some("trunk"));
-        assert_eq!(early.refused(&talk(7)), None);
-        let later = asked + TRANSFER_HANG_UP_WINDOW;
+        assert_eq!(early.on_hang_up(&conversation(7), "trunk", requested), ChannelAction::Wait);
+        assert_eq!(early.refused(&conversation(7)).as_deref(), Some("trunk"));
+        assert_eq!(early.refused(&conversation(7)), None);
+        let later = requested + TRANSFER_HANG_UP_WINDOW;
         assert_eq!(
-            early.hangs_up(&talk(7), "trunk", later),
+            early.on_hang_up(&conversation(7), "trunk", later),
             ChannelAction::EndConversation,
             "the conversation has continued"
         );
@@ -153,12 +166,15 @@ mod tests {
 
     #[test]
     fn rejection_before_hang_up_still_requeues_customer() {
-        let (mut early, asked) = (EarlyHangUps::default(), Instant::now());
-        early.asks(talk(7), asked);
-        assert_eq!(early.refused(&talk(7)), None, "the phone is still connected");
-        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::NeedsAgent);
+        let (mut early, requested) = (EarlyHangUps::default(), Instant::now());
+        early.asks(conversation(7), requested);
+        assert_eq!(early.refused(&conversation(7)), None, "the phone is still connected");
+        assert_eq!(
+            early.on_hang_up(&conversation(7), "trunk", requested),
+            ChannelAction::NeedsAgent
+        );
         // The agent tries again with another number.
-        early.asks(talk(7), asked);
-        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::Waits);
+        early.asks(conversation(7), requested);
+        assert_eq!(early.on_hang_up(&conversation(7), "trunk", requested), ChannelAction::Wait);
     }
 }

@@ -12,100 +12,100 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::Instant;
 
 use super::Connector;
-use super::asked_first::Alone;
+use super::orphaned_customers::OrphanAction;
 use super::retry::Retry;
 use crate::ari::Request;
-use crate::call::{Call, Part, QueueEstimate};
-use crate::crm::Known;
-use crate::directory::Absent;
-use crate::nodes::Node;
-use crate::phone_agents::Wish;
-use crate::recordings::Keep;
+use crate::call::{Call, NewPart, QueueEstimate};
+use crate::crm::EnrichedContact;
+use crate::directory::DialDecision;
+use crate::nodes::NodeAddress;
+use crate::phone_agents::KeypadRequest;
+use crate::recordings::RetentionPeriods;
 
 /// The result of a background request.
-pub(super) enum Done {
+pub(super) enum BackgroundResult {
     /// The outcome of a command submitted on an agent's behalf.
     Work {
-        about: String,
+        contact: String,
         command: WorkCommand,
         happened: Instant,
         result: Result<Committed, ClientError>,
     },
     /// A new caller, after the CRM lookup.
-    Known(Box<Known>),
+    CrmLookup(Box<EnrichedContact>),
     /// A customer's queue position and estimated wait.
     Estimate { contact: String, estimate: Option<QueueEstimate> },
     /// Confirmation that the customer may be dialled for this offer, with the number.
-    Number { contact: String, token: u64, number: Option<String> },
+    DialAllowed { contact: String, token: u64, number: Option<String> },
     /// The customer must not be dialled for this offer.
     DialDenied { contact: String, token: u64 },
     /// What to do with a customer whose agent has no channel here.
-    Alone { contact: String, token: u64, alone: Alone },
+    Orphan { contact: String, token: u64, action: OrphanAction },
     /// The target for such a customer, if the agent was transferring them.
     TransferTarget { contact: String, token: u64, to: Option<Target> },
     /// The second call of an agent's phone, as stored on the customer's channel.
-    Second { line: String, customer: String, noted: String },
+    SecondCall { line: String, customer: String, saved: String },
     /// Whether the phone on this channel has the other party on hold.
-    PhoneHold { contact: String, phone: String, holds: bool },
+    PhoneHold { contact: String, phone: String, is_holding: bool },
     /// The number of a consulted external party.
-    Outsider { about: String, question: String, number: Option<String> },
+    ExternalNumber { contact: String, consultation: String, number: Option<String> },
     /// The name prefix for a part of a conversation, or `None` if it is not to be recorded.
-    Recording { contact: String, part: Part, place: Option<String> },
+    RecordingDecision { contact: String, part: NewPart, prefix: Option<String> },
     /// The parts of a recording to play on this channel.
-    Parts { line: String, parts: Vec<String> },
+    PlaybackParts { line: String, parts: Vec<String> },
     /// An outbound call that an agent dialled on the phone.
-    Dials(super::dial::Dialled),
+    AgentDialled(super::dial::DialledCall),
     /// Whether the cluster allows the agent's outbound call.
     OutboundVerdict { contact: String, is_allowed: bool },
     /// The cluster's current nodes.
-    Nodes(Vec<Node>),
+    Nodes(Vec<NodeAddress>),
     /// Recordings of erased customers.
-    Erased(Vec<String>),
+    ErasedRecordings(Vec<String>),
     /// The retention periods of recordings.
-    Keep(Keep),
+    Retention(RetentionPeriods),
     /// Recordings past their retention period.
-    Over(Vec<String>),
+    ExpiredRecordings(Vec<String>),
     /// Contacts that the cluster attributes to this connector.
-    Calls(Vec<String>),
+    ClusterCalls(Vec<String>),
     /// A feature code that an agent dialled on this phone and channel.
-    Key { agent: String, phone: String, line: Option<String>, wish: Wish },
+    FeatureCode { agent: String, phone: String, line: Option<String>, request: KeypadRequest },
     /// The outcome of the feature code dialled on this channel.
-    Answered { line: String, is_done: bool },
+    FeatureCodeOutcome { line: String, succeeded: bool },
     /// Agents at this site who are not ready because their phones were in another call.
     OnOtherCalls(Vec<(String, proto::stored::v1::Phone)>),
     /// Agents at this site's phones who can receive offers.
-    Ready(Vec<(String, proto::stored::v1::Phone)>),
+    ReadyAgents(Vec<(String, proto::stored::v1::Phone)>),
     /// The phone for this offer is in another call, and the cluster has been notified.
-    InUse { contact: String, token: u64 },
-    /// The phone that another site rings on this channel is in another call. `is_told` is whether
+    OfferPhoneBusy { contact: String, token: u64 },
+    /// The phone that another site rings on this channel is in another call. `is_reported` is whether
     /// the cluster was notified in time.
-    PhoneBusy { line: String, phone: String, contact: String, is_told: bool },
+    PhoneBusy { line: String, phone: String, contact: String, is_reported: bool },
     /// The cluster, in this epoch, knows of a conversation hosted by another site.
-    RemoteCallKnown { talk: super::far::Talk, life: Option<u64> },
+    RemoteCallKnown { conversation: super::remote::Conversation, epoch: Option<u64> },
     /// The cluster does not know yet that this conversation has ended.
-    RemoteCallStillOpen(super::far::Ended),
+    RemoteCallStillOpen(super::remote::EndedConversation),
     /// A local phone's channel has ended and the cluster has stranded the contact. The agent may
     /// still count as busy.
     RemoteCallStranded,
     /// The cluster may still have conversations that ended when Asterisk exited.
     StaleCallsRemain,
     /// The channels of customers held at a phone or trunk that has been offline since `since`.
-    OnHold { endpoint: String, since: Instant, lines: Vec<String> },
+    OnHold { endpoint: String, since: Instant, channels: Vec<String> },
     /// The outcome of a phone's transfer.
-    Transfer(super::transfers::PassedOn),
+    Transfer(super::transfers::TransferOutcome),
 }
 
 /// The channel through which background requests report to the connector.
 pub(super) struct BackgroundRequests {
-    pub does: UnboundedSender<Done>,
-    pub done: UnboundedReceiver<Done>,
+    pub sender: UnboundedSender<BackgroundResult>,
+    pub receiver: UnboundedReceiver<BackgroundResult>,
     retry: Retry<WorkCommand>,
 }
 
 impl Default for BackgroundRequests {
     fn default() -> Self {
-        let (does, done) = unbounded_channel();
-        Self { does, done, retry: Retry::default() }
+        let (sender, receiver) = unbounded_channel();
+        Self { sender, receiver, retry: Retry::default() }
     }
 }
 
@@ -113,105 +113,113 @@ impl Connector {
     /// Runs a request in a background task.
     pub(super) fn spawn_request(
         &self,
-        errand: impl Future<Output = Option<Done>> + Send + 'static,
+        task: impl Future<Output = Option<BackgroundResult>> + Send + 'static,
     ) {
-        let does = self.errands.does.clone();
+        let sender = self.background.sender.clone();
         tokio::spawn(async move {
-            if let Some(done) = errand.await {
+            if let Some(done) = task.await {
                 // The connector may have exited.
-                let _ = does.send(done);
+                let _ = sender.send(done);
             }
         });
     }
 
-    pub(super) fn on_request_done(&mut self, done: Done) {
+    pub(super) fn on_request_done(&mut self, done: BackgroundResult) {
         match done {
-            Done::Work { about, command, happened, result } => {
-                self.errands.retry = Some((command.clone(), happened)).into();
-                self.with_call(&about, |call| call.worked(command, result));
-                self.errands.retry = Retry::default();
+            BackgroundResult::Work { contact: about, command, happened, result } => {
+                self.background.retry = Some((command.clone(), happened)).into();
+                self.with_call(&about, |call| call.on_work_result(command, result));
+                self.background.retry = Retry::default();
             }
-            Done::Known(known) => self.enqueue_after_lookup(*known),
-            Done::Estimate { contact, estimate } => {
+            BackgroundResult::CrmLookup(looked_up) => self.enqueue_after_lookup(*looked_up),
+            BackgroundResult::Estimate { contact, estimate } => {
                 self.with_call(&contact, |call| call.announce(estimate));
             }
-            Done::Number { contact, token, number } => {
+            BackgroundResult::DialAllowed { contact, token, number } => {
                 let call = self.calls.get(&contact).filter(|call| call.is_awaiting_callback());
                 let called = call.map(|call| call.number_to_call(number.as_deref()));
                 match called.is_some_and(|called| self.report_if_connected(&called)) {
-                    true => self.with_call(&contact, |call| call.is_on_another_line(token)),
+                    true => self.with_call(&contact, |call| call.on_customer_moved(token)),
                     false => {
                         self.with_call(&contact, |call| call.on_callback_number(token, number))
                     }
                 }
             }
-            Done::DialDenied { contact, token } => {
+            BackgroundResult::DialDenied { contact, token } => {
                 self.with_call(&contact, |call| call.drop_callback(token));
             }
-            Done::Alone { contact, token, alone } => self.is_alone(contact, token, alone),
-            Done::TransferTarget { contact, token, to } => {
+            BackgroundResult::Orphan { contact, token, action } => {
+                self.recover_orphan(contact, token, action)
+            }
+            BackgroundResult::TransferTarget { contact, token, to } => {
                 self.with_call(&contact, |call| call.on_agentless_customer(token, to));
             }
-            Done::Second { line, customer, noted } => {
-                self.store_second_call_target(&line, &customer, &noted);
+            BackgroundResult::SecondCall { line, customer, saved } => {
+                self.store_second_call_target(&line, &customer, &saved);
             }
-            Done::PhoneHold { contact, phone, holds } => {
-                self.with_call(&contact, |call| call.on_phone_hold_state(&phone, holds));
+            BackgroundResult::PhoneHold { contact, phone, is_holding } => {
+                self.with_call(&contact, |call| call.on_phone_hold_state(&phone, is_holding));
             }
-            Done::Outsider { about, question, number } => {
+            BackgroundResult::ExternalNumber { contact: about, consultation, number } => {
                 self.with_call(&about, |call| {
-                    call.dial_external_party(&question, number.as_deref())
+                    call.dial_external_party(&consultation, number.as_deref())
                 });
             }
-            Done::Recording { contact, part, place } => {
-                self.with_call(&contact, |call| call.ruled(part, place));
+            BackgroundResult::RecordingDecision { contact, part, prefix } => {
+                self.with_call(&contact, |call| call.on_recording_decision(part, prefix));
             }
-            Done::Parts { line, parts } => self.play_parts(&line, &parts),
-            Done::Dials(dialled) => self.continue_outbound_call(dialled),
-            Done::OutboundVerdict { is_allowed: true, .. } => {}
-            Done::OutboundVerdict { contact, .. } => {
+            BackgroundResult::PlaybackParts { line, parts } => self.play_parts(&line, &parts),
+            BackgroundResult::AgentDialled(dialled) => self.continue_outbound_call(dialled),
+            BackgroundResult::OutboundVerdict { is_allowed: true, .. } => {}
+            BackgroundResult::OutboundVerdict { contact, .. } => {
                 self.with_call(&contact, Call::on_outbound_rejected)
             }
-            Done::Nodes(nodes) => self.learn(nodes),
-            Done::Keep(keep) => self.archive.review(keep),
-            Done::Erased(places) => self.archive.forget(places),
-            Done::Over(names) => {
+            BackgroundResult::Nodes(nodes) => self.update_nodes(nodes),
+            BackgroundResult::Retention(keep) => self.archive.review(keep),
+            BackgroundResult::ErasedRecordings(places) => self.archive.delete(places),
+            BackgroundResult::ExpiredRecordings(names) => {
                 for name in names {
-                    self.ask(Request::delete_recording(&name));
+                    self.request(Request::delete_recording(&name));
                 }
             }
-            Done::Calls(contacts) => {
-                self.reconciliation.note_answer();
+            BackgroundResult::ClusterCalls(contacts) => {
+                self.reconciliation.note_quorum();
                 self.hang_up_lost(contacts);
             }
-            Done::Key { agent, phone, line, wish } => self.fulfil(&agent, phone, line, wish),
-            Done::Answered { line, is_done } => self.answer_feature_code(line, is_done),
-            Done::OnOtherCalls(agents) => self.release_idle_phones(agents),
-            Done::Ready(agents) => self.check_ready(agents),
-            Done::InUse { contact, token } => {
+            BackgroundResult::FeatureCode { agent, phone, line, request } => {
+                self.execute_feature_code(&agent, phone, line, request)
+            }
+            BackgroundResult::FeatureCodeOutcome { line, succeeded } => {
+                self.answer_feature_code(line, succeeded)
+            }
+            BackgroundResult::OnOtherCalls(agents) => self.release_idle_phones(agents),
+            BackgroundResult::ReadyAgents(agents) => self.check_ready(agents),
+            BackgroundResult::OfferPhoneBusy { contact, token } => {
                 let why = BridgeFailure::NoLine.into();
                 let failed = BridgeFailedBecause { contact, token, why };
-                self.tell(Command::BridgeFailedBecause(failed));
+                self.submit(Command::BridgeFailedBecause(failed));
             }
-            Done::PhoneBusy { line, phone, contact, is_told } => {
-                self.refuse(&line, phone, &contact, is_told);
+            BackgroundResult::PhoneBusy { line, phone, contact, is_reported } => {
+                self.refuse(&line, phone, &contact, is_reported);
             }
-            Done::RemoteCallKnown { talk, life } => self.phones.far.is_known(&talk, life),
-            Done::RemoteCallStillOpen(ended) => self.schedule_remote_check(ended),
-            Done::RemoteCallStranded => self.reconcile_phone_states(),
-            Done::StaleCallsRemain => self.schedule_agent_release(),
-            Done::OnHold { endpoint, since, lines } => {
-                self.end_offline_holds(&endpoint, since, lines)
+            BackgroundResult::RemoteCallKnown { conversation, epoch } => {
+                self.phones.remote.mark_known(&conversation, epoch)
             }
-            Done::Transfer(passed_on) => self.passed_on(passed_on),
+            BackgroundResult::RemoteCallStillOpen(ended) => self.schedule_remote_check(ended),
+            BackgroundResult::RemoteCallStranded => self.reconcile_phone_states(),
+            BackgroundResult::StaleCallsRemain => self.schedule_agent_release(),
+            BackgroundResult::OnHold { endpoint, since, channels } => {
+                self.end_offline_holds(&endpoint, since, channels)
+            }
+            BackgroundResult::Transfer(outcome) => self.complete_transfer(outcome),
         }
     }
 
     /// Submits a command on an agent's behalf.
-    pub(super) fn work(&self, about: &str, command: WorkCommand) {
-        let (client, about) = (self.cluster.client.clone(), about.to_owned());
-        let mut side = self.sides.now.clone();
-        let happened = self.errands.retry.event_time(&command);
+    pub(super) fn submit_for_agent(&self, contact: &str, command: WorkCommand) {
+        let (client, contact) = (self.cluster.client.clone(), contact.to_owned());
+        let mut side = self.sides.current.clone();
+        let happened = self.background.retry.event_time(&command);
         self.spawn_request(async move {
             let result = tokio::select! {
                 result = client.command(|channel| send_with_age(channel, command.clone(), happened)) => result,
@@ -220,7 +228,7 @@ impl Connector {
                     Err(ClientError::Unknown { last: "the connector switched between the cluster and island mode".to_owned() })
                 }
             };
-            Some(Done::Work { about, command, happened, result })
+            Some(BackgroundResult::Work { contact, command, happened, result })
         });
     }
 
@@ -229,20 +237,22 @@ impl Connector {
         self.spawn_request(async move {
             // Without an estimate, the caller keeps hearing music.
             let estimate = directory.estimate(&contact).await.ok().flatten();
-            Some(Done::Estimate { contact, estimate })
+            Some(BackgroundResult::Estimate { contact, estimate })
         });
     }
 
-    pub(super) fn look_up_external_number(&self, about: &str, question: String) {
-        let (directory, about) = (self.cluster.directory.clone(), about.to_owned());
+    pub(super) fn look_up_external_number(&self, contact: &str, consultation: String) {
+        let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
         self.spawn_request(async move {
-            match directory.absent(&question, None).await {
-                Ok(Absent::CallBack(number)) => Some(Done::Outsider { about, question, number }),
+            match directory.dial_decision(&consultation, None).await {
+                Ok(DialDecision::CallBack(number)) => {
+                    Some(BackgroundResult::ExternalNumber { contact, consultation, number })
+                }
                 // The agent has ended the consultation.
-                Ok(Absent::HungUp | Absent::Over) => None,
+                Ok(DialDecision::HungUp | DialDecision::OfferEnded) => None,
                 // The connect timeout will end the consultation.
                 Err(error) => {
-                    tracing::warn!(question, %error, "failed to look up the number to consult");
+                    tracing::warn!(consultation, %error, "failed to look up the number to consult");
                     None
                 }
             }
@@ -252,13 +262,17 @@ impl Connector {
     pub(super) fn look_up_number(&self, contact: &str, token: u64) {
         let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
         self.spawn_request(async move {
-            match directory.absent(&contact, Some(token)).await {
-                Ok(Absent::CallBack(number)) => Some(Done::Number { contact, token, number }),
-                Ok(Absent::HungUp) => Some(Done::Calls(vec![contact])),
-                Ok(Absent::Over) => Some(Done::DialDenied { contact, token }),
+            match directory.dial_decision(&contact, Some(token)).await {
+                Ok(DialDecision::CallBack(number)) => {
+                    Some(BackgroundResult::DialAllowed { contact, token, number })
+                }
+                Ok(DialDecision::HungUp) => Some(BackgroundResult::ClusterCalls(vec![contact])),
+                Ok(DialDecision::OfferEnded) => {
+                    Some(BackgroundResult::DialDenied { contact, token })
+                }
                 Err(error) => {
                     tracing::warn!(contact, %error, "failed to look up the number to call");
-                    Some(Done::DialDenied { contact, token })
+                    Some(BackgroundResult::DialDenied { contact, token })
                 }
             }
         });

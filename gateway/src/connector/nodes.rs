@@ -9,27 +9,27 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use client::islands::Side;
-use client::{Client, ClientError, Endpoint, Identity, Ingress, IngressNews};
+use client::{Client, ClientError, Endpoint, Identity, Ingress, IngressUpdate};
 
 use super::Connector;
-use super::errands::Done;
+use super::errands::BackgroundResult;
 use crate::call::Call;
 use crate::directory::Directory;
 use crate::error::GatewayError;
 use crate::island::{SharedSide, connection_params};
-use crate::nodes::{Node, ask, connect, find};
+use crate::nodes::{NodeAddress, connect, discover, query_cluster};
 
 /// Number of sites that the connector keeps a stream to, so that losing one causes no interruption.
 const STREAM_SITES: usize = 2;
 
 /// The connector's access to the cluster, or to its site's island. Shared with background requests.
 #[derive(Clone)]
-pub(super) struct Access {
+pub(super) struct ClusterAccess {
     identity: Arc<Identity>,
     /// The principal's name.
     pub name: String,
     /// The nodes of the cluster.
-    nodes: Vec<Node>,
+    nodes: Vec<NodeAddress>,
     side: Side,
     /// The nodes of the current side (cluster or island).
     pub endpoints: Vec<Endpoint>,
@@ -37,21 +37,22 @@ pub(super) struct Access {
     pub directory: Directory,
 }
 
-impl Access {
+impl ClusterAccess {
     /// Discovers the cluster's nodes at start-up, then switches to `side`.
-    pub async fn find(
+    pub async fn discover(
         identity: Arc<Identity>,
         site: &str,
         side: Side,
     ) -> Result<Self, GatewayError> {
         let name = identity.principal.as_str().to_owned();
-        let (client, endpoints, _) = find(&identity, site).await?;
+        let (client, endpoints, _) = discover(&identity, site).await?;
         let nodes = endpoints.iter().map(|node| (node.site.clone(), node.address.clone()));
         let (nodes, directory) = (nodes.collect(), Directory::new(client.clone()));
-        let here = Side::Cluster;
-        let mut found = Self { identity, name, nodes, side: here, endpoints, client, directory };
+        let initial_side = Side::Cluster;
+        let mut found =
+            Self { identity, name, nodes, side: initial_side, endpoints, client, directory };
         if side != found.side {
-            found.go_over(site, side).map_err(|error| GatewayError::Cluster { error })?;
+            found.switch_side(site, side).map_err(|error| GatewayError::Cluster { error })?;
         }
         Ok(found)
     }
@@ -61,7 +62,7 @@ impl Access {
         self.side != Side::Cluster
     }
 
-    fn go_over(&mut self, site: &str, side: Side) -> Result<(), ClientError> {
+    fn switch_side(&mut self, site: &str, side: Side) -> Result<(), ClientError> {
         let (identity, nodes) = connection_params(&side, &self.identity, &self.nodes);
         let (client, endpoints) = connect(&identity, site, nodes)?;
         self.directory = Directory::new(client.clone());
@@ -70,7 +71,7 @@ impl Access {
     }
 
     /// Switches to the cluster's current nodes. Returns `false` if it keeps the known ones.
-    fn learn(&mut self, site: &str, nodes: Vec<Node>) -> bool {
+    fn update_nodes(&mut self, site: &str, nodes: Vec<NodeAddress>) -> bool {
         let are_same =
             nodes.iter().collect::<BTreeSet<_>>() == self.nodes.iter().collect::<BTreeSet<_>>();
         // The response may arrive after the site has entered island mode.
@@ -79,7 +80,7 @@ impl Access {
         }
         self.identity.remember(&nodes);
         let before = mem::replace(&mut self.nodes, nodes);
-        if let Err(error) = self.go_over(site, Side::Cluster) {
+        if let Err(error) = self.switch_side(site, Side::Cluster) {
             tracing::error!(%error, "failed to switch to the updated node list");
             self.nodes = before;
             return false;
@@ -89,24 +90,25 @@ impl Access {
     }
 
     /// Opens streams to the known nodes.
-    pub fn open_streams(&self, patience: Duration, sides: &SharedSide) -> Ingress {
-        Ingress::new(&self.name, self.endpoints.clone(), STREAM_SITES, patience)
+    pub fn open_streams(&self, timeout: Duration, sides: &SharedSide) -> Ingress {
+        Ingress::new(&self.name, self.endpoints.clone(), STREAM_SITES, timeout)
             .with_placement(sides.placement.clone())
     }
 }
 
 impl Connector {
     /// Switches all calls and agents to the site's island, or back to the cluster.
-    pub(super) fn go_over(&mut self) {
-        let (site, side) = (&self.shared.config.site, self.sides.now.borrow_and_update().clone());
-        if let Err(error) = Arc::make_mut(&mut self.cluster).go_over(site.as_str(), side) {
+    pub(super) fn switch_side(&mut self) {
+        let (site, side) =
+            (&self.context.config.site, self.sides.current.borrow_and_update().clone());
+        if let Err(error) = Arc::make_mut(&mut self.cluster).switch_side(site.as_str(), side) {
             tracing::error!(%error, "failed to switch calls between the cluster and island mode");
             return;
         }
         // The previous side's view of the calls may not hold on the new side.
-        self.calls.values_mut().for_each(Call::lost_cluster);
-        self.phones.far.lost_cluster();
-        self.phones.agents.go_over(self.cluster.endpoints.clone());
+        self.calls.values_mut().for_each(Call::on_cluster_lost);
+        self.phones.remote.on_cluster_lost();
+        self.phones.agents.fail_over(self.cluster.endpoints.clone());
         self.streams.successor = None;
         let streams = self.open_ingress_streams();
         self.streams.replace(streams);
@@ -119,14 +121,14 @@ impl Connector {
         let client = self.cluster.client.clone();
         self.spawn_request(async move {
             // If the request fails, keep the known nodes.
-            ask(&client).await.ok().map(|cluster| Done::Nodes(cluster.nodes))
+            query_cluster(&client).await.ok().map(|cluster| BackgroundResult::Nodes(cluster.nodes))
         });
     }
 
-    pub(super) fn learn(&mut self, nodes: Vec<Node>) {
+    pub(super) fn update_nodes(&mut self, nodes: Vec<NodeAddress>) {
         // Requests in flight continue with the old nodes.
-        if Arc::make_mut(&mut self.cluster).learn(self.shared.config.site.as_str(), nodes) {
-            self.phones.agents.learn(self.cluster.endpoints.clone());
+        if Arc::make_mut(&mut self.cluster).update_nodes(self.context.config.site.as_str(), nodes) {
+            self.phones.agents.update_endpoints(self.cluster.endpoints.clone());
             self.streams.successor = Some(self.open_ingress_streams());
         }
     }
@@ -134,23 +136,23 @@ impl Connector {
     /// Opens streams to the known nodes, claiming all current calls.
     pub(super) fn open_ingress_streams(&self) -> Ingress {
         let mut streams =
-            self.cluster.open_streams(self.shared.config.waiting.patience, &self.sides);
+            self.cluster.open_streams(self.context.config.waiting.cluster_timeout, &self.sides);
         self.claim_calls(&mut streams);
         streams
     }
 
     fn claim_calls(&self, streams: &mut Ingress) {
         for (contact, call) in &self.calls {
-            streams.hold(contact, call.talks_by());
+            streams.hold(contact, call.bridged_token());
         }
-        for question in self.questions.keys() {
-            streams.hold(question, None);
+        for consultation in self.consultations.keys() {
+            streams.hold(consultation, None);
         }
     }
 
     /// Switches to the successor streams once one of them is attached.
-    pub(super) fn on_successor_event(&mut self, news: IngressNews) {
-        let IngressNews::Attached { .. } = news else { return };
+    pub(super) fn on_successor_event(&mut self, news: IngressUpdate) {
+        let IngressUpdate::Attached { .. } = news else { return };
         let Some(mut streams) = self.streams.successor.take() else { return };
         // More calls may have arrived since the streams were opened.
         self.claim_calls(&mut streams);

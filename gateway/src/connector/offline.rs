@@ -22,16 +22,16 @@ use futures::future::join_all;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use super::errands::Done;
-use super::{Connector, Due};
-use crate::ari::{Endpoint, Request, addresses, phones};
+use super::errands::BackgroundResult;
+use super::{Connector, Scheduled};
+use crate::ari::{Endpoint, Request, address_of_record, phones};
 
 /// The probe interval assumed if Asterisk reports none or does not probe.
 const DEFAULT_PROBE_INTERVAL: Duration = Duration::from_secs(60);
 /// The probe timeout assumed if Asterisk reports none. This is Asterisk's own default.
 const DEFAULT_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Upper bound for the probe interval and timeout, in seconds.
-const DAY_S: f64 = 86_400.0;
+const PROBE_S_MAX: f64 = 86_400.0;
 /// The Q.850 cause that Asterisk uses for a media timeout.
 const MEDIA_TIMEOUT_CAUSE: u32 = 44;
 
@@ -43,51 +43,51 @@ struct OfflineEndpoint {
     /// connection.
     is_reported: bool,
     /// The time it takes to miss one more probe.
-    misses_within: Duration,
+    probe_period: Duration,
     /// The channels of the customers on hold at the last check.
     on_hold: Vec<String>,
 }
 
 /// The offline phones and trunks.
 #[derive(Debug, Default)]
-pub(super) struct Offline {
-    silent: HashMap<String, OfflineEndpoint>,
+pub(super) struct OfflineEndpoints {
+    endpoints: HashMap<String, OfflineEndpoint>,
     /// The number of the request for all endpoint states.
-    states: Option<u64>,
+    states_request: Option<u64>,
     /// Pending requests for probe settings, by number, with the endpoint and when it went offline.
     requests: HashMap<u64, (String, Instant)>,
 }
 
-impl Offline {
+impl OfflineEndpoints {
     /// Records an endpoint as offline. Returns `false` if it already was.
-    fn note(&mut self, endpoint: &str, is_reported: bool, now: Instant) -> bool {
+    fn mark_offline(&mut self, endpoint: &str, is_reported: bool, now: Instant) -> bool {
         // Events may arrive twice. The first one counts.
-        if self.silent.contains_key(endpoint) {
+        if self.endpoints.contains_key(endpoint) {
             return false;
         }
-        let misses_within = DEFAULT_PROBE_INTERVAL + DEFAULT_PROBE_TIMEOUT;
+        let probe_period = DEFAULT_PROBE_INTERVAL + DEFAULT_PROBE_TIMEOUT;
         let silence =
-            OfflineEndpoint { since: now, is_reported, misses_within, on_hold: Vec::new() };
-        self.silent.insert(endpoint.to_owned(), silence);
+            OfflineEndpoint { since: now, is_reported, probe_period, on_hold: Vec::new() };
+        self.endpoints.insert(endpoint.to_owned(), silence);
         true
     }
 
     /// Records that an endpoint is back online.
-    fn answers(&mut self, endpoint: &str) {
-        self.silent.remove(endpoint);
+    fn mark_online(&mut self, endpoint: &str) {
+        self.endpoints.remove(endpoint);
     }
 
     /// Applies the AOR settings of an endpoint that has been offline since `since`. Returns `false`
     /// if it has come back or Asterisk never probes it. An endpoint without an AOR also shows as
     /// offline, but can be dialled by URI.
-    fn learn(&mut self, endpoint: &str, since: Instant, addresses: &str) -> bool {
-        let Some(silence) = self.silence(endpoint, since) else { return false };
-        match misses_within(addresses) {
-            Some(time) => silence.misses_within = time,
+    fn apply_aor_settings(&mut self, endpoint: &str, since: Instant, addresses: &str) -> bool {
+        let Some(silence) = self.offline_since(endpoint, since) else { return false };
+        match probe_period(addresses) {
+            Some(time) => silence.probe_period = time,
             // The endpoint's AOR has a different name.
             None if silence.is_reported => {}
             None => {
-                self.answers(endpoint);
+                self.mark_online(endpoint);
                 return false;
             }
         }
@@ -95,20 +95,20 @@ impl Offline {
     }
 
     /// Resets the state, since endpoints may have come back while Asterisk was unreachable.
-    pub fn lost_touch(&mut self) {
+    pub fn on_asterisk_lost(&mut self) {
         *self = Self::default();
     }
 
     /// Returns the endpoint's state if it has been offline continuously since `since`.
-    fn silence(&mut self, endpoint: &str, since: Instant) -> Option<&mut OfflineEndpoint> {
-        self.silent.get_mut(endpoint).filter(|silence| silence.since == since)
+    fn offline_since(&mut self, endpoint: &str, since: Instant) -> Option<&mut OfflineEndpoint> {
+        self.endpoints.get_mut(endpoint).filter(|silence| silence.since == since)
     }
 }
 
 impl OfflineEndpoint {
     /// Records the channels now on hold, and returns those that were also on hold at the last
     /// check.
-    fn look(&mut self, on_hold: Vec<String>) -> Vec<String> {
+    fn update_held(&mut self, on_hold: Vec<String>) -> Vec<String> {
         let before = std::mem::replace(&mut self.on_hold, on_hold);
         before.into_iter().filter(|line| self.on_hold.contains(line)).collect()
     }
@@ -116,19 +116,19 @@ impl OfflineEndpoint {
 
 /// Returns the offline endpoints in a list of states. Endpoints without channels have no held
 /// customers and are omitted.
-fn silent(states: &str) -> Vec<String> {
+fn offline_endpoints(states: &str) -> Vec<String> {
     let all: Vec<Endpoint> = serde_json::from_str(states).unwrap_or_default();
-    let silent = all.into_iter().filter(|one| one.is_offline() && !one.channel_ids.is_empty());
-    silent.map(|one| one.resource).collect()
+    let offline = all.into_iter().filter(|one| one.is_offline() && !one.channel_ids.is_empty());
+    offline.map(|one| one.resource).collect()
 }
 
 /// Returns the time it takes to miss one more probe, given an endpoint's AOR settings, or `None` if
 /// there is no such AOR.
-fn misses_within(addresses: &str) -> Option<Duration> {
+fn probe_period(addresses: &str) -> Option<Duration> {
     let settings: Vec<Value> = serde_json::from_str(addresses).ok()?;
     let time = |name: &str| {
         let setting = settings.iter().find(|setting| setting["attribute"] == name)?;
-        let seconds = setting["value"].as_str()?.parse::<f64>().ok()?.min(DAY_S);
+        let seconds = setting["value"].as_str()?.parse::<f64>().ok()?.min(PROBE_S_MAX);
         // A frequency of 0 disables probing.
         (seconds > 0.0).then(|| Duration::from_secs_f64(seconds))
     };
@@ -139,15 +139,16 @@ fn misses_within(addresses: &str) -> Option<Duration> {
 impl Connector {
     /// Requests the states of all phones and trunks.
     pub(super) fn request_endpoint_states(&mut self) {
-        self.phones.offline.states = Some(self.asterisk.link.request_after_pending(phones()));
+        self.phones.offline.states_request =
+            Some(self.asterisk.link.request_after_pending(phones()));
     }
 
     /// Handles the list of endpoint states. Returns `false` for any other response.
     pub(super) fn on_endpoint_states(&mut self, number: u64, body: &str) -> bool {
-        if self.phones.offline.states != Some(number) {
+        if self.phones.offline.states_request != Some(number) {
             return false;
         }
-        for endpoint in silent(body) {
+        for endpoint in offline_endpoints(body) {
             self.on_endpoint_offline(&endpoint, false);
         }
         true
@@ -157,14 +158,14 @@ impl Connector {
     pub(super) fn on_endpoint_changed(&mut self, endpoint: &Endpoint) {
         match endpoint.is_offline() {
             true => self.on_endpoint_offline(&endpoint.resource, true),
-            false => self.phones.offline.answers(&endpoint.resource),
+            false => self.phones.offline.mark_online(&endpoint.resource),
         }
     }
 
     fn on_endpoint_offline(&mut self, endpoint: &str, is_reported: bool) {
         let now = Instant::now();
-        if self.phones.offline.note(endpoint, is_reported, now) {
-            let number = self.asterisk.link.ask(endpoint, addresses(endpoint));
+        if self.phones.offline.mark_offline(endpoint, is_reported, now) {
+            let number = self.asterisk.link.request(endpoint, address_of_record(endpoint));
             self.phones.offline.requests.insert(number, (endpoint.to_owned(), now));
         }
     }
@@ -174,7 +175,7 @@ impl Connector {
         let Some((endpoint, since)) = self.phones.offline.requests.remove(&number) else {
             return false;
         };
-        if self.phones.offline.learn(&endpoint, since, body) {
+        if self.phones.offline.apply_aor_settings(&endpoint, since, body) {
             self.check_offline_holds(endpoint, since);
         }
         true
@@ -183,37 +184,37 @@ impl Connector {
     /// Checks which customers are on hold at an endpoint that has been offline since `since`.
     /// Asterisk knows this even if the hold started while no connector was running.
     pub(super) fn check_offline_holds(&mut self, endpoint: String, since: Instant) {
-        let Some(silence) = self.phones.offline.silence(&endpoint, since) else { return };
-        let again = Instant::now() + silence.misses_within;
-        self.timeline.note(again, Due::CheckOfflineEndpoint(endpoint.clone(), since));
+        let Some(silence) = self.phones.offline.offline_since(&endpoint, since) else { return };
+        let again = Instant::now() + silence.probe_period;
+        self.timeline.schedule(again, Scheduled::CheckOfflineEndpoint(endpoint.clone(), since));
         // For each conversation: the endpoint's channel, the channel to hang up, and whether the
         // customer is known to be on hold.
-        let own = self.calls.values().filter_map(|call| call.talks_at(&endpoint));
+        let own = self.calls.values().filter_map(|call| call.agent_channel_at(&endpoint));
         let own = own.map(|(line, is_held)| (line.to_owned(), line.to_owned(), is_held));
-        let far = self.phones.far.talks_at(&endpoint);
-        let far = far.map(|(line, customers)| (line.to_owned(), customers.to_owned(), false));
-        let mut looks = Vec::new();
-        for (line, customers, is_held) in own.chain(far).collect::<Vec<_>>() {
-            let holds = self.query_exists(&line, Request::holds(&line));
-            looks.push(async move { (is_held || holds.await).then_some(customers) });
+        let remote = self.phones.remote.channel_pairs(&endpoint);
+        let remote = remote.map(|(line, customers)| (line.to_owned(), customers.to_owned(), false));
+        let mut checks = Vec::new();
+        for (line, customers, is_held) in own.chain(remote).collect::<Vec<_>>() {
+            let holds = self.query_exists(&line, Request::check_hold(&line));
+            checks.push(async move { (is_held || holds.await).then_some(customers) });
         }
         self.spawn_request(async move {
-            let lines = join_all(looks).await.into_iter().flatten().collect();
-            Some(Done::OnHold { endpoint, since, lines })
+            let channels = join_all(checks).await.into_iter().flatten().collect();
+            Some(BackgroundResult::OnHold { endpoint, since, channels })
         });
     }
 
     /// Ends the conversations of an offline endpoint that missed a probe while their customers were
     /// on hold.
     pub(super) fn end_offline_holds(&mut self, endpoint: &str, since: Instant, lines: Vec<String>) {
-        let Some(silence) = self.phones.offline.silence(endpoint, since) else { return };
-        for line in silence.look(lines) {
+        let Some(silence) = self.phones.offline.offline_since(endpoint, since) else { return };
+        for line in silence.update_held(lines) {
             tracing::info!(
                 endpoint,
                 line,
                 "agent's phone disconnected while the customer is on hold"
             );
-            self.ask(Request::hang_up(&line, MEDIA_TIMEOUT_CAUSE));
+            self.request(Request::hang_up(&line, MEDIA_TIMEOUT_CAUSE));
         }
     }
 }
@@ -224,32 +225,35 @@ mod tests {
 
     #[test]
     fn phone_stays_offline_until_it_responds() {
-        let (mut offline, lost) = (Offline::default(), Instant::now());
+        let (mut offline, lost) = (OfflineEndpoints::default(), Instant::now());
         let later = lost + DEFAULT_PROBE_TIMEOUT;
-        assert!(offline.note("kyiv", true, lost));
-        assert!(!offline.note("kyiv", true, later), "a duplicate report changes nothing");
-        assert!(offline.silence("kyiv", lost).is_some());
-        offline.answers("kyiv");
-        assert!(offline.silence("kyiv", lost).is_none(), "the peer has responded");
-        assert!(offline.note("kyiv", true, later));
-        assert!(offline.silence("kyiv", lost).is_none(), "the peer has responded in the meantime");
+        assert!(offline.mark_offline("kyiv", true, lost));
+        assert!(!offline.mark_offline("kyiv", true, later), "a duplicate report changes nothing");
+        assert!(offline.offline_since("kyiv", lost).is_some());
+        offline.mark_online("kyiv");
+        assert!(offline.offline_since("kyiv", lost).is_none(), "the peer has responded");
+        assert!(offline.mark_offline("kyiv", true, later));
+        assert!(
+            offline.offline_since("kyiv", lost).is_none(),
+            "the peer has responded in the meantime"
+        );
         // The endpoint comes back unobserved, then goes offline again.
-        offline.lost_touch();
-        assert!(offline.note("kyiv", true, lost));
+        offline.on_asterisk_lost();
+        assert!(offline.mark_offline("kyiv", true, lost));
     }
 
     #[test]
     fn held_customer_is_requeued_after_second_missed_probe() {
-        let mut offline = Offline::default();
+        let mut offline = OfflineEndpoints::default();
         let lost = Instant::now();
-        offline.note("anna", true, lost);
-        let anna = offline.silence("anna", lost).expect("the peer is unreachable");
+        offline.mark_offline("anna", true, lost);
+        let anna = offline.offline_since("anna", lost).expect("the peer is unreachable");
         let ann = || vec!["anns".to_owned()];
-        assert!(anna.look(Vec::new()).is_empty());
+        assert!(anna.update_held(Vec::new()).is_empty());
         // Anna hears nothing, and holds the customer from the desktop.
-        assert!(anna.look(ann()).is_empty(), "the phone may respond to the next probe");
-        assert_eq!(anna.look(ann()), ann());
-        assert!(anna.look(Vec::new()).is_empty(), "the customer is no longer on hold");
+        assert!(anna.update_held(ann()).is_empty(), "the phone may respond to the next probe");
+        assert_eq!(anna.update_held(ann()), ann());
+        assert!(anna.update_held(Vec::new()).is_empty(), "the customer is no longer on hold");
     }
 
     #[test]
@@ -261,9 +265,9 @@ mod tests {
                 {{"attribute":"qualify_timeout","value":"1.500000"}}]"#
             )
         };
-        assert_eq!(misses_within(&settings("30")), Some(Duration::from_millis(31_500)));
+        assert_eq!(probe_period(&settings("30")), Some(Duration::from_millis(31_500)));
         let asks_nothing = DEFAULT_PROBE_INTERVAL + Duration::from_millis(1_500);
-        assert_eq!(misses_within(&settings("0")), Some(asks_nothing));
+        assert_eq!(probe_period(&settings("0")), Some(asks_nothing));
     }
 
     #[test]
@@ -272,8 +276,8 @@ mod tests {
             {"technology":"PJSIP","resource":"anna","state":"offline","channel_ids":["qc-7"]},
             {"technology":"PJSIP","resource":"borys","state":"online","channel_ids":["qc-8"]},
             {"technology":"PJSIP","resource":"vira","state":"offline","channel_ids":[]}]"#;
-        assert_eq!(silent(states), ["anna"], "Vira is not in a call");
-        assert!(silent(r#"{"message":"No Endpoints found"}"#).is_empty());
+        assert_eq!(offline_endpoints(states), ["anna"], "Vira is not in a call");
+        assert!(offline_endpoints(r#"{"message":"No Endpoints found"}"#).is_empty());
     }
 
     #[test]
@@ -281,11 +285,11 @@ mod tests {
         let since = Instant::now();
         let no_addresses = r#"{"message":"Object with id 'provider' not found"}"#;
         for is_reported in [false, true] {
-            let mut offline = Offline::default();
-            offline.note("provider", is_reported, since);
+            let mut offline = OfflineEndpoints::default();
+            offline.mark_offline("provider", is_reported, since);
             // If Asterisk did probe the endpoint, its AOR has a different name.
-            assert_eq!(offline.learn("provider", since, no_addresses), is_reported);
-            assert_eq!(offline.silence("provider", since).is_some(), is_reported);
+            assert_eq!(offline.apply_aor_settings("provider", since, no_addresses), is_reported);
+            assert_eq!(offline.offline_since("provider", since).is_some(), is_reported);
         }
     }
 }

@@ -10,9 +10,9 @@ use std::time::Duration;
 use proto::stored::v1::contact_command::{Command, OnTheLine};
 use tokio::time::Instant;
 
-use super::{Connector, Due};
+use super::{Connector, Scheduled};
 use crate::ari::Channel;
-use crate::numbers::is_customers;
+use crate::numbers::is_callback_number;
 
 /// The dial plan usually hangs up right after a contact. A channel still up after this delay is
 /// reported.
@@ -20,9 +20,9 @@ const REPORT_DELAY: Duration = Duration::from_millis(500);
 
 /// The channels of customers.
 #[derive(Debug, Default)]
-pub(super) struct OpenLines {
+pub(super) struct CustomerChannels {
     /// By channel id.
-    lines: HashMap<String, OpenChannel>,
+    channels: HashMap<String, OpenChannel>,
     /// Channels that have ended since Asterisk's channel list was requested, and may still appear
     /// in it.
     ended: HashSet<String>,
@@ -34,39 +34,43 @@ struct OpenChannel {
     /// The channel's current or last contact.
     contact: Option<String>,
     /// The report sent to the cluster, which must be withdrawn when the channel ends.
-    told: Option<OnTheLine>,
+    report: Option<OnTheLine>,
 }
 
-impl OpenLines {
+impl CustomerChannels {
     /// Returns the known channels. Called when Asterisk's channel list is requested.
     pub fn on_inventory_requested(&mut self) -> Vec<String> {
         self.ended.clear();
-        self.lines.keys().cloned().collect()
+        self.channels.keys().cloned().collect()
     }
 
-    fn see(&mut self, channel: &str, number: String, contact: Option<&str>) {
+    fn track(&mut self, channel: &str, number: String, contact: Option<&str>) {
         if self.ended.contains(channel) {
             return;
         }
-        let told = self.lines.remove(channel).and_then(|line| line.told);
-        self.lines.insert(
+        let report = self.channels.remove(channel).and_then(|line| line.report);
+        self.channels.insert(
             channel.to_owned(),
-            OpenChannel { number, contact: contact.map(Into::into), told },
+            OpenChannel { number, contact: contact.map(Into::into), report },
         );
     }
 
     /// Returns the command that reports the customer as still on this channel.
-    fn stays(&mut self, channel: &str) -> Option<OnTheLine> {
-        let OpenChannel { number, contact, told } = self.lines.get_mut(channel)?;
+    fn report_on_line(&mut self, channel: &str) -> Option<OnTheLine> {
+        let OpenChannel { number, contact, report } = self.channels.get_mut(channel)?;
         let contact = contact.as_deref().unwrap_or(channel).to_owned();
-        Some(told.get_or_insert(OnTheLine { contact, number: number.clone(), stays: true }).clone())
+        Some(
+            report
+                .get_or_insert(OnTheLine { contact, number: number.clone(), stays: true })
+                .clone(),
+        )
     }
 
     /// Removes a channel. Returns the command that reports its end, if it had been reported.
-    fn end(&mut self, channel: &str) -> Option<OnTheLine> {
-        let (channel, line) = self.lines.remove_entry(channel)?;
+    fn remove(&mut self, channel: &str) -> Option<OnTheLine> {
+        let (channel, line) = self.channels.remove_entry(channel)?;
         self.ended.insert(channel);
-        Some(OnTheLine { stays: false, ..line.told? })
+        Some(OnTheLine { stays: false, ..line.report? })
     }
 }
 
@@ -74,12 +78,12 @@ impl Connector {
     /// Tracks a channel if a customer may be on it. Asterisk reports the end of PJSIP channels
     /// only.
     pub(super) fn track_customer_channel(&mut self, channel: &Channel) {
-        let number = self.shared.config.numbers.complete(&channel.caller.number);
+        let number = self.context.config.numbers.normalise_caller_id(&channel.caller.number);
         // Channels to agents at other sites carry the customer's number, even before the customer
         // is dialled.
         let is_for_agent = channel.variable("QC_TOKEN").is_some();
-        if channel.phone().is_some() && is_customers(&number) && !is_for_agent {
-            self.open_lines.see(&channel.id, number, channel.variable("QC_CONTACT"));
+        if channel.phone().is_some() && is_callback_number(&number) && !is_for_agent {
+            self.customer_channels.track(&channel.id, number, channel.variable("QC_CONTACT"));
         } else {
             self.on_customer_channel_gone(&channel.id);
         }
@@ -88,7 +92,7 @@ impl Connector {
     /// Handles a channel that continues in the dial plan or ends. It may have ended already, since
     /// each event arrives twice.
     pub(super) fn on_stasis_end(&mut self, channel: &Channel) {
-        if self.open_lines.lines.contains_key(&channel.id) {
+        if self.customer_channels.channels.contains_key(&channel.id) {
             self.track_customer_channel(channel);
             self.schedule_channel_check(&channel.id);
         }
@@ -96,16 +100,19 @@ impl Connector {
 
     /// Schedules a check of a channel that its call may have handed off.
     pub(super) fn schedule_channel_check(&mut self, channel: &str) {
-        if self.open_lines.lines.contains_key(channel) {
-            self.timeline.note(Instant::now() + REPORT_DELAY, Due::Stays(channel.to_owned()));
+        if self.customer_channels.channels.contains_key(channel) {
+            self.timeline.schedule(
+                Instant::now() + REPORT_DELAY,
+                Scheduled::CheckHandOff(channel.to_owned()),
+            );
         }
     }
 
     /// Reports that a customer who had a contact is still on this channel, unless the contact
     /// already shows that.
     pub(super) fn renew_open_channel(&mut self, channel: &str) {
-        let line = self.open_lines.lines.get(channel);
-        if line.is_some_and(|line| line.contact.is_some() || line.told.is_some()) {
+        let line = self.customer_channels.channels.get(channel);
+        if line.is_some_and(|line| line.contact.is_some() || line.report.is_some()) {
             self.report_open_channel(channel);
         }
     }
@@ -113,7 +120,8 @@ impl Connector {
     /// Returns whether `number` is on a local channel without a contact, and if so notifies the
     /// cluster.
     pub(super) fn report_if_connected(&mut self, number: &str) -> bool {
-        let lines = self.open_lines.lines.iter().filter(|(_, line)| line.number == number);
+        let lines =
+            self.customer_channels.channels.iter().filter(|(_, line)| line.number == number);
         let lines: Vec<String> = lines.map(|(channel, _)| channel.clone()).collect();
         lines.iter().any(|channel| self.report_open_channel(channel))
     }
@@ -123,16 +131,16 @@ impl Connector {
         if self.call_for_channel(channel).is_some_and(|call| call.is_customer_channel(channel)) {
             return false;
         }
-        let Some(stays) = self.open_lines.stays(channel) else { return false };
-        tracing::debug!(line = stays.contact, "customer is still connected without a contact");
-        self.tell(Command::OnTheLine(stays));
+        let Some(report) = self.customer_channels.report_on_line(channel) else { return false };
+        tracing::debug!(line = report.contact, "customer is still connected without a contact");
+        self.submit(Command::OnTheLine(report));
         true
     }
 
     /// Handles the end of a channel.
     pub(super) fn on_customer_channel_gone(&mut self, channel: &str) {
-        if let Some(end) = self.open_lines.end(channel) {
-            self.tell(Command::OnTheLine(end));
+        if let Some(end) = self.customer_channels.remove(channel) {
+            self.submit(Command::OnTheLine(end));
         }
     }
 }
@@ -143,17 +151,17 @@ mod tests {
 
     #[test]
     fn channel_end_is_reported_with_original_identifiers() {
-        let mut lines = OpenLines::default();
-        lines.see("1", "+380441234567".into(), None);
-        assert_eq!(lines.end("1"), None, "the cluster never knew the channel");
-        lines.see("2", "+380441234567".into(), None);
-        let told = lines.stays("2").unwrap();
-        lines.see("2", "+380447654321".into(), Some("later"));
-        assert_eq!(lines.stays("2").as_ref(), Some(&told));
-        assert_eq!(lines.end("2"), Some(OnTheLine { stays: false, ..told }));
-        lines.see("2", "+380447654321".into(), Some("later"));
+        let mut lines = CustomerChannels::default();
+        lines.track("1", "+380441234567".into(), None);
+        assert_eq!(lines.remove("1"), None, "the cluster never knew the channel");
+        lines.track("2", "+380441234567".into(), None);
+        let report = lines.report_on_line("2").unwrap();
+        lines.track("2", "+380447654321".into(), Some("later"));
+        assert_eq!(lines.report_on_line("2").as_ref(), Some(&report));
+        assert_eq!(lines.remove("2"), Some(OnTheLine { stays: false, ..report }));
+        lines.track("2", "+380447654321".into(), Some("later"));
         assert_eq!(
-            lines.stays("2"),
+            lines.report_on_line("2"),
             None,
             "a response from before the channel ended still lists it"
         );

@@ -2,8 +2,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::pairs::Pairs;
-use super::players::PlaybackChannels;
+use super::external_pairs::ChannelPairs;
+use super::recording_playback::PlaybackChannels;
 
 /// Maps each channel and playback to the contact of its call.
 #[derive(Debug, Default)]
@@ -26,8 +26,8 @@ impl ChannelOwners {
 
     /// Removes the leftovers of ended calls. Asterisk does not report the end of every channel, and
     /// reports none while unreachable.
-    pub fn prune(&mut self, is_call: impl Fn(&str) -> bool, is_there: impl Fn(&str) -> bool) {
-        self.contacts.retain(|id, contact| is_call(contact) || is_there(id));
+    pub fn prune(&mut self, is_call: impl Fn(&str) -> bool, exists: impl Fn(&str) -> bool) {
+        self.contacts.retain(|id, contact| is_call(contact) || exists(id));
     }
 }
 
@@ -36,21 +36,23 @@ impl ChannelOwners {
 pub(super) struct UnownedChannels {
     /// Channels on which an agent has dialled a feature code or a number, until the request is
     /// answered.
-    pub keys: HashSet<String>,
-    pub players: PlaybackChannels,
-    pub pairs: Pairs,
+    pub feature_codes: HashSet<String>,
+    pub playbacks: PlaybackChannels,
+    pub pairs: ChannelPairs,
 }
 
 impl UnownedChannels {
-    pub fn has(&self, line: &str) -> bool {
-        self.keys.contains(line) || self.players.has(line) || self.pairs.has(line)
+    pub fn contains(&self, line: &str) -> bool {
+        self.feature_codes.contains(line)
+            || self.playbacks.contains(line)
+            || self.pairs.has_channel(line)
     }
 
     /// Resets the state after Asterisk was unreachable, when hang-up requests may have been lost.
     /// Reconciliation ends the remaining channels.
-    pub fn lost_touch(&mut self) {
-        self.keys.clear();
-        self.players.lost_touch();
+    pub fn on_asterisk_lost(&mut self) {
+        self.feature_codes.clear();
+        self.playbacks.on_asterisk_lost();
     }
 }
 

@@ -15,14 +15,14 @@ use proto::stored::v1::contact_event::{Accepted, Event as Happened, OfferEnded, 
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-use super::errands::Done;
-use super::far::RemoteCalls;
-use super::nodes::Access;
-use super::offline::Offline;
-use super::{Connector, Due};
+use super::errands::BackgroundResult;
+use super::nodes::ClusterAccess;
+use super::offline::OfflineEndpoints;
+use super::remote::RemoteCalls;
+use super::{Connector, Scheduled};
 use crate::ari::{Channel, Request, is_monitor_channel};
-use crate::call::{Asker, Call};
-use crate::elsewhere::Elsewhere;
+use crate::call::{Call, ListenRequester};
+use crate::elsewhere::OtherCalls;
 use crate::island::SharedSide;
 use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
 
@@ -30,34 +30,34 @@ use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
 const BUSY_CALL_MIN: Duration = Duration::from_secs(1);
 
 /// The state of this site's phones, apart from the connector's own calls.
-pub(super) struct Phones {
-    pub elsewhere: Elsewhere,
-    pub far: RemoteCalls,
+pub(super) struct SitePhones {
+    pub other_calls: OtherCalls,
+    pub remote: RemoteCalls,
     /// Offers whose phone is not, or no longer, rung because it is in another call.
-    pub in_use: HashSet<u64>,
-    pub offline: Offline,
+    pub busy_offers: HashSet<u64>,
+    pub offline: OfflineEndpoints,
     pub agents: PhoneAgents,
-    pub agent_news: mpsc::UnboundedReceiver<PhoneAgentEvent>,
+    pub agent_events: mpsc::UnboundedReceiver<PhoneAgentEvent>,
 }
 
-impl Phones {
+impl SitePhones {
     /// Creates the state. Phone-only agents connect to `endpoints`.
     pub fn new(endpoints: Vec<Endpoint>, sides: &SharedSide) -> Self {
-        let (tells, agent_news) = mpsc::unbounded_channel();
+        let (tells, agent_events) = mpsc::unbounded_channel();
         Self {
-            elsewhere: Elsewhere::default(),
-            far: RemoteCalls::default(),
-            in_use: HashSet::new(),
-            offline: Offline::default(),
+            other_calls: OtherCalls::default(),
+            remote: RemoteCalls::default(),
+            busy_offers: HashSet::new(),
+            offline: OfflineEndpoints::default(),
             agents: PhoneAgents::new(endpoints, tells).with_placement(sides.placement.clone()),
-            agent_news,
+            agent_events,
         }
     }
 
     /// Resets the state that depends on events lost while Asterisk was unreachable.
-    pub fn lost_touch(&mut self) {
-        self.far.lost_touch();
-        self.offline.lost_touch();
+    pub fn on_asterisk_lost(&mut self) {
+        self.remote.on_asterisk_lost();
+        self.offline.on_asterisk_lost();
     }
 }
 
@@ -65,38 +65,43 @@ impl Connector {
     /// Tracks a phone's channel, which may belong to this connector or to another site's.
     pub(super) fn track_phone_channel(&mut self, channel: &Channel) {
         let Some(phone) = channel.phone() else { return };
-        let is_ours = self.is_ours(channel);
+        let is_ours = self.is_hosted_here(channel);
         let is_known = is_ours || channel.variable("QC_CONTACT").is_some();
         if is_known && !self.is_other_call(&channel.id) {
             // Asterisk reports joining a phone's two channels only to subscribers of one of them.
-            if !is_ours && self.phones.far.see(channel) {
+            if !is_ours && self.phones.remote.track(channel) {
                 let source = format!("channel:{}", channel.id);
-                self.ask(Request::subscribe(&self.shared.config.asterisk.application, &source));
+                self.request(Request::subscribe(
+                    &self.context.config.asterisk.application,
+                    &source,
+                ));
             }
             return self.untrack_phone_channel(&channel.id);
         }
-        if self.phones.elsewhere.see(&channel.id, phone) {
-            self.timeline
-                .note(Instant::now() + BUSY_CALL_MIN, Due::CheckOtherCall(channel.id.clone()));
+        if self.phones.other_calls.track(&channel.id, phone) {
+            self.timeline.schedule(
+                Instant::now() + BUSY_CALL_MIN,
+                Scheduled::CheckOtherCall(channel.id.clone()),
+            );
         }
         if is_monitor_channel(channel) {
-            self.phones.elsewhere.mark_listener(&channel.id);
+            self.phones.other_calls.mark_listener(&channel.id);
         }
-        self.phones.elsewhere.set_ringing(&channel.id, channel.rings());
-        self.guard_ringing(&channel.id);
+        self.phones.other_calls.set_ringing(&channel.id, channel.is_ringing());
+        self.check_ringing_channels(&channel.id);
     }
 
     /// Handles another call on a phone that has lasted long enough to count.
-    pub(super) fn lasts(&mut self, line: &str) {
-        if let Some(phone) = self.phones.elsewhere.lasts(line) {
-            self.phone_in_use(phone, true);
+    pub(super) fn on_other_call_confirmed(&mut self, line: &str) {
+        if let Some(phone) = self.phones.other_calls.confirm(line) {
+            self.spawn_phone_report(phone, true);
         }
-        self.guard_ringing(line);
+        self.check_ringing_channels(line);
     }
 
     /// Returns whether this connector hosts the channel.
-    pub(super) fn is_ours(&self, channel: &Channel) -> bool {
-        let application = format!("{},", self.shared.config.asterisk.application);
+    pub(super) fn is_hosted_here(&self, channel: &Channel) -> bool {
+        let application = format!("{},", self.context.config.asterisk.application);
         self.owners.get(&channel.id).is_some()
             || channel.dialplan.app_data.starts_with(&application)
     }
@@ -105,19 +110,20 @@ impl Connector {
     /// agent.
     pub(super) fn is_other_call(&self, line: &str) -> bool {
         let call = self.call_for_channel(line);
-        call.map_or_else(|| self.unowned.players.has(line), |call| call.is_other_call(line))
+        call.map_or_else(|| self.unowned.playbacks.contains(line), |call| call.is_other_call(line))
     }
 
     /// Handles a conversation that the cluster has given up on. The cluster must learn that the
     /// phone is in use before it makes the agent another offer.
     pub(super) fn on_untracked_conversation(&mut self, contact: &str) {
-        for [line, phone, agent] in self.calls.get(contact).map(Call::given_up).unwrap_or_default()
+        for [line, phone, agent] in
+            self.calls.get(contact).map(Call::orphaned_legs).unwrap_or_default()
         {
-            self.phones.elsewhere.see(&line, &phone);
-            self.lasts(&line);
+            self.phones.other_calls.track(&line, &phone);
+            self.on_other_call_confirmed(&line);
             // The channel may lead to another site or to an external phone.
             if !agent.is_empty() {
-                self.phones.elsewhere.is_with(&line, &agent);
+                self.phones.other_calls.set_agent(&line, &agent);
                 self.report_other_call(agent, true);
             }
         }
@@ -125,11 +131,11 @@ impl Connector {
 
     /// Handles a channel that has ended, or turns out to be the connector's own.
     pub(super) fn untrack_phone_channel(&mut self, channel: &str) {
-        if let Some(agent) = self.phones.elsewhere.talks_by(channel) {
+        if let Some(agent) = self.phones.other_calls.sole_agent(channel) {
             self.release_external_agent(agent.to_owned());
         }
-        if let Some(phone) = self.phones.elsewhere.over(channel) {
-            self.phone_in_use(phone, false);
+        if let Some(phone) = self.phones.other_calls.remove(channel) {
+            self.spawn_phone_report(phone, false);
         }
     }
 
@@ -138,33 +144,33 @@ impl Connector {
     fn release_external_agent(&self, agent: String) {
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
-            if cluster.directory.is_outside(&agent).await.unwrap_or(false) {
-                cluster.is_on_other_call(agent, false).await;
+            if cluster.directory.has_external_phone(&agent).await.unwrap_or(false) {
+                cluster.report_other_call(agent, false).await;
             }
             None
         });
     }
 
     /// Reports in the background whether an agent's phone is in another call.
-    pub(super) fn phone_in_use(&self, phone: String, in_use: bool) {
-        let told = self.report_phone_in_use(phone, in_use);
+    pub(super) fn spawn_phone_report(&self, phone: String, in_use: bool) {
+        let report = self.report_phone_in_use(phone, in_use);
         self.spawn_request(async move {
-            told.await;
+            report.await;
             None
         });
     }
 
-    /// Like `phone_in_use`, but returns a future that completes once the report has been submitted.
+    /// Like `spawn_phone_report`, but returns a future that completes once the report has been submitted.
     pub(super) fn report_phone_in_use(
         &self,
         phone: String,
         in_use: bool,
     ) -> impl Future<Output = ()> + Send + use<> {
-        let (cluster, site) = (self.cluster.clone(), self.shared.config.site.as_str().to_owned());
+        let (cluster, site) = (self.cluster.clone(), self.context.config.site.as_str().to_owned());
         async move {
-            let concerned = cluster.directory.concerned(&phone, &site).await;
+            let concerned = cluster.directory.affected_agents(&phone, &site).await;
             for agent in concerned.unwrap_or_default() {
-                cluster.is_on_other_call(agent, in_use).await;
+                cluster.report_other_call(agent, in_use).await;
             }
         }
     }
@@ -173,10 +179,12 @@ impl Connector {
     /// call at login, or the cluster may have been unreachable when the call started.
     pub(super) fn check_ready(&self, agents: Vec<(String, stored::Phone)>) {
         for (agent, phone) in agents {
-            if self.phones.elsewhere.is_busy(&phone.name) {
+            if self.phones.other_calls.is_busy(&phone.name) {
                 self.report_other_call(agent, true);
-            } else if let Some(talk) = self.phones.far.in_doubt(&phone.name).next().cloned() {
-                self.check_remote_call(agent, &phone, talk);
+            } else if let Some(conversation) =
+                self.phones.remote.unconfirmed(&phone.name).next().cloned()
+            {
+                self.check_remote_call(agent, &phone, conversation);
             }
         }
     }
@@ -184,20 +192,22 @@ impl Connector {
     fn report_other_call(&self, agent: String, in_use: bool) {
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
-            cluster.is_on_other_call(agent, in_use).await;
+            cluster.report_other_call(agent, in_use).await;
             None
         });
     }
 
     /// Returns whether a phone must not be rung because this connector sees it in another call. For
     /// an offer, also reports the phone as in use and then returns the contact to the cluster.
-    pub(super) fn is_in_use(&mut self, contact: &str, what: &Happened) -> bool {
+    pub(super) fn reject_if_busy(&mut self, contact: &str, what: &Happened) -> bool {
         let (token, agent, phone) = match what {
             Happened::Ring(Ring { token, agent, phone: Some(phone), .. }) => {
                 (token, agent, phone.clone())
             }
             // This event would ring the phone.
-            Happened::Accepted(Accepted { token, .. }) if self.phones.in_use.contains(token) => {
+            Happened::Accepted(Accepted { token, .. })
+                if self.phones.busy_offers.contains(token) =>
+            {
                 return true;
             }
             Happened::Accepted(Accepted { token, agent }) => {
@@ -208,15 +218,15 @@ impl Connector {
                 }
             }
             Happened::OfferEnded(OfferEnded { token, .. }) => {
-                self.phones.in_use.remove(token);
+                self.phones.busy_offers.remove(token);
                 return false;
             }
             Happened::Overheard(Overheard { phone: Some(phone), .. }) => {
                 let is_in_use = self.is_local_phone_busy(phone);
                 if is_in_use {
-                    let city = self.shared.config.site.as_str();
-                    let mut asker = Asker::new(contact, phone.clone(), city);
-                    self.submit_phone_report(asker.hears(stored::ListenerPhone::Busy));
+                    let site = self.context.config.site.as_str();
+                    let mut requester = ListenRequester::new(contact, phone.clone(), site);
+                    self.submit_phone_report(requester.report(stored::ListenerPhone::Busy));
                 }
                 return is_in_use;
             }
@@ -226,7 +236,7 @@ impl Connector {
             return false;
         }
         let talks_afar = |call: &Call| call.contact() != contact && call.is_untracked_remote(agent);
-        let in_use = match phone.site == self.shared.config.site.as_str() {
+        let in_use = match phone.site == self.context.config.site.as_str() {
             true => self.has_other_call(&phone.name, contact),
             false => self.calls.values().any(talks_afar),
         };
@@ -234,12 +244,12 @@ impl Connector {
             return false;
         }
         tracing::info!(contact, agent, "not ringing phone: it is in another call");
-        self.phones.in_use.insert(*token);
+        self.phones.busy_offers.insert(*token);
         let (cluster, agent) = (self.cluster.clone(), agent.clone());
         let (contact, token) = (contact.to_owned(), *token);
         self.spawn_request(async move {
-            cluster.is_on_other_call(agent, true).await;
-            Some(Done::InUse { contact, token })
+            cluster.report_other_call(agent, true).await;
+            Some(BackgroundResult::OfferPhoneBusy { contact, token })
         });
         true
     }
@@ -248,45 +258,55 @@ impl Connector {
     /// may not know of.
     pub(super) fn has_other_call(&self, phone: &str, contact: &str) -> bool {
         self.has_local_call(phone, contact)
-            || self.phones.far.in_doubt(phone).any(|talk| talk.contact != contact)
+            || self
+                .phones
+                .remote
+                .unconfirmed(phone)
+                .any(|conversation| conversation.contact != contact)
     }
 
     /// Like `has_other_call`, ignoring calls hosted by other sites.
     pub(super) fn has_local_call(&self, phone: &str, contact: &str) -> bool {
         let is_in = |call: &Call| {
-            call.calls_from(phone) || call.contact() != contact && call.is_untracked_at_phone(phone)
+            call.is_originated_by(phone)
+                || call.contact() != contact && call.is_untracked_at_phone(phone)
         };
-        self.phones.elsewhere.is_busy(phone) || self.calls.values().any(is_in)
+        self.phones.other_calls.is_busy(phone) || self.calls.values().any(is_in)
     }
 
     /// Returns whether a local phone is in a call. Monitoring and playback do not count, so a new
     /// request still rings the phone.
-    pub(super) fn talks(&self, phone: &str) -> bool {
+    pub(super) fn is_in_call(&self, phone: &str) -> bool {
         // For the connector's own channels, the calls determine who is talking.
-        self.calls.values().any(|call| call.is_at(phone))
-            || self.phones.far.has(phone)
-            || !self.phones.elsewhere.calls_at(phone).all(|line| self.is_local_or_monitoring(line))
+        self.calls.values().any(|call| call.uses_phone(phone))
+            || self.phones.remote.has_phone(phone)
+            || !self
+                .phones
+                .other_calls
+                .calls_at(phone)
+                .all(|line| self.is_local_or_monitoring(line))
     }
 
     /// Returns whether a phone's other call is hosted by this connector, or monitors a call at
     /// another site.
     fn is_local_or_monitoring(&self, line: &str) -> bool {
         self.owners.get(line).is_some()
-            || self.unowned.players.has(line)
-            || self.phones.elsewhere.listens(line)
+            || self.unowned.playbacks.contains(line)
+            || self.phones.other_calls.is_monitoring(line)
     }
 
     /// Returns the channels ringing a local phone for monitoring or playback, the only purposes for
     /// which the connector rings a phone in another call.
     pub(super) fn ringing_listener_channels(&self, phone: &str) -> Vec<String> {
-        let lines = self.phones.elsewhere.ringing(phone);
+        let lines = self.phones.other_calls.ringing_channels(phone);
         lines.filter(|line| self.is_local_or_monitoring(line)).map(str::to_owned).collect()
     }
 
     /// Returns whether `phone` is a local phone that is in a call, and so unavailable for
     /// monitoring or playback.
     pub(super) fn is_local_phone_busy(&self, phone: &stored::Phone) -> bool {
-        let in_use = phone.site == self.shared.config.site.as_str() && self.talks(&phone.name);
+        let in_use =
+            phone.site == self.context.config.site.as_str() && self.is_in_call(&phone.name);
         if in_use {
             tracing::info!(phone = phone.name, "monitoring rejected: the phone is in a call");
         }
@@ -296,16 +316,16 @@ impl Connector {
     /// Checks for agents whose phone state in the cluster may be stale. Runs after either
     /// connection is lost, and once a minute.
     pub(super) fn reconcile_phone_states(&self) {
-        let site = self.shared.config.site.as_str().to_owned();
+        let site = self.context.config.site.as_str().to_owned();
         let (cluster, city) = (self.cluster.clone(), site.clone());
         self.spawn_request(async move {
             let phones = cluster.directory.on_other_calls(&city).await;
-            phones.ok().map(Done::OnOtherCalls)
+            phones.ok().map(BackgroundResult::OnOtherCalls)
         });
         let cluster = self.cluster.clone();
-        self.spawn_request(
-            async move { cluster.directory.ready_at(&site).await.ok().map(Done::Ready) },
-        );
+        self.spawn_request(async move {
+            cluster.directory.ready_at(&site).await.ok().map(BackgroundResult::ReadyAgents)
+        });
     }
 
     /// Looks up the agent at a local phone. Yields `None` if there is none.
@@ -314,11 +334,11 @@ impl Connector {
         phone: &str,
     ) -> impl Future<Output = Result<Option<String>, ClientError>> + Send + use<> {
         // An agent who logged in on this phone is known without a query.
-        let here = self.phones.agents.agent_at(phone).map(str::to_owned);
+        let local_agent = self.phones.agents.agent_at(phone).map(str::to_owned);
         let (cluster, phone) = (self.cluster.clone(), phone.to_owned());
-        let site = self.shared.config.site.clone();
+        let site = self.context.config.site.clone();
         async move {
-            match here {
+            match local_agent {
                 Some(agent) => Ok(Some(agent)),
                 None => cluster.directory.agent_of(&phone, site.as_str()).await,
             }
@@ -334,10 +354,10 @@ impl Connector {
         let is_first = self.reconciliation.is_first();
         let is_known = |phone: &stored::Phone| is_first || !phone.name.starts_with('+');
         for (agent, phone) in agents.into_iter().filter(|(_, phone)| is_known(phone)) {
-            let has_line = self.calls.values().any(|call| call.is_with(&agent, &phone.name));
+            let has_line = self.calls.values().any(|call| call.has_leg_for(&agent, &phone.name));
             if !has_line
-                && !self.phones.elsewhere.has(&phone.name)
-                && !self.phones.far.has(&phone.name)
+                && !self.phones.other_calls.has_phone(&phone.name)
+                && !self.phones.remote.has_phone(&phone.name)
             {
                 self.report_other_call(agent, false);
             }
@@ -345,9 +365,9 @@ impl Connector {
     }
 }
 
-impl Access {
+impl ClusterAccess {
     /// Submits an agent command.
-    pub async fn give(&self, command: Command) -> Result<Committed, ClientError> {
+    pub async fn submit(&self, command: Command) -> Result<Committed, ClientError> {
         let command = stored::AgentCommand { command: Some(command) };
         let submission = stored::Submission {
             principal: self.name.clone(),
@@ -358,9 +378,9 @@ impl Access {
     }
 
     /// Reports whether an agent's phone is in another call.
-    pub async fn is_on_other_call(&self, agent: String, in_use: bool) {
+    pub async fn report_other_call(&self, agent: String, in_use: bool) {
         let command = Command::PhoneInUse(PhoneInUse { agent: agent.clone(), in_use });
-        match self.give(command).await {
+        match self.submit(command).await {
             // A rejection means that the feature level is too low, or the agent no longer exists.
             Ok(_) | Err(ClientError::Refused { .. }) => {
                 tracing::debug!(agent, in_use, "reported phone state to the cluster");

@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, HashSet};
 
 use tokio::time::Instant;
 
-use super::errands::Done;
-use super::{Connector, Due, RECONCILE_INTERVAL};
+use super::errands::BackgroundResult;
+use super::{Connector, RECONCILE_INTERVAL, Scheduled};
 use crate::ari::cause::NORMAL;
-use crate::ari::{Bridge, Channel, Request, bridges, channels, is_customers, lamps};
-use crate::call::{Act, Call, Inventory};
-use crate::phone_agents::{Lamp, Wish};
+use crate::ari::{Bridge, Channel, Request, bridges, channels, is_customer_channel, lamps};
+use crate::call::{Call, CallAction, Inventory};
+use crate::phone_agents::{KeypadRequest, Lamp};
 
 /// The first Stasis argument of channels that connectors create.
 const OWN_CHANNEL_KINDS: [&str; 6] = ["agent", "customer", "dial", "listener", "player", "snoop"];
@@ -18,24 +18,24 @@ const OWN_CHANNEL_KINDS: [&str; 6] = ["agent", "customer", "dial", "listener", "
 /// The state of reconciliation.
 #[derive(Default)]
 pub(super) struct Reconciliation {
-    question: Option<InventoryRequest>,
+    request: Option<InventoryRequest>,
     /// When the inventory was last requested.
-    asked: Option<Instant>,
+    requested_at: Option<Instant>,
     /// When the cluster last responded with a quorum.
-    answered: Option<Instant>,
-    occasion: ReconcileReason,
+    quorum_seen_at: Option<Instant>,
+    reason: ReconcileReason,
     /// The number of completed reconciliations.
-    times: u32,
+    completed: u32,
 }
 
 /// A pending inventory request: its request numbers, and the connector's state when it was sent.
 struct InventoryRequest {
     bridges: u64,
     channels: u64,
-    lamps: u64,
-    known: StateAtRequest,
+    device_states: u64,
+    state_at_request: StateAtRequest,
     /// Asterisk's bridges, or `None` until they have been received.
-    found: Option<Vec<Bridge>>,
+    received_bridges: Option<Vec<Bridge>>,
 }
 
 /// The connector's state when the inventory was requested. Anything newer may be missing from the
@@ -43,11 +43,11 @@ struct InventoryRequest {
 #[derive(Default)]
 struct StateAtRequest {
     /// The channels of each call.
-    lines: BTreeMap<String, Vec<String>>,
+    call_channels: BTreeMap<String, Vec<String>>,
     /// The channels of phones in other calls.
-    elsewhere: Vec<String>,
+    other_calls: Vec<String>,
     /// The channels that other sites have opened to local phones.
-    far: Vec<String>,
+    remote: Vec<String>,
     /// The bridges of customers left with an external party.
     pairs: Vec<String>,
     /// The channels of customers.
@@ -59,46 +59,46 @@ struct StateAtRequest {
 enum ReconcileReason {
     /// The regular interval has elapsed.
     #[default]
-    Minute,
+    Interval,
     /// Asterisk was unreachable, and events were lost.
-    Connection,
+    Reconnection,
 }
 
 impl Reconciliation {
     /// Returns whether the existing calls have been recovered.
-    pub fn is_known(&self) -> bool {
-        self.times > 0
+    pub fn has_recovered(&self) -> bool {
+        self.completed > 0
     }
 
     /// Returns whether exactly one reconciliation has completed.
     pub fn is_first(&self) -> bool {
-        self.times == 1
+        self.completed == 1
     }
 
     /// Returns whether a reconciliation is due. Each connection restarts the interval, superseding
     /// earlier timers.
     pub fn is_due(&self, now: Instant) -> bool {
-        self.asked.is_none_or(|asked| now >= asked + RECONCILE_INTERVAL)
+        self.requested_at.is_none_or(|requested_at| now >= requested_at + RECONCILE_INTERVAL)
     }
 
-    pub fn forget(&mut self) {
+    pub fn cancel(&mut self) {
         *self = Self::default();
     }
 
     pub fn on_reconnected(&mut self) {
-        self.occasion = ReconcileReason::Connection;
+        self.reason = ReconcileReason::Reconnection;
     }
 
     /// Records that the cluster has responded with a quorum.
-    pub fn note_answer(&mut self) {
-        self.answered = Some(Instant::now());
+    pub fn note_quorum(&mut self) {
+        self.quorum_seen_at = Some(Instant::now());
     }
 
     /// Records an inventory request. Returns `true` if the cluster has responded since the previous
     /// one.
-    fn ask(&mut self, now: Instant) -> bool {
-        let before = self.asked.replace(now);
-        self.answered.is_some_and(|answered| before.is_none_or(|before| answered >= before))
+    fn note_request(&mut self, now: Instant) -> bool {
+        let before = self.requested_at.replace(now);
+        self.quorum_seen_at.is_some_and(|answered| before.is_none_or(|before| answered >= before))
     }
 }
 
@@ -107,47 +107,52 @@ impl Connector {
     /// requested later are not treated as missing.
     pub(super) fn reconcile(&mut self) {
         let now = Instant::now();
-        self.timeline.note(now + RECONCILE_INTERVAL, Due::Reconciliation);
-        let cluster_answers = self.reconciliation.ask(now);
+        self.timeline.schedule(now + RECONCILE_INTERVAL, Scheduled::Reconciliation);
+        let cluster_answers = self.reconciliation.note_request(now);
         for contact in self.calls.keys().cloned().collect::<Vec<_>>() {
             self.with_call(&contact, |call| call.renew_time_limit(cluster_answers));
         }
-        let lines = self.calls.iter().map(|(contact, call)| (contact.clone(), call.lines()));
-        let known = StateAtRequest {
-            lines: lines.collect(),
-            elsewhere: self.phones.elsewhere.lines(),
-            far: self.phones.far.lines(),
+        let lines =
+            self.calls.iter().map(|(contact, call)| (contact.clone(), call.expected_channels()));
+        let state_at_request = StateAtRequest {
+            call_channels: lines.collect(),
+            other_calls: self.phones.other_calls.channel_ids(),
+            remote: self.phones.remote.channel_ids(),
             pairs: self.unowned.pairs.bridges(),
-            customers: self.open_lines.on_inventory_requested(),
+            customers: self.customer_channels.on_inventory_requested(),
         };
-        self.reconciliation.question = Some(InventoryRequest {
+        self.reconciliation.request = Some(InventoryRequest {
             bridges: self.asterisk.link.request_after_pending(bridges()),
             channels: self.asterisk.link.request_after_pending(channels()),
-            lamps: self.asterisk.link.request_after_pending(lamps()),
-            known,
-            found: None,
+            device_states: self.asterisk.link.request_after_pending(lamps()),
+            state_at_request,
+            received_bridges: None,
         });
     }
 
     /// Handles a response to the inventory requests. Returns `false` for any other response.
     pub(super) fn on_inventory_response(&mut self, number: u64, status: u16, body: &str) -> bool {
-        let Some(question) = &mut self.reconciliation.question else { return false };
-        if number == question.bridges {
-            question.found = serde_json::from_str(body).ok().filter(|_| status == 200);
-        } else if number == question.channels {
+        let Some(request) = &mut self.reconciliation.request else { return false };
+        if number == request.bridges {
+            request.received_bridges = serde_json::from_str(body).ok().filter(|_| status == 200);
+        } else if number == request.channels {
             let channels = serde_json::from_str::<Vec<Channel>>(body).ok();
-            let (known, bridges) = (std::mem::take(&mut question.known), question.found.take());
+            let (state_at_request, bridges) =
+                (std::mem::take(&mut request.state_at_request), request.received_bridges.take());
             // Channels cannot be classified without the bridges.
             if let (200, Some(channels), Some(bridges)) = (status, channels, bridges) {
                 let channels = channels.into_iter().map(|channel| (channel.id.clone(), channel));
-                self.compare(known, &Inventory { channels: channels.collect(), bridges });
+                self.apply_inventory(
+                    state_at_request,
+                    &Inventory { channels: channels.collect(), bridges },
+                );
             } else {
                 tracing::warn!(status, "failed to list Asterisk's channels and bridges");
             }
-        } else if number == question.lamps {
+        } else if number == request.device_states {
             let lamps: Vec<Lamp> = serde_json::from_str(body).unwrap_or_default();
             for phone in self.phones.agents.stale_lamps(&lamps) {
-                self.ask(Request::lamp(&format!("ready-{phone}"), false));
+                self.request(Request::set_lamp(&format!("ready-{phone}"), false));
             }
         } else {
             return false;
@@ -155,27 +160,27 @@ impl Connector {
         true
     }
 
-    fn compare(&mut self, known: StateAtRequest, there: &Inventory) {
-        for (contact, mut lines) in known.lines {
-            lines.retain(|line| !self.transfers.line_ends.keeps(line));
-            self.with_call(&contact, |call| call.compare(&lines, there));
+    fn apply_inventory(&mut self, state_at_request: StateAtRequest, inventory: &Inventory) {
+        for (contact, mut lines) in state_at_request.call_channels {
+            lines.retain(|line| !self.transfers.channel_ends.is_withheld(line));
+            self.with_call(&contact, |call| call.catch_up(&lines, inventory));
         }
-        let is_there = |line: &str| there.channels.contains_key(line);
-        for line in known.elsewhere.iter().filter(|line| !is_there(line)) {
+        let exists = |line: &str| inventory.channels.contains_key(line);
+        for line in state_at_request.other_calls.iter().filter(|line| !exists(line)) {
             self.untrack_phone_channel(line);
         }
-        for line in known.customers.iter().filter(|line| !is_there(line)) {
+        for line in state_at_request.customers.iter().filter(|line| !exists(line)) {
             self.on_customer_channel_gone(line);
         }
-        self.reconcile_remote_channels(&known.far, is_there);
-        self.reconcile_pairs(&known.pairs, &there.bridges);
-        let application = self.shared.config.asterisk.application.clone();
+        self.reconcile_remote_channels(&state_at_request.remote, exists);
+        self.reconcile_pairs(&state_at_request.pairs, &inventory.bridges);
+        let application = self.context.config.asterisk.application.clone();
         let is_ours = |channel: &&Channel| {
             channel.dialplan.app_data.split(',').next() == Some(application.as_str())
         };
         let mut strays = Vec::new();
-        for channel in there.channels.values().filter(is_ours) {
-            if self.unowned.has(&channel.id) || self.transfers.has(&channel.id) {
+        for channel in inventory.channels.values().filter(is_ours) {
+            if self.unowned.contains(&channel.id) || self.transfers.is_ending(&channel.id) {
                 continue;
             }
             let owner = self.call_for_channel(&channel.id);
@@ -184,14 +189,14 @@ impl Connector {
             }
             let args: Vec<String> =
                 channel.dialplan.app_data.split(',').skip(1).map(str::to_owned).collect();
-            if let Some(call) = Call::found(self.shared.clone(), channel, there) {
+            if let Some(call) = Call::restore(self.context.clone(), channel, inventory) {
                 self.resume_call(call);
             } else if args.first().is_some_and(|kind| kind == "call") {
-                self.arrives(&args, channel);
+                self.on_caller_arrived(&args, channel);
             } else if args.first().is_some_and(|kind| kind == "dial")
                 && channel.variable("QC_TOKEN").is_none()
             {
-                self.dials(&args, channel);
+                self.on_agent_dialled(&args, channel);
             } else if args.first().is_some_and(|kind| kind == "csat") {
                 self.on_csat_rating(&args, channel);
             } else if args.first().is_some_and(|kind| kind == "left") {
@@ -204,48 +209,51 @@ impl Connector {
                 }
             } else if args.first().is_some_and(|kind| OWN_CHANNEL_KINDS.contains(&kind.as_str())) {
                 strays.push(channel.id.clone());
-            } else if args.is_empty() && self.is_sent(channel) && is_customers(channel) {
+            } else if args.is_empty()
+                && self.is_transferred_here(channel)
+                && is_customer_channel(channel)
+            {
                 // A phone transferred while no connector was running.
-                if !self.reconciliation.is_known() {
+                if !self.reconciliation.has_recovered() {
                     self.on_channel_transferred(channel);
                 }
-            } else if args.is_empty() && !self.reconciliation.is_known() {
+            } else if args.is_empty() && !self.reconciliation.has_recovered() {
                 // Asterisk joined two channels through this one, which the previous connector
                 // should have hung up.
                 strays.push(channel.id.clone());
             }
         }
-        for channel in there.channels.values() {
+        for channel in inventory.channels.values() {
             self.track_phone_channel(channel);
             self.track_customer_channel(channel);
             self.renew_open_channel(&channel.id);
         }
-        for channel in there.channels.values() {
-            self.guard(channel);
+        for channel in inventory.channels.values() {
+            self.check_phone_busy(channel);
         }
-        if std::mem::take(&mut self.reconciliation.occasion) == ReconcileReason::Connection {
-            self.clear_ended_second_calls(there);
-            self.assume_unheld(there.channels.values());
+        if std::mem::take(&mut self.reconciliation.reason) == ReconcileReason::Reconnection {
+            self.clear_ended_second_calls(inventory);
+            self.assume_unheld(inventory.channels.values());
         }
-        self.protect_channels(there.channels.values());
+        self.protect_channels(inventory.channels.values());
         let calls = &self.calls;
-        self.owners.prune(|contact| calls.contains_key(contact), is_there);
+        self.owners.prune(|contact| calls.contains_key(contact), exists);
         // These are phones whose calls have ended or have no owner any more.
         for stray in strays {
             if self.calls.values().any(|call| call.owns_channel(&stray)) {
                 continue;
             }
-            let line = there.channels.get(&stray);
-            let found = |line| Call::recover_with_caller(self.shared.clone(), line, there);
+            let line = inventory.channels.get(&stray);
+            let found = |line| Call::recover_with_caller(self.context.clone(), line, inventory);
             match line.and_then(found).filter(|call| !self.calls.contains_key(call.contact())) {
                 Some(call) => self.resume_call(call),
-                None => self.ask(Request::hang_up(&stray, NORMAL)),
+                None => self.request(Request::hang_up(&stray, NORMAL)),
             }
         }
-        for bridge in self.unused_bridges(&there.bridges) {
-            self.ask(Request::destroy_bridge(&bridge));
+        for bridge in self.unused_bridges(&inventory.bridges) {
+            self.request(Request::destroy_bridge(&bridge));
         }
-        self.reconciliation.times = self.reconciliation.times.saturating_add(1);
+        self.reconciliation.completed = self.reconciliation.completed.saturating_add(1);
         self.discover_nodes();
         self.find_lost_calls();
     }
@@ -254,18 +262,18 @@ impl Connector {
     fn resume_call(&mut self, call: Call) {
         let contact = call.contact().to_owned();
         tracing::info!(contact, "resumed existing call");
-        self.streams.current.hold(&contact, call.talks_by());
-        self.take_in(call);
-        if self.reconciliation.is_known() {
+        self.streams.current.hold(&contact, call.bridged_token());
+        self.add_call(call);
+        if self.reconciliation.has_recovered() {
             // The open streams have not claimed this call.
-            self.act(&contact, Act::Claim);
+            self.execute(&contact, CallAction::Claim);
         }
     }
 
     /// Returns the bridges that connectors created and no call uses any more.
-    fn unused_bridges(&self, there: &[Bridge]) -> Vec<String> {
+    fn unused_bridges(&self, inventory: &[Bridge]) -> Vec<String> {
         let used: HashSet<&str> = self.calls.values().flat_map(Call::bridges).collect();
-        let ids = there.iter().map(|bridge| &bridge.id);
+        let ids = inventory.iter().map(|bridge| &bridge.id);
         let is_used = |id: &String| used.contains(id.as_str()) || self.unowned.pairs.has_bridge(id);
         ids.filter(|id| id.starts_with("qc-") && !is_used(id)).cloned().collect()
     }
@@ -273,11 +281,11 @@ impl Connector {
     /// Looks for calls that exist in the cluster but not in Asterisk, and for agents who were left
     /// without a connector.
     pub(super) fn find_lost_calls(&self) {
-        let site = self.shared.config.site.as_str().to_owned();
+        let site = self.context.config.site.as_str().to_owned();
         let (directory, name) = (self.cluster.directory.clone(), self.cluster.name.clone());
         self.spawn_request(async move {
             match directory.calls_of(&name, &site).await {
-                Ok(calls) => Some(Done::Calls(calls)),
+                Ok(calls) => Some(BackgroundResult::ClusterCalls(calls)),
                 Err(error) => {
                     tracing::debug!(%error, "failed to list the cluster's calls");
                     None
@@ -291,17 +299,22 @@ impl Connector {
     /// Looks for a previous connector's phone-only agents during the first few minutes. The loss of
     /// their sessions may be detected late, and on an island not until it starts.
     fn find_phone_agents(&self) {
-        if self.reconciliation.times > 2 {
+        if self.reconciliation.completed > 2 {
             return;
         }
-        let site = self.shared.config.site.as_str().to_owned();
-        let (directory, does) = (self.cluster.directory.clone(), self.errands.does.clone());
+        let site = self.context.config.site.as_str().to_owned();
+        let (directory, sender) = (self.cluster.directory.clone(), self.background.sender.clone());
         self.spawn_request(async move {
-            let left = directory.left_alone(&site).await.unwrap_or_default();
+            let left = directory.disconnected_agents(&site).await.unwrap_or_default();
             for (agent, phone) in left {
                 let phone = phone.name;
                 // The connector may have exited.
-                let _ = does.send(Done::Key { agent, phone, line: None, wish: Wish::Resume });
+                let _ = sender.send(BackgroundResult::FeatureCode {
+                    agent,
+                    phone,
+                    line: None,
+                    request: KeypadRequest::Resume,
+                });
             }
             None
         });
@@ -314,18 +327,18 @@ mod tests {
 
     #[test]
     fn cluster_counts_as_reachable_if_it_responded_since_last_reconciliation() {
-        let (mut last, begun) = (Reconciliation::default(), Instant::now());
-        assert!(!last.ask(begun));
-        last.answered = Some(begun + RECONCILE_INTERVAL / 2);
-        assert!(last.ask(begun + RECONCILE_INTERVAL));
-        assert!(!last.ask(begun + RECONCILE_INTERVAL * 2));
+        let (mut last, start) = (Reconciliation::default(), Instant::now());
+        assert!(!last.note_request(start));
+        last.quorum_seen_at = Some(start + RECONCILE_INTERVAL / 2);
+        assert!(last.note_request(start + RECONCILE_INTERVAL));
+        assert!(!last.note_request(start + RECONCILE_INTERVAL * 2));
     }
 
     #[test]
     fn reconnections_do_not_multiply_reconciliations() {
-        let asked = Instant::now();
-        let last = Reconciliation { asked: Some(asked), ..Reconciliation::default() };
-        assert!(!last.is_due(asked + RECONCILE_INTERVAL / 2));
-        assert!(last.is_due(asked + RECONCILE_INTERVAL));
+        let requested_at = Instant::now();
+        let last = Reconciliation { requested_at: Some(requested_at), ..Reconciliation::default() };
+        assert!(!last.is_due(requested_at + RECONCILE_INTERVAL / 2));
+        assert!(last.is_due(requested_at + RECONCILE_INTERVAL));
     }
 }

@@ -5,63 +5,66 @@ use std::time::Duration;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::time::Instant;
 
-use super::errands::Done;
-use super::{Connector, Due};
+use super::errands::BackgroundResult;
+use super::{Connector, Scheduled};
 use crate::ari::Request;
-use crate::call::Part;
-use crate::config::Config;
-use crate::recordings::{Archive, is_drawn, place};
+use crate::call::NewPart;
+use crate::config::ConnectorConfig;
+use crate::recordings::{Archive, is_sampled, name_prefix};
 
 /// Interval between reviews of all files, of which a network share may hold 100,000.
 const REVIEW_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Opens the archive, which copies recordings and reports those due for deletion.
-pub(super) fn archive(config: &Config, does: UnboundedSender<Done>) -> Archive {
+pub(super) fn open_archive(
+    config: &ConnectorConfig,
+    sender: UnboundedSender<BackgroundResult>,
+) -> Archive {
     Archive::open(config.recordings.clone(), move |names| {
         // The connector may have exited.
-        let _ = does.send(Done::Over(names));
+        let _ = sender.send(BackgroundResult::ExpiredRecordings(names));
     })
 }
 
 impl Connector {
-    pub(super) fn look_up_recording(&self, contact: &str, part: Part) {
+    pub(super) fn look_up_recording(&self, contact: &str, part: NewPart) {
         let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
         self.spawn_request(async move {
-            let rules = directory.recording(&part.queue).await;
-            let is_on = |share| part.is_wanted || is_drawn(&contact, share);
-            let before = || part.place.clone().unwrap_or_else(|| place(&contact));
-            let place = rules.filter(|rules| is_on(rules.share)).map(|_| before());
-            Some(Done::Recording { contact, part, place })
+            let rules = directory.recording_rules(&part.queue).await;
+            let is_on = |share| part.is_wanted || is_sampled(&contact, share);
+            let before = || part.prefix.clone().unwrap_or_else(|| name_prefix(&contact));
+            let prefix = rules.filter(|rules| is_on(rules.share)).map(|_| before());
+            Some(BackgroundResult::RecordingDecision { contact, part, prefix })
         });
     }
 
     /// Queries whether a phone in a recorded conversation has the other party on hold.
     pub(super) fn look_up_phone_hold(&mut self, contact: &str, phone: String) {
         // Keep the request in order with the call's other requests.
-        let holds = self.query_bool(contact, Request::holds(&phone));
+        let is_holding = self.query_bool(contact, Request::check_hold(&phone));
         let contact = contact.to_owned();
         self.spawn_request(async move {
             // If the connection is lost, the query is repeated later. A wrong result would stop the
             // hold music.
-            let holds = holds.await?;
-            Some(Done::PhoneHold { contact, phone, holds })
+            let is_holding = is_holding.await?;
+            Some(BackgroundResult::PhoneHold { contact, phone, is_holding })
         });
     }
 
     pub(super) fn review_recordings(&mut self) {
-        self.timeline.note(Instant::now() + REVIEW_INTERVAL, Due::Recordings);
+        self.timeline.schedule(Instant::now() + REVIEW_INTERVAL, Scheduled::ReviewRecordings);
         let directory = self.cluster.directory.clone();
         self.spawn_request(async move {
             // Without the rules nothing is deleted until the next review.
-            let keep = directory.keep().await.ok()?;
-            (!keep.is_empty()).then_some(Done::Keep(keep))
+            let keep = directory.retention().await.ok()?;
+            (!keep.is_empty()).then_some(BackgroundResult::Retention(keep))
         });
         let directory = self.cluster.directory.clone();
-        let site = self.shared.config.site.to_string();
+        let site = self.context.config.site.to_string();
         self.spawn_request(async move {
             // A cluster that has not been upgraded has no erasures.
-            let places = directory.erased(&site).await.ok()?;
-            (!places.is_empty()).then_some(Done::Erased(places))
+            let places = directory.erased_recordings(&site).await.ok()?;
+            (!places.is_empty()).then_some(BackgroundResult::ErasedRecordings(places))
         });
     }
 }

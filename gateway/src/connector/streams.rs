@@ -15,7 +15,7 @@ pub(super) struct Streams {
     pub successor: Option<Ingress>,
     delivered: DeliveredIndexes,
     /// In-flight commands by tag, each with the time of its event.
-    told: BTreeMap<u64, (Command, Instant)>,
+    in_flight: BTreeMap<u64, (Command, Instant)>,
     retry: Retry<Command>,
     /// The times of hang-ups that the cluster has not confirmed, by contact. A hang-up that overtakes its caller's arrival is
     /// rejected, and reported again after the arrival.
@@ -25,22 +25,22 @@ pub(super) struct Streams {
 impl Streams {
     pub fn new(current: Ingress) -> Self {
         let (delivered, retry, hang_ups) = Default::default();
-        Self { current, successor: None, delivered, told: BTreeMap::new(), retry, hang_ups }
+        Self { current, successor: None, delivered, in_flight: BTreeMap::new(), retry, hang_ups }
     }
 
     /// Submits a command to the cluster.
-    pub fn tell(&mut self, command: Command) {
+    pub fn submit(&mut self, command: Command) {
         let mut happened = self.retry.event_time(&command);
         if let Command::HangUp(hang_up) = &command {
             happened = *self.hang_ups.entry(hang_up.contact.clone()).or_insert(happened);
         }
-        self.report(command, happened);
+        self.submit_at(command, happened);
     }
 
-    fn report(&mut self, command: Command, happened: Instant) {
+    fn submit_at(&mut self, command: Command, happened: Instant) {
         match self.current.report(command.clone(), happened) {
             Some(tag) => {
-                self.told.insert(tag, (command, happened));
+                self.in_flight.insert(tag, (command, happened));
             }
             None => tracing::error!(
                 "too many pending commands: the cluster is unreachable or overloaded"
@@ -50,8 +50,8 @@ impl Streams {
 
     /// Marks a command as answered. If it is resent before [`end_retry`](Self::end_retry), it keeps
     /// its original event time.
-    pub fn is_answered(&mut self, tag: u64) {
-        self.retry = self.told.remove(&tag).into();
+    pub fn mark_answered(&mut self, tag: u64) {
+        self.retry = self.in_flight.remove(&tag).into();
     }
 
     /// Marks the last response as handled, so that an identical command counts as a new event.
@@ -65,32 +65,32 @@ impl Streams {
     }
 
     /// Records that a stream is attached, and returns the cluster's epoch.
-    pub fn is_attached(&mut self) -> Option<u64> {
-        self.delivered.is_in(self.current.epoch());
+    pub fn on_attached(&mut self) -> Option<u64> {
+        self.delivered.set_epoch(self.current.epoch());
         self.delivered.epoch
     }
 
     /// Records the delivery of an event with this log index.
-    pub fn has_happened(&mut self, index: u64) {
-        self.delivered.now = index;
+    pub fn mark_delivered(&mut self, index: u64) {
+        self.delivered.current = index;
     }
 
     /// Returns whether the previous streams already delivered this log index.
     pub fn is_repeated(&self, index: u64) -> bool {
-        index < self.delivered.before
+        index < self.delivered.previous
     }
 
     /// Hands over to `streams`, which continue from the current position.
     pub fn hand_over(&mut self, streams: Ingress) {
-        self.delivered.before = self.delivered.now;
+        self.delivered.previous = self.delivered.current;
         self.replace(streams);
     }
 
     /// Replaces the streams and resends the in-flight commands, which are idempotent.
     pub fn replace(&mut self, streams: Ingress) {
         self.current = streams;
-        for (command, happened) in std::mem::take(&mut self.told).into_values() {
-            self.report(command, happened);
+        for (command, happened) in std::mem::take(&mut self.in_flight).into_values() {
+            self.submit_at(command, happened);
         }
     }
 }
@@ -101,15 +101,15 @@ struct DeliveredIndexes {
     /// The epoch that the indexes belong to.
     epoch: Option<u64>,
     /// The last index delivered by the current streams.
-    now: u64,
+    current: u64,
     /// The last index delivered by the previous streams.
-    before: u64,
+    previous: u64,
 }
 
 impl DeliveredIndexes {
     /// Resets the indexes if the epoch has changed, since the log may be shorter after a recovery
     /// or restore.
-    fn is_in(&mut self, epoch: Option<u64>) {
+    fn set_epoch(&mut self, epoch: Option<u64>) {
         if epoch.is_some() && self.epoch != epoch {
             *self = Self { epoch, ..Self::default() };
         }
@@ -122,12 +122,12 @@ mod tests {
 
     #[test]
     fn indexes_reset_when_epoch_changes() {
-        let mut delivered = DeliveredIndexes { epoch: Some(1), now: 9, before: 5 };
+        let mut delivered = DeliveredIndexes { epoch: Some(1), current: 9, previous: 5 };
         for same in [Some(1), None] {
-            delivered.is_in(same);
-            assert_eq!((delivered.now, delivered.before), (9, 5));
+            delivered.set_epoch(same);
+            assert_eq!((delivered.current, delivered.previous), (9, 5));
         }
-        delivered.is_in(Some(2));
-        assert_eq!((delivered.epoch, delivered.now, delivered.before), (Some(2), 0, 0));
+        delivered.set_epoch(Some(2));
+        assert_eq!((delivered.epoch, delivered.current, delivered.previous), (Some(2), 0, 0));
     }
 }

@@ -21,9 +21,9 @@ use serde::Deserialize;
 use tokio::time::Instant;
 
 use super::transfers::HANG_UP_TIMEOUT;
-use super::{Connector, Due};
+use super::{Connector, Scheduled};
 use crate::ari::{
-    Channel, Request, Transfer, has_transfer_fix, is_customers, is_unsupported, system,
+    Channel, Request, Transfer, has_transfer_fix, is_customer_channel, is_unsupported, system_info,
 };
 
 /// The global dial plan variable that selects the transfer handling.
@@ -36,17 +36,17 @@ pub(super) enum TransferFault {
     #[default]
     Unknown,
     /// Assumed present until the version request with this number is answered.
-    Asked(u64),
+    Checking(u64),
     /// Asterisk can leave transfers to the connector.
     Absent,
     /// Present, and existing channels may still use the unsafe handling.
-    Found,
+    Present,
     /// Present, and no channel uses the unsafe handling any more.
-    Avoided,
+    Mitigated,
 }
 
 #[derive(Deserialize)]
-struct Info {
+struct AsteriskInfo {
     system: AsteriskSystemInfo,
 }
 
@@ -60,15 +60,15 @@ impl Connector {
     /// it responds.
     pub(super) fn request_version(&mut self) {
         self.asterisk.transfer_fault =
-            TransferFault::Asked(self.asterisk.link.ask("version", system()));
+            TransferFault::Checking(self.asterisk.link.request("version", system_info()));
     }
 
     /// Handles the version response. Returns `false` for any other response.
     pub(super) fn on_version_response(&mut self, number: u64, body: &str) -> bool {
-        if self.asterisk.transfer_fault != TransferFault::Asked(number) {
+        if self.asterisk.transfer_fault != TransferFault::Checking(number) {
             return false;
         }
-        let version = serde_json::from_str::<Info>(body).map(|info| info.system.version);
+        let version = serde_json::from_str::<AsteriskInfo>(body).map(|info| info.system.version);
         let version = version.unwrap_or_else(|_| "unknown".to_owned());
         if is_unsupported(&version) {
             tracing::warn!(
@@ -76,10 +76,10 @@ impl Connector {
                 "unsupported Asterisk version; upgrade to 20.20, 22.10, 23.4 or a later release of these branches"
             );
         }
-        let is_fixed = self.shared.config.has_transfer_fix || has_transfer_fix(&version);
+        let is_fixed = self.context.config.has_transfer_fix || has_transfer_fix(&version);
         self.asterisk.transfer_fault =
-            if is_fixed { TransferFault::Absent } else { TransferFault::Found };
-        self.ask(Request::set_global(
+            if is_fixed { TransferFault::Absent } else { TransferFault::Present };
+        self.request(Request::set_global(
             TRANSFER_HANDLING_VARIABLE,
             if is_fixed { "ari-only" } else { "core" },
         ));
@@ -97,7 +97,7 @@ impl Connector {
 
     /// Rewrites a request so that Asterisk performs a new channel's transfers itself, if it may
     /// have the bug.
-    pub(super) fn protect(&self, request: Request) -> Request {
+    pub(super) fn apply_transfer_workaround(&self, request: Request) -> Request {
         match self.asterisk.transfer_fault {
             TransferFault::Absent => request,
             _ => request.with_native_transfers(&self.app_context()),
@@ -108,37 +108,41 @@ impl Connector {
     /// previous connector.
     pub(super) fn protect_channel(&mut self, line: &Channel) {
         let may_fail = self.asterisk.transfer_fault != TransferFault::Absent;
-        if may_fail && is_customers(line) && line.phone().is_some() {
+        if may_fail && is_customer_channel(line) && line.phone().is_some() {
             for request in Request::set_native_transfers(&line.id, &self.app_context()) {
-                self.ask(request);
+                self.request(request);
             }
         }
     }
 
     /// Protects all existing channels, once per connection to Asterisk.
     pub(super) fn protect_channels<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
-        if self.asterisk.transfer_fault == TransferFault::Found {
-            self.asterisk.transfer_fault = TransferFault::Avoided;
+        if self.asterisk.transfer_fault == TransferFault::Present {
+            self.asterisk.transfer_fault = TransferFault::Mitigated;
             lines.for_each(|line| self.protect_channel(line));
         }
     }
 
     /// Returns the context that Asterisk created for this application.
     fn app_context(&self) -> String {
-        format!("stasis-{}", self.shared.config.asterisk.application)
+        format!("stasis-{}", self.context.config.asterisk.application)
     }
 
     /// Returns whether Asterisk sent this channel here because of a phone's transfer.
-    pub(super) fn is_sent(&self, line: &Channel) -> bool {
+    pub(super) fn is_transferred_here(&self, line: &Channel) -> bool {
         line.dialplan.context == self.app_context()
     }
 
     /// Handles a blind transfer that Asterisk has performed. `by` is the phone's channel.
     pub(super) fn on_blind_transfer(&mut self, by: Channel, to: String) {
-        if is_customers(&by) {
+        if is_customer_channel(&by) {
             // The phone has been notified of success.
-            self.timeline.note(Instant::now() + HANG_UP_TIMEOUT, Due::HangUp(by.id.clone()));
-            self.on_native_transfer(Transfer { by, to, asked: None, second: None }, true);
+            self.timeline
+                .schedule(Instant::now() + HANG_UP_TIMEOUT, Scheduled::HangUp(by.id.clone()));
+            self.on_native_transfer(
+                Transfer { by, to, consulted: None, consult_channel: None },
+                true,
+            );
         }
     }
 
@@ -146,9 +150,12 @@ impl Connector {
     /// whose customer a local phone is transferring, or it stands in for a phone whose customer is
     /// local and ends with its other half.
     pub(super) fn on_channel_transferred(&mut self, line: &Channel) {
-        if is_customers(line) {
+        if is_customer_channel(line) {
             let (by, to) = (line.clone(), line.dialplan.exten.clone());
-            self.on_native_transfer(Transfer { by, to, asked: None, second: None }, true);
+            self.on_native_transfer(
+                Transfer { by, to, consulted: None, consult_channel: None },
+                true,
+            );
             self.on_local_phone_gone(line);
         }
     }

@@ -13,8 +13,8 @@
 //! leaves it to the connector. On the other, Asterisk joins customer and colleague itself. The
 //! cluster would then still show the customer with the first agent, and another site's call would
 //! hairpin through this one. The connector therefore submits a transfer in this case too, even if
-//! the join fails ([`super::line_ends`]). Without a connector the join always fails, and the next
-//! connector completes the transfer ([`super::asked_first`]).
+//! the join fails ([`super::channel_ends`]). Without a connector the join always fails, and the next
+//! connector completes the transfer ([`super::orphaned_customers`]).
 
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
@@ -26,14 +26,14 @@ use proto::stored::v1::work_command as work;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::channel_ends::ChannelEnds;
 use super::early_hang_ups::EarlyHangUps;
-use super::errands::{Done, send};
-use super::far::Talk;
-use super::line_ends::ChannelEnds;
-use super::{Connector, Due};
+use super::errands::{BackgroundResult, send};
+use super::remote::Conversation;
+use super::{Connector, Scheduled};
 use crate::ari::cause::NORMAL;
-use crate::ari::{Channel, Request, Transfer, is_customers, phone};
-use crate::numbers::{is_dialable, is_number};
+use crate::ari::{Channel, Request, Transfer, is_customer_channel, phone};
+use crate::numbers::{is_dialable, is_keypad_number};
 
 /// Asterisk reports each transfer twice within this time.
 const DUPLICATE_EVENT_WINDOW: Duration = Duration::from_millis(500);
@@ -49,20 +49,20 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const JOIN_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The outcome of a phone's transfer.
-pub(super) struct PassedOn {
+pub(super) struct TransferOutcome {
     /// The agent's channel.
     by: String,
     /// The call's contact, or `None` if another site hosts the call.
     call: Option<String>,
     /// The conversation.
-    talk: Talk,
+    conversation: Conversation,
     /// An external number that the cluster does not handle, or `None` if the cluster knows the
     /// target.
     to: Option<String>,
     /// The phone's consultation channel.
-    second: Option<String>,
+    consult_channel: Option<String>,
     /// Whether the cluster accepted the transfer.
-    is_done: bool,
+    is_accepted: bool,
 }
 
 /// A transfer requested by a phone.
@@ -75,9 +75,9 @@ struct PendingTransfer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum TransferStage {
     /// Not rejected, or rejected only a moment ago.
-    Asked,
+    Requested,
     /// Rejected; the phone may request the same transfer again.
-    Refused,
+    Rejected,
     /// The channel has ended. Asterisk then reports again any transfer whose phone was not
     /// notified.
     ChannelEnded,
@@ -87,41 +87,41 @@ enum TransferStage {
 #[derive(Debug, Default)]
 pub(super) struct Transfers {
     /// Transfers by the phone's channel, for deduplicating repeated reports.
-    begun: HashMap<String, PendingTransfer>,
+    pending: HashMap<String, PendingTransfer>,
     /// The phone's consultation channel, by the channel being transferred.
-    seconds: HashMap<String, String>,
+    consult_channels: HashMap<String, String>,
     /// The phone channel to notify once a consultation channel has ended, by consultation channel.
-    untold: HashMap<String, String>,
+    to_notify: HashMap<String, String>,
     /// Channels of phones that were notified and have not hung up yet.
-    told: HashSet<String>,
+    notified: HashSet<String>,
     /// Consultation channels whose end a transfer is waiting for.
-    ends: HashMap<String, oneshot::Sender<()>>,
+    end_waiters: HashMap<String, oneshot::Sender<()>>,
     /// The channels of callers on whose behalf a phone called a queue, by that phone's channel.
     connected: HashMap<String, String>,
     pub early_hang_ups: EarlyHangUps,
-    pub line_ends: ChannelEnds,
+    pub channel_ends: ChannelEnds,
 }
 
 impl Transfers {
     /// Registers a transfer. Returns `false` for a duplicate: Asterisk reports each one for the
     /// application and for the phone, milliseconds apart.
     fn begin(&mut self, by: &str, to: &str, second: Option<&String>) -> bool {
-        let is_known = |begun: &PendingTransfer| match begun.stage {
-            TransferStage::Asked => begun.to == to,
-            TransferStage::Refused => false,
+        let is_known = |pending: &PendingTransfer| match pending.stage {
+            TransferStage::Requested => pending.to == to,
+            TransferStage::Rejected => false,
             TransferStage::ChannelEnded => true,
         };
-        if self.begun.get(by).is_some_and(is_known) {
+        if self.pending.get(by).is_some_and(is_known) {
             return false;
         }
-        self.begun.insert(
+        self.pending.insert(
             by.to_owned(),
-            PendingTransfer { to: to.to_owned(), stage: TransferStage::Asked },
+            PendingTransfer { to: to.to_owned(), stage: TransferStage::Requested },
         );
         match second {
-            Some(second) => drop(self.seconds.insert(by.to_owned(), second.clone())),
+            Some(second) => drop(self.consult_channels.insert(by.to_owned(), second.clone())),
             // An earlier attended transfer was rejected.
-            None => drop(self.seconds.remove(by)),
+            None => drop(self.consult_channels.remove(by)),
         }
         true
     }
@@ -129,63 +129,64 @@ impl Transfers {
     /// Returns the phone's consultation channel, if any, and defers notifying the phone until it
     /// ends.
     fn defer_until_consultation_ends(&mut self, by: &str) -> Option<String> {
-        let second = self.seconds.remove(by)?;
-        self.untold.insert(second.clone(), by.to_owned());
+        let second = self.consult_channels.remove(by)?;
+        self.to_notify.insert(second.clone(), by.to_owned());
         Some(second)
     }
 
     /// Handles the end of a consultation channel, and returns the phone channel that was waiting
     /// for it.
-    fn second_is_over(&mut self, second: &str) -> Option<String> {
-        self.seconds.retain(|_, known| known != second);
-        self.untold.remove(second)
+    fn on_consult_channel_ended(&mut self, second: &str) -> Option<String> {
+        self.consult_channels.retain(|_, channel| channel != second);
+        self.to_notify.remove(second)
     }
 
     /// Returns whether the channel will end by itself, because its phone has been or is about to be
     /// notified.
-    pub fn has(&self, line: &str) -> bool {
-        self.told.contains(line) || self.untold.values().any(|by| by == line)
+    pub fn is_ending(&self, line: &str) -> bool {
+        self.notified.contains(line) || self.to_notify.values().any(|by| by == line)
     }
 
     /// Allows the phone to retry the transfer, or discards the entry if its channel has ended.
-    pub fn forget(&mut self, by: &str) {
-        self.begun.retain(|line, begun| line != by || begun.stage != TransferStage::ChannelEnded);
-        if let Some(begun) = self.begun.get_mut(by) {
-            begun.stage = TransferStage::Refused;
+    pub fn remove(&mut self, by: &str) {
+        self.pending
+            .retain(|line, pending| line != by || pending.stage != TransferStage::ChannelEnded);
+        if let Some(pending) = self.pending.get_mut(by) {
+            pending.stage = TransferStage::Rejected;
         }
     }
 
     /// Records that a phone's channel is about to end.
-    pub fn hangs_up(&mut self, line: &str) {
-        if let Some(begun) = self.begun.get_mut(line) {
-            begun.stage = TransferStage::ChannelEnded;
+    pub fn on_hang_up(&mut self, line: &str) {
+        if let Some(pending) = self.pending.get_mut(line) {
+            pending.stage = TransferStage::ChannelEnded;
         }
     }
 
     /// Resets the state after Asterisk was unreachable, since notified phones may never hang up.
-    pub fn lost_touch(&mut self) {
-        self.begun.clear();
-        self.told.clear();
-        self.ends.clear();
+    pub fn on_asterisk_lost(&mut self) {
+        self.pending.clear();
+        self.notified.clear();
+        self.end_waiters.clear();
         self.connected.clear();
     }
 
     /// Handles the end of a channel. Returns `true` if its phone had requested a transfer.
-    fn is_gone(&mut self, line: &str) -> bool {
-        self.hangs_up(line);
-        self.seconds.remove(line);
-        self.untold.retain(|_, by| by != line);
-        self.told.remove(line);
+    fn on_channel_ended(&mut self, line: &str) -> bool {
+        self.on_hang_up(line);
+        self.consult_channels.remove(line);
+        self.to_notify.retain(|_, by| by != line);
+        self.notified.remove(line);
         self.connected.retain(|_, caller| caller != line);
-        self.begun.contains_key(line)
+        self.pending.contains_key(line)
     }
 }
 
 impl Connector {
     /// Handles a phone's transfer to a queue, a colleague or an external number.
-    pub(super) fn pass_on(&mut self, transfer: Transfer) {
-        let Transfer { by, to, second, .. } = &transfer;
-        if is_customers(by) && self.transfers.begin(&by.id, to, second.as_ref()) {
+    pub(super) fn on_phone_transfer(&mut self, transfer: Transfer) {
+        let Transfer { by, to, consult_channel, .. } = &transfer;
+        if is_customer_channel(by) && self.transfers.begin(&by.id, to, consult_channel.as_ref()) {
             self.decide_transfer(transfer);
         }
     }
@@ -195,15 +196,15 @@ impl Connector {
     ///
     /// If the phone called a queue on another person's behalf, that person becomes the caller. An
     /// agent's customer is transferred instead.
-    pub(super) fn is_replaced(&mut self, line: &str, by: &Channel) {
+    pub(super) fn on_channel_replaced(&mut self, line: &str, by: &Channel) {
         let call = self.call_for_channel(line);
-        if call.is_some_and(|call| call.has_line(line)) && !is_customers(by) {
+        if call.is_some_and(|call| call.has_customer_channel(line)) && !is_customer_channel(by) {
             self.transfers.connected.insert(line.to_owned(), by.id.clone());
             return self.with_owner(line, |call, _| call.replace_caller_channel(&by.id));
         }
         self.with_owner(line, |call, line| call.on_phone_transfer(line));
         self.deliver_withheld_end(line);
-        self.timeline.note(Instant::now() + JOIN_TIMEOUT, Due::HangUp(by.id.clone()));
+        self.timeline.schedule(Instant::now() + JOIN_TIMEOUT, Scheduled::HangUp(by.id.clone()));
     }
 
     /// Handles a transfer that Asterisk performed, or failed to perform, itself. After a failure
@@ -216,64 +217,64 @@ impl Connector {
             is_done,
             "Asterisk reported a transfer"
         );
-        if let Some(second) = transfer.second.take() {
+        if let Some(second) = transfer.consult_channel.take() {
             // An agent called a queue for a customer. End that call, since the transfer goes to the
             // same queue.
             if let Some(line) = self.transfers.connected.remove(&second) {
-                self.timeline.note(Instant::now() + JOIN_TIMEOUT, Due::HangUp(line));
+                self.timeline.schedule(Instant::now() + JOIN_TIMEOUT, Scheduled::HangUp(line));
             }
             if !is_done {
-                self.ask(Request::hang_up(&second, NORMAL));
+                self.request(Request::hang_up(&second, NORMAL));
             }
         }
         self.decide_transfer(transfer);
     }
 
     fn decide_transfer(&mut self, transfer: Transfer) {
-        let Transfer { by, to, asked, second } = transfer;
-        let Some(talk) = Talk::of(&by) else { return };
-        let Talk { contact, token } = talk.clone();
+        let Transfer { by, to, consulted, consult_channel } = transfer;
+        let Some(conversation) = Conversation::of(&by) else { return };
+        let Conversation { contact, token } = conversation.clone();
         // The phone may already have hung up, leaving its channel without an owner.
-        let about = self.questions.get(&contact).unwrap_or(&contact).clone();
+        let about = self.consultations.get(&contact).unwrap_or(&contact).clone();
         let call = Some(about).filter(|about| self.calls.contains_key(about));
         match &call {
             Some(call) => self.with_call(call, |call| call.on_phone_transfer(&by.id)),
-            None => self.transfers.early_hang_ups.asks(talk.clone(), Instant::now()),
+            None => self.transfers.early_hang_ups.asks(conversation.clone(), Instant::now()),
         }
         self.deliver_withheld_end(&by.id);
         // The caller's site dials the number. If that is another site, its own dial plan validates
         // it.
-        let is_asked = !self.shared.config.queues.contains_key(&to) && is_number(&to);
+        let is_asked = !self.context.config.queues.contains_key(&to) && is_keypad_number(&to);
         let line = call.as_ref().filter(|_| is_asked).and_then(|call| self.calls.get(call)?.line());
         let has_number = line.map(|line| {
-            let asks = Request::extension(&line, &by.dialplan.context, &to);
-            self.query_exists(&line, asks)
+            let request = Request::check_extension(&line, &by.dialplan.context, &to);
+            self.query_exists(&line, request)
         });
         // The other site's connector ends the channel to the phone as soon as the cluster accepts.
-        let far_second = second.as_ref().filter(|_| call.is_none());
-        let is_over = far_second.map(|second| self.hang_up_consultation(second));
+        let far_second = consult_channel.as_ref().filter(|_| call.is_none());
+        let is_over = far_second.map(|consult_channel| self.hang_up_consultation(consult_channel));
         let (client, by) = (self.cluster.client.clone(), by.id);
-        let colleague = self.colleague(&to, asked);
+        let colleague = self.resolve_target(&to, consulted);
         self.spawn_request(async move {
-            let passed_on = |to: Option<String>, is_done: bool| {
-                Some(Done::Transfer(PassedOn { by, call, talk, to, second, is_done }))
+            let outcome = |to: Option<String>, is_accepted: bool| {
+                Some(BackgroundResult::Transfer(TransferOutcome { by, call, conversation, to, consult_channel, is_accepted }))
             };
             let colleague = colleague.await;
             let colleague = colleague
                 .inspect_err(|error| tracing::warn!(%error, "transfer failed"));
-            let Ok(colleague) = colleague else { return passed_on(None, false) };
+            let Ok(colleague) = colleague else { return outcome(None, false) };
             let is_outside = colleague.is_none();
             if let Some(has_number) = has_number.filter(|_| is_outside)
                 && !has_number.await
             {
                 tracing::info!("transfer failed: the number is not in the dial plan");
-                return passed_on(None, false);
+                return outcome(None, false);
             }
             let number = Some(to.clone()).filter(|to| is_dialable(to)).map(Target::Number);
             let Some(target) = colleague.or(number) else {
                 // The target is a local code known only to the dial plan.
-                let is_done = is_number(&to);
-                return passed_on(Some(to), is_done);
+                let is_accepted = is_keypad_number(&to);
+                return outcome(Some(to), is_accepted);
             };
             if let Some(is_over) = is_over {
                 is_over.await;
@@ -283,65 +284,67 @@ impl Connector {
             let done = client.command(|channel| send(channel, command.clone())).await;
             let is_old = |error: &ClientError| matches!(error, ClientError::Refused { code, .. } if code == "needs-upgrade");
             if is_outside && done.as_ref().is_err_and(is_old) {
-                return passed_on(Some(to), true);
+                return outcome(Some(to), true);
             }
             let done =
                 done.inspect_err(|error| tracing::warn!(%error, "transfer failed"));
-            passed_on(None, done.is_ok())
+            outcome(None, done.is_ok())
         });
     }
 
     /// Hangs up a phone's consultation channel and waits for it to end.
     fn hang_up_consultation(&mut self, second: &str) -> impl Future<Output = ()> + Send + use<> {
-        let (tells, told) = oneshot::channel();
-        self.transfers.ends.insert(second.to_owned(), tells);
-        self.ask(Request::hang_up(second, NORMAL));
+        let (tells, receiver) = oneshot::channel();
+        self.transfers.end_waiters.insert(second.to_owned(), tells);
+        self.request(Request::hang_up(second, NORMAL));
         async move {
             // The transfer proceeds even if the end is never reported.
-            let _ = timeout(CALL_END_TIMEOUT, told).await;
+            let _ = timeout(CALL_END_TIMEOUT, receiver).await;
         }
     }
 
     /// Resolves a dialled number to a queue, or to the agent at that phone at any site. `asked` is
     /// the consulted endpoint.
-    pub(super) fn colleague(
+    pub(super) fn resolve_target(
         &mut self,
         dialled: &str,
-        asked: Option<String>,
+        consulted: Option<String>,
     ) -> impl Future<Output = Result<Option<Target>, ClientError>> + Send + use<> {
-        let queue = self.shared.config.queues.get(dialled).cloned();
-        let here = self.agent_of(asked.as_deref().unwrap_or(dialled));
+        let queue = self.context.config.queues.get(dialled).cloned();
+        let local_agent = self.agent_of(consulted.as_deref().unwrap_or(dialled));
         let is_here = queue.is_none().then(|| self.query_exists(dialled, phone(dialled)));
-        let (directory, shared) = (self.cluster.directory.clone(), self.shared.clone());
+        let (directory, shared) = (self.cluster.directory.clone(), self.context.clone());
         let dialled = dialled.to_owned();
-        let is_new = !self.reconciliation.is_known() || self.reconciliation.is_first();
+        let is_new = !self.reconciliation.has_recovered() || self.reconciliation.is_first();
         let is_island = self.cluster.is_island();
         async move {
             let Some(is_here) = is_here else { return Ok(queue.map(Target::Queue)) };
-            let agent = if let Some(agent) = here.await? {
+            let agent = if let Some(agent) = local_agent.await? {
                 Some(agent)
-            } else if asked.is_none() && is_here.await {
+            } else if consulted.is_none() && is_here.await {
                 None // A local phone takes precedence, even without an agent.
             } else {
-                let there = match asked {
+                let remote_agent = match consulted {
                     Some(trunk) => {
-                        directory.agent_of(&dialled, shared.config.phones.city(&trunk)).await?
+                        directory
+                            .agent_of(&dialled, shared.config.phones.site_of_trunk(&trunk))
+                            .await?
                     }
                     None => {
                         directory.remote_agent_at(&dialled, shared.config.site.as_str()).await?
                     }
                 };
-                if there.is_some() && is_island {
+                if remote_agent.is_some() && is_island {
                     let last = "this site is partitioned from the phone's site".to_owned();
                     return Err(ClientError::NotYet { last });
                 }
-                there
+                remote_agent
             };
             if let Some(agent) = agent.as_deref().filter(|_| is_new) {
                 // The cluster gives up on an agent whose session is lost, so wait for it to be
                 // restored. Agents who have gone home never return.
                 let back = async {
-                    while !directory.is_at_work(agent).await.unwrap_or(false) {
+                    while !directory.is_logged_in(agent).await.unwrap_or(false) {
                         sleep(POLL_INTERVAL).await;
                     }
                 };
@@ -352,20 +355,22 @@ impl Connector {
     }
 
     /// Completes a transfer once the cluster has decided, or if it concerns only this site.
-    pub(super) fn passed_on(&mut self, passed_on: PassedOn) {
-        let PassedOn { by, call, talk, to, second, is_done } = passed_on;
+    pub(super) fn complete_transfer(&mut self, outcome: TransferOutcome) {
+        let TransferOutcome { by, call, conversation, to, consult_channel, is_accepted } = outcome;
         // Only the hosting site can transfer a call externally.
-        if !is_done || to.is_some() && call.is_none() {
+        if !is_accepted || to.is_some() && call.is_none() {
             // The agent still has the customer, and may try again.
-            self.timeline
-                .note(Instant::now() + DUPLICATE_EVENT_WINDOW, Due::AllowTransferRetry(by));
+            self.timeline.schedule(
+                Instant::now() + DUPLICATE_EVENT_WINDOW,
+                Scheduled::AllowTransferRetry(by),
+            );
             return match call {
                 Some(call) => self.with_call(&call, |call| call.notify_transfer_outcome(false)),
-                None => self.on_remote_transfer_rejected(&talk),
+                None => self.on_remote_transfer_rejected(&conversation),
             };
         }
-        if let Some(second) = second {
-            self.ask(Request::hang_up(&second, NORMAL));
+        if let Some(consult_channel) = consult_channel {
+            self.request(Request::hang_up(&consult_channel, NORMAL));
         }
         if let (Some(call), Some(number)) = (call, to) {
             self.with_call(&call, |call| call.transfer_external_untracked(&number));
@@ -376,9 +381,11 @@ impl Connector {
     pub(super) fn notify_transfer_success(&mut self, by: String) {
         match self.transfers.defer_until_consultation_ends(&by) {
             Some(second) => {
-                self.ask(Request::hang_up(&second, NORMAL));
-                self.timeline
-                    .note(Instant::now() + CALL_END_TIMEOUT, Due::SecondCallTimeout(second));
+                self.request(Request::hang_up(&second, NORMAL));
+                self.timeline.schedule(
+                    Instant::now() + CALL_END_TIMEOUT,
+                    Scheduled::SecondCallTimeout(second),
+                );
             }
             None => self.send_transfer_success(by),
         }
@@ -386,30 +393,30 @@ impl Connector {
 
     /// Handles the end of a channel that may be involved in a transfer.
     pub(super) fn on_transfer_channel_ended(&mut self, line: &str) {
-        self.second_is_over(line);
-        if self.transfers.is_gone(line) {
-            self.timeline.note(
+        self.on_consult_channel_ended(line);
+        if self.transfers.on_channel_ended(line) {
+            self.timeline.schedule(
                 Instant::now() + DUPLICATE_EVENT_WINDOW,
-                Due::AllowTransferRetry(line.to_owned()),
+                Scheduled::AllowTransferRetry(line.to_owned()),
             );
         }
     }
 
     /// Continues a transfer after the consultation channel has ended or timed out.
-    pub(super) fn second_is_over(&mut self, second: &str) {
-        if let Some(tells) = self.transfers.ends.remove(second) {
+    pub(super) fn on_consult_channel_ended(&mut self, second: &str) {
+        if let Some(tells) = self.transfers.end_waiters.remove(second) {
             // The transfer may have stopped waiting.
             let _ = tells.send(());
         }
-        if let Some(by) = self.transfers.second_is_over(second) {
+        if let Some(by) = self.transfers.on_consult_channel_ended(second) {
             self.send_transfer_success(by);
         }
     }
 
     fn send_transfer_success(&mut self, by: String) {
-        self.ask(Request::transferred(&by, true));
-        self.transfers.told.insert(by.clone());
-        self.timeline.note(Instant::now() + HANG_UP_TIMEOUT, Due::HangUp(by));
+        self.request(Request::report_transfer(&by, true));
+        self.transfers.notified.insert(by.clone());
+        self.timeline.schedule(Instant::now() + HANG_UP_TIMEOUT, Scheduled::HangUp(by));
     }
 }
 
@@ -426,8 +433,8 @@ mod tests {
             "a duplicate report changes nothing"
         );
         assert_eq!(transfers.defer_until_consultation_ends("annas"), Some(second));
-        assert_eq!(transfers.second_is_over("asks").as_deref(), Some("annas"));
-        assert_eq!(transfers.second_is_over("asks"), None);
+        assert_eq!(transfers.on_consult_channel_ended("asks").as_deref(), Some("annas"));
+        assert_eq!(transfers.on_consult_channel_ended("asks"), None);
     }
 
     #[test]
@@ -435,45 +442,45 @@ mod tests {
         let mut transfers = Transfers::default();
         assert!(transfers.begin("annas", "299", None));
         // The transfer was rejected, and the agent may retry.
-        transfers.forget("annas");
+        transfers.remove("annas");
         assert!(transfers.begin("annas", "299", None));
-        transfers.forget("annas");
-        transfers.hangs_up("annas");
+        transfers.remove("annas");
+        transfers.on_hang_up("annas");
         assert!(!transfers.begin("annas", "299", None));
-        assert!(transfers.is_gone("annas"));
-        transfers.forget("annas");
-        assert!(!transfers.is_gone("annas"), "no trace remains in the state");
+        assert!(transfers.on_channel_ended("annas"));
+        transfers.remove("annas");
+        assert!(!transfers.on_channel_ended("annas"), "no trace remains in the state");
     }
 
     #[test]
     fn replacement_caller_is_tracked_until_hang_up() {
         let mut transfers = Transfers::default();
         transfers.connected.insert("viras".to_owned(), "olehs".to_owned());
-        transfers.is_gone("viras");
+        transfers.on_channel_ended("viras");
         assert_eq!(transfers.connected.get("viras").map(String::as_str), Some("olehs"));
-        transfers.is_gone("olehs");
+        transfers.on_channel_ended("olehs");
         assert!(transfers.connected.is_empty());
     }
 
     #[test]
     fn notified_phone_is_dropped_after_losing_asterisk() {
         let mut transfers = Transfers::default();
-        transfers.told.insert("annas".to_owned());
-        assert!(transfers.has("annas"));
-        transfers.lost_touch();
-        assert!(!transfers.has("annas"));
+        transfers.notified.insert("annas".to_owned());
+        assert!(transfers.is_ending("annas"));
+        transfers.on_asterisk_lost();
+        assert!(!transfers.is_ending("annas"));
     }
 
     #[test]
     fn already_ended_consultation_is_not_awaited() {
         let (mut transfers, second) = (Transfers::default(), "asks".to_owned());
         transfers.begin("annas", "202", Some(&second));
-        assert_eq!(transfers.second_is_over("asks"), None, "the cluster has not decided");
+        assert_eq!(transfers.on_consult_channel_ended("asks"), None, "the cluster has not decided");
         assert_eq!(transfers.defer_until_consultation_ends("annas"), None);
         // The phone has hung up both calls.
         transfers.begin("borys", "201", Some(&second));
         transfers.defer_until_consultation_ends("borys");
-        transfers.is_gone("borys");
-        assert_eq!(transfers.second_is_over("asks"), None);
+        transfers.on_channel_ended("borys");
+        assert_eq!(transfers.on_consult_channel_ended("asks"), None);
     }
 }

@@ -5,7 +5,7 @@
 //!                                └ timeout, invalid, unreachable: contact unchanged, warning logged
 //! ```
 
-mod answer;
+mod response;
 #[cfg(test)]
 mod tests;
 
@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use acd::codec::{card_rules_from_stored, number_plan_from_stored};
-use acd::config::{self as centre, CardRules, LookUp, NumberSource};
+use acd::config::{self as centre, LookUp, NumberSource, ScreenPopRules};
 use acd::ids::ContactId;
 use acd::rejection::Rejection;
 use acd::rules::LEVEL_5;
@@ -30,15 +30,15 @@ use serde_json::json;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
 
-use crate::contact::{CALLBACK, attributes, channel};
+use crate::contact::{CALLBACK_ATTRIBUTE, attributes, channel};
 use crate::numbers::NumberPlan;
-use crate::outbound::{Outbound, Post, Secret};
+use crate::outbound::{OutboundClient, Post, Secret};
 
 /// Maximum concurrent lookups. Further contacts proceed without one.
 const LOOKUPS_MAX: usize = 256;
 /// Maximum response size: 4,096 bytes of attributes, each possibly escaped as `\u0000`, plus some
 /// margin.
-const ANSWER_BYTES_MAX: usize = 32 << 10;
+const RESPONSE_BYTES_MAX: usize = 32 << 10;
 /// How long a contact waits for its queue's rules just after the gateway has started.
 const RULES_TIMEOUT: Duration = Duration::from_millis(300);
 /// Minimum interval between warnings, since an unreachable CRM fails for every contact.
@@ -49,56 +49,57 @@ const REFRESH_INTERVAL: Duration = Duration::from_secs(30);
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The rules of each queue that has any, by queue id.
-type Rules = BTreeMap<String, CardRules>;
+type CrmRules = BTreeMap<String, ScreenPopRules>;
 
 pub(crate) struct Crm {
-    outbound: Outbound,
+    outbound: OutboundClient,
     /// The secret that signs lookups, or `None` to leave them unsigned.
     secret: Option<Secret>,
     /// The local numbering plan.
     pub numbers: NumberPlan,
     /// The centre's numbering plans by site. The empty name is the default.
-    dialled: Mutex<BTreeMap<String, centre::NumberPlan>>,
+    number_plans: Mutex<BTreeMap<String, centre::NumberPlan>>,
     /// The cluster's feature level, which decides how it completes numbers.
-    level: AtomicU32,
+    feature_level: AtomicU32,
     /// The rules, or `None` until they are first loaded.
-    rules: watch::Sender<Option<Arc<Rules>>>,
-    questions: Semaphore,
+    rules: watch::Sender<Option<Arc<CrmRules>>>,
+    lookup_permits: Semaphore,
     /// When the last warning was logged.
-    complained: Mutex<Option<Instant>>,
+    last_warning: Mutex<Option<Instant>>,
 }
 
 /// A contact after its CRM lookup.
 #[derive(Debug)]
-pub(crate) struct Known {
+pub(crate) struct EnrichedContact {
     pub contact: stored::Enqueue,
     /// The contact without the CRM's additions, as a fallback if the cluster rejects it. `None` if
     /// nothing was added.
-    pub plain: Option<stored::Enqueue>,
+    pub original: Option<stored::Enqueue>,
 }
 
-impl Known {
+impl EnrichedContact {
     /// Returns the contact to retry after a rejection, without the CRM's agent or skill that the
     /// cluster does not know. For any other rejection, all of the CRM's additions are dropped.
-    pub fn fallback_after_rejection(self, refusal: &str) -> Self {
-        let Self { mut contact, plain } = self;
-        let Some(plain) = plain else { return Self { contact, plain: None } };
-        let is_refused =
-            |kind, id: &str| refusal == Rejection::Unknown { kind, id: id.to_owned() }.to_string();
-        let is_own = |skill: &str| plain.requirements.iter().any(|needed| needed.skill == skill);
+    pub fn fallback_after_rejection(self, rejection: &str) -> Self {
+        let Self { mut contact, original } = self;
+        let Some(original) = original else { return Self { contact, original: None } };
+        let is_refused = |kind, id: &str| {
+            rejection == Rejection::Unknown { kind, id: id.to_owned() }.to_string()
+        };
+        let is_own = |skill: &str| original.requirements.iter().any(|needed| needed.skill == skill);
         let skills = contact.requirements.len();
         contact
             .requirements
             .retain(|needed| is_own(&needed.skill) || !is_refused("skill", &needed.skill));
         let agent = contact.preferred.as_deref();
-        let has_no_agent = contact.preferred != plain.preferred
+        let has_no_agent = contact.preferred != original.preferred
             && agent.is_some_and(|agent| is_refused("agent", agent));
         if has_no_agent {
-            contact.preferred.clone_from(&plain.preferred);
+            contact.preferred.clone_from(&original.preferred);
         }
         match has_no_agent || contact.requirements.len() < skills {
-            true => Self { contact, plain: Some(plain) },
-            false => Self { contact: plain, plain: None },
+            true => Self { contact, original: Some(original) },
+            false => Self { contact: original, original: None },
         }
     }
 }
@@ -106,14 +107,14 @@ impl Known {
 impl Crm {
     pub fn new(secret: Option<Secret>, numbers: NumberPlan) -> Self {
         Self {
-            outbound: Outbound::new(),
+            outbound: OutboundClient::new(),
             secret,
             numbers,
-            dialled: Mutex::default(),
-            level: AtomicU32::new(0),
+            number_plans: Mutex::default(),
+            feature_level: AtomicU32::new(0),
             rules: watch::Sender::new(None),
-            questions: Semaphore::new(LOOKUPS_MAX),
-            complained: Mutex::default(),
+            lookup_permits: Semaphore::new(LOOKUPS_MAX),
+            last_warning: Mutex::default(),
         }
     }
 
@@ -121,52 +122,58 @@ impl Crm {
     pub async fn read_rules(&self, client: &Client) {
         match client.ask(api::GetRulesRequest {}).await {
             Ok(rules) => {
-                self.level.store(rules.version, Ordering::Relaxed);
+                self.feature_level.store(rules.version, Ordering::Relaxed);
                 self.update_number_plans(rules.numbers);
-                self.learn(rules.cards);
+                self.update_rules(rules.cards);
             }
             // Keep the cached rules.
             Err(ClientError::Unavailable { .. } | ClientError::Unknown { .. }) => {}
             Err(error) => {
                 tracing::error!(%error, "failed to read the queues' CRM lookup settings");
-                self.learn(Vec::new());
+                self.update_rules(Vec::new());
             }
         }
         // Connect in advance: a new connection takes three round trips, too slow for a caller if
         // the CRM is distant.
         let rules = self.rules.borrow().clone().unwrap_or_default();
         let asked = rules.values().filter_map(|of| of.look_up.as_ref());
-        let ready = asked.map(|of| self.outbound.prepare(of.url.as_str(), &of.addresses));
+        let ready = asked.map(|of| self.outbound.warm_up(of.url.as_str(), &of.addresses));
         join_all(ready).await;
     }
 
-    fn learn(&self, cards: Vec<api::get_rules_response::Card>) {
-        let rules = cards.into_iter().filter_map(|card| {
-            let rules = card_rules_from_stored(card.rules?);
+    fn update_rules(&self, cards: Vec<api::get_rules_response::Card>) {
+        let rules = cards.into_iter().filter_map(|screen_pop| {
+            let rules = card_rules_from_stored(screen_pop.rules?);
             // A later release may have rules that this one cannot parse.
             let rules =
-                rules.inspect_err(|error| tracing::warn!(queue = card.queue, %error)).ok()?;
-            Some((card.queue, rules))
+                rules.inspect_err(|error| tracing::warn!(queue = screen_pop.queue, %error)).ok()?;
+            Some((screen_pop.queue, rules))
         });
         self.rules.send_replace(Some(Arc::new(rules.collect())));
     }
 
-    fn update_number_plans(&self, told: Vec<api::get_rules_response::Numbers>) {
-        let plans = told.into_iter().filter_map(|of| {
+    fn update_number_plans(&self, reported: Vec<api::get_rules_response::Numbers>) {
+        let plans = reported.into_iter().filter_map(|of| {
             // A later release may have plans that this one cannot parse.
             Some((of.site.unwrap_or_default(), number_plan_from_stored(of.plan?).ok()?))
         });
-        *self.dialled.lock().unwrap_or_else(PoisonError::into_inner) = plans.collect();
+        *self.number_plans.lock().unwrap_or_else(PoisonError::into_inner) = plans.collect();
     }
 
     /// Returns a customer's number as the centre will normalise it, or `None` to leave it
     /// unchanged.
-    fn in_full(&self, number: &str, source: NumberSource, site: Option<&str>) -> Option<String> {
-        let complete = |plan: &centre::NumberPlan| match self.level.load(Ordering::Relaxed) {
+    fn normalise_number(
+        &self,
+        number: &str,
+        source: NumberSource,
+        site: Option<&str>,
+    ) -> Option<String> {
+        let complete = |plan: &centre::NumberPlan| match self.feature_level.load(Ordering::Relaxed)
+        {
             ..LEVEL_5 => plan.in_full(number),
             _ => language::numbers::complete(plan, number, source),
         };
-        let dialled = self.dialled.lock().unwrap_or_else(PoisonError::into_inner);
+        let dialled = self.number_plans.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(site) = site {
             return complete(dialled.get(site).or_else(|| dialled.get(""))?);
         }
@@ -177,18 +184,19 @@ impl Crm {
     }
 
     /// Returns the delay until the rules are read again.
-    pub fn pause(&self) -> Duration {
+    pub fn refresh_delay(&self) -> Duration {
         if self.rules.borrow().is_some() { REFRESH_INTERVAL } else { RETRY_INTERVAL }
     }
 
     /// Returns whether contacts in `queue` may need a lookup.
-    pub fn may_ask(&self, queue: &str) -> bool {
-        let asks = |rules: &Arc<Rules>| rules.get(queue).is_some_and(|of| of.look_up.is_some());
-        self.rules.borrow().as_ref().is_none_or(asks)
+    pub fn may_need_lookup(&self, queue: &str) -> bool {
+        let has_lookup =
+            |rules: &Arc<CrmRules>| rules.get(queue).is_some_and(|of| of.look_up.is_some());
+        self.rules.borrow().as_ref().is_none_or(has_lookup)
     }
 
     /// Returns the origins of screen pops shown in frames, such as `https://crm.example`.
-    pub fn framed(&self) -> BTreeSet<String> {
+    pub fn frame_origins(&self) -> BTreeSet<String> {
         let rules = self.rules.borrow().clone().unwrap_or_default();
         let pages = rules.values().filter_map(|of| of.page.as_ref());
         pages.filter(|page| page.framed).map(|page| page.url.origin().to_owned()).collect()
@@ -196,15 +204,16 @@ impl Crm {
 
     /// Returns the queues whose screen pops open automatically in a separate window.
     pub async fn windowed_pop_queues(&self) -> BTreeSet<String> {
-        let rules = self.known_rules().await.unwrap_or_default();
-        let opens =
-            |of: &CardRules| of.page.as_ref().is_some_and(|page| !page.framed && !page.by_hand);
+        let rules = self.wait_for_rules().await.unwrap_or_default();
+        let opens = |of: &ScreenPopRules| {
+            of.page.as_ref().is_some_and(|page| !page.framed && !page.by_hand)
+        };
         rules.iter().filter(|(_, of)| opens(of)).map(|(queue, _)| queue.clone()).collect()
     }
 
     /// Returns the rules, waiting briefly for them just after start-up, or `None` if they are not
     /// loaded yet.
-    async fn known_rules(&self) -> Option<Arc<Rules>> {
+    async fn wait_for_rules(&self) -> Option<Arc<CrmRules>> {
         let mut rules = self.rules.subscribe();
         let is_known = rules.borrow_and_update().is_some();
         if !is_known {
@@ -214,57 +223,58 @@ impl Crm {
         self.rules.borrow().clone()
     }
 
-    async fn look_up(&self, queue: &str) -> Option<LookUp> {
-        self.known_rules().await?.get(queue)?.look_up.clone()
+    async fn lookup_rules(&self, queue: &str) -> Option<LookUp> {
+        self.wait_for_rules().await?.get(queue)?.look_up.clone()
     }
 
     /// Looks up the customer of a new contact, within the queue's timeout.
-    pub async fn ask(&self, new: stored::Enqueue) -> Known {
+    pub async fn enrich(&self, new: stored::Enqueue) -> EnrichedContact {
         let id = ContactId::new(&new.contact).ok();
-        let (Some(look_up), Some(id)) = (self.look_up(&new.queue).await, id) else {
-            return Known { contact: new, plain: None };
+        let (Some(look_up), Some(id)) = (self.lookup_rules(&new.queue).await, id) else {
+            return EnrichedContact { contact: new, original: None };
         };
         // Fingerprint the original request, since the client may retry and the CRM may then respond
         // differently.
         let asked_for = new.asked_for.or_else(|| Some(fingerprint(&new)));
         let plain = stored::Enqueue { asked_for, ..new };
-        match self.question(&look_up, &id, &plain).await {
-            Ok(None) => Known { contact: plain, plain: None },
+        match self.send_lookup(&look_up, &id, &plain).await {
+            Ok(None) => EnrichedContact { contact: plain, original: None },
             Ok(Some(answer)) => {
-                let (contact, faults) = answer::add(&answer, plain.clone(), &self.numbers);
+                let (contact, faults) =
+                    response::apply_response(&answer, plain.clone(), &self.numbers);
                 if !faults.is_empty() {
                     self.warn_rate_limited(&plain.queue, &faults.join("; "));
                 }
-                Known { contact, plain: Some(plain) }
+                EnrichedContact { contact, original: Some(plain) }
             }
             Err(why) => {
                 self.warn_rate_limited(&plain.queue, &why);
-                Known { contact: plain, plain: None }
+                EnrichedContact { contact: plain, original: None }
             }
         }
     }
 
     /// Sends the lookup and returns the response body, or `None` if the CRM does not know the
     /// customer.
-    async fn question(
+    async fn send_lookup(
         &self,
         look_up: &LookUp,
         id: &ContactId,
         new: &stored::Enqueue,
     ) -> Result<Option<Bytes>, String> {
         let too_many = |_| "too many pending lookups".to_owned();
-        let _place = self.questions.try_acquire().map_err(too_many)?;
+        let _place = self.lookup_permits.try_acquire().map_err(too_many)?;
         let body = Bytes::from(self.lookup_request(new).to_string());
         let signed = self.secret.as_ref();
         let signed = signed.map(|secret| secret.sign(id.as_str(), SystemTime::now(), &body));
         let headers = signed.unwrap_or_default();
         let asked = self.outbound.post(Post {
             url: look_up.url.as_str(),
-            private: &look_up.addresses,
+            private_allowlist: &look_up.addresses,
             headers: &headers,
             body: &body,
-            within: Duration::from_millis(look_up.within.0),
-            answer_bytes_max: Some(ANSWER_BYTES_MAX),
+            timeout: Duration::from_millis(look_up.within.0),
+            response_bytes_max: Some(RESPONSE_BYTES_MAX),
         });
         let answer = asked.await.map_err(|error| error.to_string())?;
         match answer.status.as_u16() {
@@ -280,9 +290,9 @@ impl Crm {
         let mut attributes = attributes(&new.attributes);
         let is_call = matches!(new.channel(), stored::Channel::Voice | stored::Channel::Callback);
         let sender = if is_call { NumberSource::Telephone } else { NumberSource::Text };
-        for (name, source) in [("from", sender), (CALLBACK, NumberSource::Telephone)] {
+        for (name, source) in [("from", sender), (CALLBACK_ATTRIBUTE, NumberSource::Telephone)] {
             if let Some(number) = attributes.get_mut(name)
-                && let Some(whole) = self.in_full(number, source, new.site.as_deref())
+                && let Some(whole) = self.normalise_number(number, source, new.site.as_deref())
             {
                 *number = whole;
             }
@@ -299,7 +309,7 @@ impl Crm {
     /// Logs a rate-limited warning about a failed lookup or invalid response.
     pub fn warn_rate_limited(&self, queue: &str, why: &str) {
         // Poisoning is harmless, since the value is replaced as a whole.
-        let mut last = self.complained.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last = self.last_warning.lock().unwrap_or_else(PoisonError::into_inner);
         if last.is_none_or(|last| last.elapsed() >= WARNING_INTERVAL) {
             *last = Some(Instant::now());
             tracing::warn!(queue, why, "ignoring CRM lookup result");

@@ -3,13 +3,13 @@
 use acd::codec::number_plan_to_stored;
 
 use super::*;
-use crate::outbound::tests::{Does, Played};
+use crate::outbound::tests::{MockBehaviour, MockServer};
 
 /// A timeout long enough for a loaded machine.
-const LONG_MS: u64 = 5_000;
+const LONG_TIMEOUT_MS: u64 = 5_000;
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 
-fn card(page: Option<&str>, look_up: Option<(&str, u64)>) -> api::get_rules_response::Card {
+fn screen_pop(page: Option<&str>, look_up: Option<(&str, u64)>) -> api::get_rules_response::Card {
     let page =
         page.map(|url| stored::CardPage { url: url.to_owned(), framed: true, by_hand: false });
     let addresses = vec!["127.0.0.1".to_owned()];
@@ -23,10 +23,10 @@ fn card(page: Option<&str>, look_up: Option<(&str, u64)>) -> api::get_rules_resp
 }
 
 /// Looks up a caller in the mock CRM.
-async fn ask(played: &Played, within_ms: u64) -> Known {
+async fn enrich(played: &MockServer, within_ms: u64) -> EnrichedContact {
     let crm = Crm::new(Secret::new(SECRET), NumberPlan::default());
-    crm.learn(vec![card(None, Some((played.url().as_str(), within_ms)))]);
-    crm.ask(caller("<b>Ann</b>\r\n")).await
+    crm.update_rules(vec![screen_pop(None, Some((played.url().as_str(), within_ms)))]);
+    crm.enrich(caller("<b>Ann</b>\r\n")).await
 }
 
 fn caller(name: &str) -> stored::Enqueue {
@@ -45,26 +45,26 @@ fn caller(name: &str) -> stored::Enqueue {
 #[tokio::test]
 async fn crm_response_is_applied_to_contact() {
     let answer = json!({ "priority": 7, "preferred_agent": "anna" }).to_string();
-    let played = Played::start(Does::Answer(200, answer)).await;
-    let Known { contact, plain } = ask(&played, LONG_MS).await;
+    let played = MockServer::start(MockBehaviour::Respond(200, answer)).await;
+    let EnrichedContact { contact, original } = enrich(&played, LONG_TIMEOUT_MS).await;
     assert_eq!((contact.priority, contact.preferred.as_deref()), (7, Some("anna")));
-    let plain = plain.expect("the cluster may reject the CRM's response");
-    assert_eq!((plain.priority, plain.preferred), (0, None));
-    assert_eq!(contact.asked_for, plain.asked_for);
+    let original = original.expect("the cluster may reject the CRM's response");
+    assert_eq!((original.priority, original.preferred), (0, None));
+    assert_eq!(contact.asked_for, original.asked_for);
 
     let (head, body) = played.requests().pop().expect("a question");
     assert!(head.contains("webhook-id: pbx1-7.0\r\n"), "{head}");
     assert!(head.contains("webhook-signature: v1,"), "{head}");
-    let asked: serde_json::Value = serde_json::from_str(&body).expect("JSON");
+    let request: serde_json::Value = serde_json::from_str(&body).expect("JSON");
     let attributes = json!({ "from": "+380441234567", "name": "<b>Ann</b>\r\n" });
-    assert_eq!((&asked["channel"], &asked["attributes"]), (&json!("voice"), &attributes));
+    assert_eq!((&request["channel"], &request["attributes"]), (&json!("voice"), &attributes));
 }
 
 #[tokio::test]
 async fn lookup_uses_normalised_number() {
-    let played = Played::start(Does::Answer(404, String::new())).await;
+    let played = MockServer::start(MockBehaviour::Respond(404, String::new())).await;
     let crm = Crm::new(None, NumberPlan::default());
-    crm.learn(vec![card(None, Some((played.url().as_str(), LONG_MS)))]);
+    crm.update_rules(vec![screen_pop(None, Some((played.url().as_str(), LONG_TIMEOUT_MS)))]);
     let dialled = [(None, "380"), (Some("berlin"), "49")].map(|(site, country)| {
         let plan = Some(number_plan_to_stored(&centre::NumberPlan::new(country)));
         api::get_rules_response::Numbers { site: site.map(str::to_owned), plan }
@@ -78,37 +78,38 @@ async fn lookup_uses_normalised_number() {
     {
         let (site, attributes) = (site.map(str::to_owned), attributes.clone().into());
         let new = stored::Enqueue { site, attributes, ..caller("Ann") };
-        let Known { contact, .. } = crm.ask(new.clone()).await;
+        let EnrichedContact { contact, .. } = crm.enrich(new.clone()).await;
         assert_eq!(contact.attributes, new.attributes, "the cluster completes the attributes");
         let (_, body) = played.requests().pop().expect("a question");
-        let asked: serde_json::Value = serde_json::from_str(&body).expect("JSON");
-        assert_eq!(asked["attributes"]["from"], whole);
+        let request: serde_json::Value = serde_json::from_str(&body).expect("JSON");
+        assert_eq!(request["attributes"]["from"], whole);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn lookup_respects_queue_timeout() {
-    let played = Played::start(Does::Nothing).await;
-    let begun = Instant::now();
-    let Known { contact, plain } = ask(&played, 300).await;
+    let played = MockServer::start(MockBehaviour::Stall).await;
+    let start = Instant::now();
+    let EnrichedContact { contact, original } = enrich(&played, 300).await;
     // Timers have millisecond resolution.
-    assert!((300..=301).contains(&begun.elapsed().as_millis()), "{:?}", begun.elapsed());
+    assert!((300..=301).contains(&start.elapsed().as_millis()), "{:?}", start.elapsed());
     let asked_for = contact.asked_for;
     assert_eq!(contact, stored::Enqueue { asked_for, ..caller("<b>Ann</b>\r\n") });
-    assert!(plain.is_none() && asked_for.is_some());
+    assert!(original.is_none() && asked_for.is_some());
 }
 
 #[tokio::test]
 async fn unusable_response_leaves_contact_unchanged() {
-    for does in [
-        Does::Answer(200, "<html>".to_owned()),
-        Does::Answer(200, "{".repeat(ANSWER_BYTES_MAX + 1)),
-        Does::Answer(200, r#"{"priority":10,"preferred_agent":"Anna B."}"#.to_owned()),
-        Does::Answer(404, String::new()),
-        Does::Answer(302, String::new()),
-        Does::Answer(500, r#"{"priority":7}"#.to_owned()),
+    for behaviour in [
+        MockBehaviour::Respond(200, "<html>".to_owned()),
+        MockBehaviour::Respond(200, "{".repeat(RESPONSE_BYTES_MAX + 1)),
+        MockBehaviour::Respond(200, r#"{"priority":10,"preferred_agent":"Anna B."}"#.to_owned()),
+        MockBehaviour::Respond(404, String::new()),
+        MockBehaviour::Respond(302, String::new()),
+        MockBehaviour::Respond(500, r#"{"priority":7}"#.to_owned()),
     ] {
-        let Known { contact, .. } = ask(&Played::start(does).await, LONG_MS).await;
+        let EnrichedContact { contact, .. } =
+            enrich(&MockServer::start(behaviour).await, LONG_TIMEOUT_MS).await;
         let asked_for = contact.asked_for;
         assert_eq!(contact, stored::Enqueue { asked_for, ..caller("<b>Ann</b>\r\n") });
     }
@@ -127,15 +128,18 @@ fn only_unknown_agent_or_skill_is_dropped() {
         requirements: needs(&["english", "welsh"]),
         ..plain.clone()
     };
-    let known = Known { contact, plain: Some(plain.clone()) };
-    let known = known.fallback_after_rejection("there is no agent vera");
-    assert_eq!((known.contact.priority, &known.contact.preferred), (9, &None));
-    assert_eq!(known.contact.requirements, needs(&["english", "welsh"]));
-    let known = known.fallback_after_rejection("there is no skill welsh");
-    assert_eq!((known.contact.priority, &known.contact.requirements), (9, &plain.requirements));
+    let enriched = EnrichedContact { contact, original: Some(plain.clone()) };
+    let enriched = enriched.fallback_after_rejection("there is no agent vera");
+    assert_eq!((enriched.contact.priority, &enriched.contact.preferred), (9, &None));
+    assert_eq!(enriched.contact.requirements, needs(&["english", "welsh"]));
+    let enriched = enriched.fallback_after_rejection("there is no skill welsh");
+    assert_eq!(
+        (enriched.contact.priority, &enriched.contact.requirements),
+        (9, &plain.requirements)
+    );
     // The client itself requested this skill.
-    let known = known.fallback_after_rejection("there is no skill english");
-    assert!(known.contact == plain && known.plain.is_none());
+    let enriched = enriched.fallback_after_rejection("there is no skill english");
+    assert!(enriched.contact == plain && enriched.original.is_none());
 }
 
 #[test]
@@ -147,11 +151,11 @@ fn fingerprint_identifies_retries() {
 #[tokio::test(start_paused = true)]
 async fn only_queues_with_lookup_url_delay_contacts() {
     let crm = Crm::new(None, NumberPlan::default());
-    assert!(crm.may_ask("support"), "the setting is not known yet");
-    assert_eq!(crm.ask(caller("Ann")).await.contact, caller("Ann"));
-    crm.learn(vec![card(Some("https://crm.example:8443/?phone={from}"), None)]);
-    assert!(!crm.may_ask("support") && !crm.may_ask("sales"));
-    assert_eq!(crm.framed(), BTreeSet::from(["https://crm.example:8443".to_owned()]));
+    assert!(crm.may_need_lookup("support"), "the setting is not known yet");
+    assert_eq!(crm.enrich(caller("Ann")).await.contact, caller("Ann"));
+    crm.update_rules(vec![screen_pop(Some("https://crm.example:8443/?phone={from}"), None)]);
+    assert!(!crm.may_need_lookup("support") && !crm.may_need_lookup("sales"));
+    assert_eq!(crm.frame_origins(), BTreeSet::from(["https://crm.example:8443".to_owned()]));
 }
 
 #[tokio::test]
@@ -162,7 +166,10 @@ async fn screen_pop_opens_window_unless_framed_or_manual() {
     {
         let page = stored::CardPage { url: "https://crm.example/".to_owned(), framed, by_hand };
         let rules = Some(stored::CardRules { page: Some(page), look_up: None });
-        crm.learn(vec![api::get_rules_response::Card { queue: "support".to_owned(), rules }]);
+        crm.update_rules(vec![api::get_rules_response::Card {
+            queue: "support".to_owned(),
+            rules,
+        }]);
         assert_eq!(crm.windowed_pop_queues().await.contains("support"), opens);
     }
 }

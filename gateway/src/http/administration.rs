@@ -12,9 +12,9 @@ use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::config_command::Command;
 use proto::stored::v1::contact_command;
 
-use super::parts::idempotency_key;
+use super::extract::idempotency_key;
 use super::problem::Problem;
-use super::visit::Visit;
+use super::request_context::RequestContext;
 
 /// The rejection code for a request id that the cluster has already seen.
 const REQUEST_REUSED: &str = "request-reused";
@@ -25,34 +25,34 @@ const DEADLINE_PARAMETER: &str = "\";until=";
 
 /// The identity that a request shares with its retries. The default is not idempotent.
 #[derive(Default)]
-pub(super) struct Once {
+pub(super) struct Idempotency {
     /// The `Idempotency-Key` with the method, URI and body, or `None` if the request has no key.
-    asked: Option<String>,
+    fingerprint: Option<String>,
     /// The log time from which the change must no longer be made, or `None` if there is no
     /// deadline.
-    until_ms: Option<u64>,
+    deadline_ms: Option<u64>,
 }
 
-impl Once {
+impl Idempotency {
     pub fn of(head: &Parts, body: &[u8]) -> Result<Self, Problem> {
         let key = idempotency_key(&head.headers)?;
-        let asked = key.map(|key| {
+        let fingerprint = key.map(|key| {
             format!("{key}\0{} {}\0{}", head.method, head.uri, String::from_utf8_lossy(body))
         });
-        let until_ms = key.and_then(|key| key.rsplit_once(DEADLINE_PARAMETER)?.1.parse().ok());
-        Ok(Self { asked, until_ms })
+        let deadline_ms = key.and_then(|key| key.rsplit_once(DEADLINE_PARAMETER)?.1.parse().ok());
+        Ok(Self { fingerprint, deadline_ms })
     }
 
     /// Derives the request id that all retries share, or `None` if there is no idempotency key.
     fn id(&self, owner: &Bearer) -> Option<Bytes> {
-        let derived = owner.derive(self.asked.as_ref()?);
+        let derived = owner.derive(self.fingerprint.as_ref()?);
         // The derived value is always hexadecimal.
         HEXLOWER.decode(derived.as_bytes()).ok().map(Bytes::from)
     }
 }
 
 /// A committed change.
-pub(super) struct Made {
+pub(super) struct CommittedChange {
     pub reply: Reply,
     /// Whether an earlier request made the change.
     pub is_repeat: bool,
@@ -60,33 +60,33 @@ pub(super) struct Made {
 
 /// Returns the error for a request that missed its deadline, delayed by the network, a browser or a
 /// suspended machine.
-pub(super) fn too_late() -> ClientError {
+pub(super) fn deadline_exceeded() -> ClientError {
     let (code, message) =
         ("too-late".to_owned(), "the request arrived too late and was not executed".to_owned());
     ClientError::Refused { code, message }
 }
 
-impl Visit {
+impl RequestContext {
     /// Submits a change, unless an earlier attempt has made it or its deadline has passed.
-    pub async fn make(
+    pub async fn commit(
         &self,
-        once: &Once,
+        once: &Idempotency,
         reason: Option<String>,
         command: Group,
-    ) -> Result<Made, ClientError> {
-        if let Some(first) = self.first_answer(once).await? {
+    ) -> Result<CommittedChange, ClientError> {
+        if let Some(first) = self.first_outcome(once).await? {
             return Ok(first);
         }
         // The request is dated by the cluster's clock, which the lookup above may already have
         // provided.
         let mut request = self.client.new_request().await;
         let mut client = self.client.clone();
-        if let Some(until) = once.until_ms {
+        if let Some(until) = once.deadline_ms {
             let left = until.saturating_sub(request.issued_at_ms);
             if left == 0 {
-                return Err(too_late());
+                return Err(deadline_exceeded());
             }
-            client = client.within(Duration::from_millis(left));
+            client = client.with_deadline(Duration::from_millis(left));
         }
         if let Some(id) = once.id(&self.key) {
             request.id = id;
@@ -98,19 +98,22 @@ impl Visit {
         };
         let sent = client.command(send).await;
         let error = match sent {
-            Ok(done) => return Ok(Made { reply: done.reply, is_repeat: false }),
+            Ok(done) => return Ok(CommittedChange { reply: done.reply, is_repeat: false }),
             Err(error) => error,
         };
         // Another gateway may have just submitted the same request.
         let is_repeat =
             matches!(&error, ClientError::Refused { code, .. } if code == REQUEST_REUSED);
-        let first = if is_repeat { self.first_answer(once).await? } else { None };
+        let first = if is_repeat { self.first_outcome(once).await? } else { None };
         first.ok_or(error)
     }
 
     /// Returns the outcome of the first attempt, or `None` if there was none in the last ten
     /// minutes.
-    pub async fn first_answer(&self, once: &Once) -> Result<Option<Made>, ClientError> {
+    pub async fn first_outcome(
+        &self,
+        once: &Idempotency,
+    ) -> Result<Option<CommittedChange>, ClientError> {
         let Some(id) = once.id(&self.key) else { return Ok(None) };
         let found = self.client.outcome_for(&self.key, id).await;
         let first = found.map_err(|error| match error {
@@ -119,36 +122,37 @@ impl Visit {
             error => error,
         });
         let first = first?.transpose()?;
-        Ok(first.map(|first| Made { reply: first.reply, is_repeat: true }))
+        Ok(first.map(|first| CommittedChange { reply: first.reply, is_repeat: true }))
     }
 }
 
-pub(super) fn of_config(command: Command) -> Group {
+pub(super) fn wrap_config_command(command: Command) -> Group {
     Group::Config(stored::ConfigCommand { command: Some(command) })
 }
 
-pub(super) fn of_contact(command: contact_command::Command) -> Group {
+pub(super) fn wrap_contact_command(command: contact_command::Command) -> Group {
     Group::Contact(stored::ContactCommand { command: Some(command) })
 }
 
 #[cfg(test)]
 mod tests {
-    use client::ProgramKey;
+    use client::ApiKey;
 
     use super::*;
-    use crate::http::limits::Share;
+    use crate::http::limits::RequestClass;
     use crate::http::nodes::Nodes;
-    use crate::http::seat::tests::node::{Node, key};
+    use crate::http::workspace::tests::node::{MockNode, key};
 
     #[tokio::test]
     async fn outcome_is_unknown_while_no_node_responds() {
-        let (node, identity) = Node::start().await;
-        node.cut_off();
-        let nodes = Nodes::known(identity, Duration::from_millis(100), 3);
-        let key = ProgramKey::parse(&key("supervisor")).expect("a key");
-        let visit = Visit { client: nodes.client(Share::Writes), key: (&key).into() };
-        let once = Once { asked: Some("a move".to_owned()), until_ms: None };
-        let told = visit.first_answer(&once).await;
-        assert!(matches!(told, Err(ClientError::Unknown { .. })), "{:?}", told.err());
+        let (node, identity) = MockNode::start().await;
+        node.partition();
+        let nodes = Nodes::without_discovery(identity, Duration::from_millis(100), 3);
+        let key = ApiKey::parse(&key("supervisor")).expect("a key");
+        let context =
+            RequestContext { client: nodes.client(RequestClass::Writes), key: (&key).into() };
+        let once = Idempotency { fingerprint: Some("a move".to_owned()), deadline_ms: None };
+        let outcome = context.first_outcome(&once).await;
+        assert!(matches!(outcome, Err(ClientError::Unknown { .. })), "{:?}", outcome.err());
     }
 }

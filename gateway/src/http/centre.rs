@@ -9,12 +9,12 @@ use proto::stored::v1::any_command::Command as Group;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::administration::Once;
-use super::answer::{Body, ok};
+use super::administration::Idempotency;
 use super::problem::Problem;
 use super::query::Query;
+use super::request_context::RequestContext;
+use super::responses::{Body, ok};
 use super::views::{self, Agents, Queues, Sites};
-use super::visit::Visit;
 
 /// The agent state requested by a supervisor.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -60,18 +60,18 @@ impl NewState {
     }
 }
 
-impl Visit {
+impl RequestContext {
     /// Changes an agent's state on behalf of a supervisor.
-    pub async fn steer_agent(
+    pub async fn set_agent_state(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         new: NewState,
     ) -> Result<Response<Body>, Problem> {
         let NewState { state, reason } = new;
         let command = Some(state.command(id.to_owned(), reason.clone()));
         let command = Group::Agent(stored::AgentCommand { command });
-        self.change(once, Some(reason), command).await
+        self.submit_change(once, Some(reason), command).await
     }
 
     pub async fn list_queues(&self) -> Result<Response<Body>, Problem> {
@@ -88,12 +88,13 @@ impl Visit {
     }
 
     async fn queues(&self, only: Option<&str>) -> Result<api::ListQueuesResponse, Problem> {
-        let ask = api::ListQueuesRequest { linearizable: false, queue: only.map(str::to_owned) };
-        Ok(self.ask(ask).await?)
+        let request =
+            api::ListQueuesRequest { linearizable: false, queue: only.map(str::to_owned) };
+        Ok(self.query(request).await?)
     }
 
     pub async fn list_agents(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let ask = api::ListAgentsRequest {
+        let request = api::ListAgentsRequest {
             linearizable: false,
             queue: query.text("queue").map(str::to_owned),
             site: query.text("site").map(str::to_owned),
@@ -103,15 +104,15 @@ impl Visit {
             page_size: query.number("limit")?,
             skill: query.text("skill").map(str::to_owned),
         };
-        let page = self.ask(ask).await?;
+        let page = self.query(request).await?;
         let agents = page.agents.iter().map(views::agent).collect();
         let list = Agents { agents, total: page.total };
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
 
     pub async fn get_agent(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let ask = api::GetAgentRequest { linearizable: false, agent: id.to_owned() };
-        let answer = self.ask(ask).await?;
+        let request = api::GetAgentRequest { linearizable: false, agent: id.to_owned() };
+        let answer = self.query(request).await?;
         let agent = answer.agent.as_ref();
         let agent = agent.ok_or_else(|| Problem::not_found(format!("agent {id:?} not found")))?;
         Ok(ok(&views::as_of(views::agent_detail(agent), answer.freshness.as_ref())))
@@ -141,7 +142,7 @@ impl Visit {
 
     /// Returns the cluster's status, including its sites and reporting time zone.
     pub async fn get_cluster(&self) -> Result<api::GetClusterResponse, Problem> {
-        Ok(self.ask(api::GetClusterRequest::default()).await?)
+        Ok(self.query(api::GetClusterRequest::default()).await?)
     }
 }
 
@@ -162,8 +163,8 @@ mod tests {
         );
         let out = Command::ForceLogOut(ForceLogOut { agent });
         assert_eq!(command(r#"{"state":"log-out"}"#), Ok(out));
-        for wrong in [r#"{"state":"not-ready"}"#, r#"{"state":"away"}"#, r#"{"reason":"x"}"#] {
-            assert!(command(wrong).is_err(), "{wrong}");
+        for invalid in [r#"{"state":"not-ready"}"#, r#"{"state":"away"}"#, r#"{"reason":"x"}"#] {
+            assert!(command(invalid).is_err(), "{invalid}");
         }
     }
 }

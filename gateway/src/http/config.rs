@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
-use super::seat::{Pages, RawPagesConfig};
+use super::workspace::{RawPagesConfig, WebAppConfig};
 use crate::numbers::NumberPlan;
 use crate::outbound::Secret;
 
@@ -17,7 +17,7 @@ pub struct HttpConfig {
     /// The certificate for HTTPS, or `None` for plain HTTP on loopback.
     pub tls: Option<TlsFiles>,
     /// The addresses of the web app for agents and supervisors, or `None` if it is disabled.
-    pub pages: Option<Pages>,
+    pub pages: Option<WebAppConfig>,
     /// The secret that signs CRM lookups, or `None` to leave them unsigned.
     pub lookup_secret: Option<Secret>,
     /// The local numbering plan.
@@ -36,18 +36,18 @@ pub struct TlsFiles {
 /// The unvalidated `[http]` section.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Written {
+pub(crate) struct HttpToml {
     listen: String,
     certificate: Option<PathBuf>,
     key: Option<PathBuf>,
 }
 
-impl Written {
+impl HttpToml {
     /// Validates this section and `[pages]`. Relative paths are resolved against `folder`.
-    pub(crate) fn check(
+    pub(crate) fn validate_http(
         self,
         pages: Option<RawPagesConfig>,
-        folder: &Path,
+        dir: &Path,
     ) -> Result<HttpConfig, String> {
         let listen: SocketAddr = self.listen.parse().map_err(|_| {
             format!(
@@ -57,7 +57,7 @@ impl Written {
         })?;
         let tls = match (self.certificate, self.key) {
             (Some(certificate), Some(key)) => {
-                Some(TlsFiles { certificate: folder.join(certificate), key: folder.join(key) })
+                Some(TlsFiles { certificate: dir.join(certificate), key: dir.join(key) })
             }
             (None, None) if listen.ip().is_loopback() => None,
             (None, None) => {
@@ -69,7 +69,7 @@ impl Written {
             }
             _ => return Err("`http.certificate` and `http.key` must be set together".to_owned()),
         };
-        let pages = pages.map(|pages| pages.check(tls.is_some(), folder)).transpose()?;
+        let pages = pages.map(|pages| pages.validate_origins(tls.is_some(), dir)).transpose()?;
         Ok(HttpConfig { listen, tls, pages, lookup_secret: None, numbers: NumberPlan::default() })
     }
 }

@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use acd::ids::ContactId;
-use acd::record::TurnedAway;
+use acd::record::RejectReason;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use client::ClientError;
@@ -23,20 +23,20 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tonic::metadata::MetadataMap;
 
-use super::answer::{Body, json_with_status, no_content, ok};
 use super::problem::Problem;
 use super::query::Query;
+use super::request_context::RequestContext;
+use super::responses::{Body, json_with_status, no_content, ok};
 use super::views::{self, Attributes, Contacts, Offers, Records, Time};
-use super::visit::Visit;
-use crate::contact::CALLBACK;
-use crate::crm::{Crm, Known, fingerprint};
+use crate::contact::CALLBACK_ATTRIBUTE;
+use crate::crm::{Crm, EnrichedContact, fingerprint};
 use crate::nodes::CALL_TIMEOUT;
 use crate::numbers::NumberPlan;
 
 /// The level of a skill that is listed without one.
-const ANY_LEVEL: u32 = 1;
+const DEFAULT_SKILL_LEVEL: u32 = 1;
 /// Attributes that hold a customer's phone number. `customer` is excluded, since it may be an id.
-const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK];
+const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
 /// A `PUT` repeated within this time is a retry after a lost response. Later, it means that the
 /// customer has written again. Longer than any call to the cluster, so that a first attempt is
 /// never mistaken for that.
@@ -118,14 +118,14 @@ enum Became {
 
 impl PutIn {
     /// Builds the response from the cluster's reply.
-    fn of(id: &str, told: &EnqueueReply) -> Self {
-        let over = told.over_after.is_some();
+    fn of(id: &str, enqueued: &EnqueueReply) -> Self {
+        let over = enqueued.replay_age.is_some();
         let put_in = Self { contact: id.to_owned(), over, ..Self::default() };
-        match &told.reply {
+        match &enqueued.reply {
             Reply::TurnedAway { why } => {
                 let why = match why {
-                    TurnedAway::Closed => "closed",
-                    TurnedAway::Full => "full",
+                    RejectReason::Closed => "closed",
+                    RejectReason::Full => "full",
                 };
                 Self { state: Some(Became::TurnedAway), queue_is: Some(why), ..put_in }
             }
@@ -144,7 +144,7 @@ struct EnqueueReply {
     reply: Reply,
     /// The time since the original enqueue, if this is a replayed reply for a contact that has
     /// closed.
-    over_after: Option<Duration>,
+    replay_age: Option<Duration>,
 }
 
 impl NewContact {
@@ -152,7 +152,7 @@ impl NewContact {
         serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
     }
 
-    fn command(self, contact: &str) -> stored::Enqueue {
+    fn enqueue_command(self, contact: &str) -> stored::Enqueue {
         let Self { queue, channel, priority, site, skills, preferred_agent, attributes } = self;
         let channel = match channel {
             Kind::Chat => stored::Channel::Chat,
@@ -160,7 +160,9 @@ impl NewContact {
             Kind::Message => stored::Channel::Message,
         };
         let levels: Vec<_> = match skills {
-            Skills::Named(names) => names.into_iter().map(|name| (name, ANY_LEVEL)).collect(),
+            Skills::Named(names) => {
+                names.into_iter().map(|name| (name, DEFAULT_SKILL_LEVEL)).collect()
+            }
             Skills::Levels(levels) => levels.into_iter().collect(),
         };
         let requirements =
@@ -183,7 +185,7 @@ impl NewContact {
     }
 }
 
-impl Visit {
+impl RequestContext {
     /// Creates a contact under the client's id. An identical request is either a retry or a new
     /// message from the customer. The latter is rejected once the contact has closed, since no
     /// agent would receive it.
@@ -193,11 +195,11 @@ impl Visit {
         id: &str,
         new: NewContact,
     ) -> Result<Response<Body>, Problem> {
-        let told = self.enqueue(crm, id, new).await?;
-        if told.over_after.is_some_and(|age| age > RETRY_WINDOW) {
+        let enqueued = self.enqueue(crm, id, new).await?;
+        if enqueued.replay_age.is_some_and(|age| age > RETRY_WINDOW) {
             return Err(Rejection::ContactOver { contact: ContactId::new(id)? }.into());
         }
-        Ok(json_with_status(StatusCode::OK, &PutIn::of(id, &told)))
+        Ok(json_with_status(StatusCode::OK, &PutIn::of(id, &enqueued)))
     }
 
     /// Creates a contact under an id derived from the `Idempotency-Key`. The same key always counts
@@ -209,8 +211,8 @@ impl Visit {
         new: NewContact,
     ) -> Result<Response<Body>, Problem> {
         let id = format!("http-{}", self.key.derive(once));
-        let told = self.enqueue(crm, &id, new).await?;
-        let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &told));
+        let enqueued = self.enqueue(crm, &id, new).await?;
+        let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &enqueued));
         if let Ok(location) = HeaderValue::try_from(format!("/v1/contacts/{id}")) {
             response.headers_mut().insert(LOCATION, location);
         }
@@ -218,29 +220,29 @@ impl Visit {
     }
 
     async fn enqueue(&self, crm: &Crm, id: &str, new: NewContact) -> Result<EnqueueReply, Problem> {
-        let written = new.command(id);
+        let written = new.enqueue_command(id);
         let new = normalise_numbers(written.clone(), &crm.numbers);
-        let mut known = match crm.may_ask(&new.queue) {
+        let mut enriched = match crm.may_need_lookup(&new.queue) {
             true => {
                 self.check_enqueue_permission().await?;
-                crm.ask(new).await
+                crm.enrich(new).await
             }
-            false => Known { contact: new, plain: None },
+            false => EnrichedContact { contact: new, original: None },
         };
-        let mut sent = self.send_enqueue(&known.contact).await;
+        let mut sent = self.send_enqueue(&enriched.contact).await;
         // The CRM may have named an unknown agent or skill.
         while let Err(ClientError::Refused { message, .. }) = &sent
-            && known.plain.is_some()
+            && enriched.original.is_some()
         {
-            crm.warn_rate_limited(&known.contact.queue, message);
-            known = known.fallback_after_rejection(message);
-            sent = self.send_enqueue(&known.contact).await;
+            crm.warn_rate_limited(&enriched.contact.queue, message);
+            enriched = enriched.fallback_after_rejection(message);
+            sent = self.send_enqueue(&enriched.contact).await;
         }
         // Gateways of release 5d74c742 do not normalise numbers, and this may be a retry of such a
         // request.
         if let Err(ClientError::Refused { code, .. }) = &sent
             && code == "contact-id-reused"
-            && known.contact != written
+            && enriched.contact != written
         {
             sent = self.send_enqueue(&written).await;
         }
@@ -262,7 +264,7 @@ impl Visit {
             }
         });
         let reply = sent.await?.reply;
-        Ok(EnqueueReply { reply, over_after: over_after.into_inner() })
+        Ok(EnqueueReply { reply, replay_age: over_after.into_inner() })
     }
 
     /// Checks that the key's owner may create contacts, so that unauthorised clients cannot trigger
@@ -290,7 +292,7 @@ impl Visit {
     }
 
     pub async fn list_contacts(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let ask = api::ListContactsRequest {
+        let request = api::ListContactsRequest {
             linearizable: false,
             queue: query.text("queue").map(str::to_owned),
             site: query.text("site").map(str::to_owned),
@@ -300,8 +302,8 @@ impl Visit {
             page_size: query.number("limit")?,
         };
         let page = match query.is_true("export")? {
-            true => self.ask(client::Export(ask)).await?,
-            false => self.live_contacts(ask).await?,
+            true => self.query(client::Export(request)).await?,
+            false => self.live_contacts(request).await?,
         };
         let contacts = page.contacts.iter().map(views::contact).collect();
         let list = Contacts { contacts, total: page.total };
@@ -310,14 +312,14 @@ impl Visit {
 
     /// Lists the offers that agents have not yet accepted or declined.
     pub async fn list_offers(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let ask = api::ListContactsRequest {
+        let request = api::ListContactsRequest {
             queue: query.text("queue").map(str::to_owned),
             stage: Some("offered".to_owned()),
             skip: query.number("skip")?,
             page_size: query.number("limit")?,
             ..api::ListContactsRequest::default()
         };
-        let page = self.live_contacts(ask).await?;
+        let page = self.live_contacts(request).await?;
         let offers = page.contacts.iter().filter_map(views::offer).collect();
         let list = Offers { offers, total: page.total };
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
@@ -325,9 +327,9 @@ impl Visit {
 
     async fn live_contacts(
         &self,
-        ask: api::ListContactsRequest,
+        request: api::ListContactsRequest,
     ) -> Result<api::ListContactsResponse, Problem> {
-        Ok(self.ask(ask).await?)
+        Ok(self.query(request).await?)
     }
 
     pub async fn get_contact(&self, id: &str) -> Result<Response<Body>, Problem> {
@@ -344,12 +346,12 @@ impl Visit {
     /// Lists the records of a closed contact.
     pub async fn list_records(&self, id: &str) -> Result<Response<Body>, Problem> {
         let found = self.look_up_contact(id).await?;
-        if !is_known(&found) {
+        if !is_found(&found) {
             return Err(contact_not_found(id));
         }
         let list = Records {
-            records: found.records.iter().map(views::whole_record).collect(),
-            later: found.amendments.iter().map(views::later).collect(),
+            records: found.records.iter().map(views::full_record).collect(),
+            later: found.amendments.iter().map(views::amendment_view).collect(),
             incomplete: found.incomplete,
         };
         Ok(ok(&views::as_of(list, found.freshness.as_ref())))
@@ -359,7 +361,7 @@ impl Visit {
     /// linearizable read.
     async fn look_up_contact(&self, id: &str) -> Result<api::GetContactResponse, Problem> {
         let found = self.query_contact(id, false).await?;
-        if is_known(&found) { Ok(found) } else { self.query_contact(id, true).await }
+        if is_found(&found) { Ok(found) } else { self.query_contact(id, true).await }
     }
 
     async fn query_contact(
@@ -367,8 +369,8 @@ impl Visit {
         id: &str,
         linearizable: bool,
     ) -> Result<api::GetContactResponse, Problem> {
-        let ask = api::GetContactRequest { linearizable, contact: id.to_owned() };
-        Ok(self.ask(ask).await?)
+        let request = api::GetContactRequest { linearizable, contact: id.to_owned() };
+        Ok(self.query(request).await?)
     }
 }
 
@@ -381,7 +383,7 @@ fn normalise_numbers(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqu
     let mut is_as_written = true;
     for item in all.items.iter_mut().filter(|item| NUMBER_ATTRIBUTES.contains(&item.name.as_str()))
     {
-        if let Some(number) = numbers.of_customer(&item.value, site) {
+        if let Some(number) = numbers.customer_number(&item.value, site) {
             is_as_written &= number == item.value;
             item.value = number;
         }
@@ -401,7 +403,7 @@ fn age_if_closed(metadata: &MetadataMap) -> Option<Duration> {
     age.parse().ok().map(Duration::from_millis)
 }
 
-fn is_known(found: &api::GetContactResponse) -> bool {
+fn is_found(found: &api::GetContactResponse) -> bool {
     found.live.is_some() || found.closed.is_some() || !found.records.is_empty()
 }
 
@@ -421,7 +423,7 @@ mod tests {
             let attributes = json!({ "from": from, "callback": from, "customer": from });
             let new = json!({ "queue": "support", "channel": "message", "site": site, "attributes": attributes });
             let new = NewContact::parse(new.to_string().as_bytes()).expect("a contact");
-            let new = normalise_numbers(new.command("t-1"), &NumberPlan::kyiv());
+            let new = normalise_numbers(new.enqueue_command("t-1"), &NumberPlan::kyiv());
             let got = views::attributes(&new.attributes);
             assert_eq!((&got["callback"], got["customer"].as_str()), (&got["from"], from));
             (got["from"].clone(), new.asked_for)
@@ -442,19 +444,19 @@ mod tests {
     #[test]
     fn contact_is_parsed_and_errors_are_named() {
         let new = br#"{"queue":"support","channel":"email","skills":{"english":3},"attributes":{"to":"b","from":"a"}}"#;
-        let command = NewContact::parse(new).expect("a contact").command("t-1");
+        let command = NewContact::parse(new).expect("a contact").enqueue_command("t-1");
         assert_eq!((command.contact.as_str(), command.queue.as_str()), ("t-1", "support"));
         assert_eq!(command.channel(), stored::Channel::Email);
         assert_eq!(command.requirements[0].level, 3);
         let names = views::attributes(&command.attributes).into_keys().collect::<Vec<_>>();
         assert_eq!(names, ["from", "to"]);
-        for (wrong, named) in [
+        for (invalid, named) in [
             (r#"{"channel":"email"}"#, "queue"),
             (r#"{"queue":"support","channel":"voice"}"#, "voice"),
             (r#"{"queue":"support","channel":"email","color":1}"#, "color"),
             ("queue=support", "line 1"),
         ] {
-            let refused = NewContact::parse(wrong.as_bytes()).expect_err("a slip");
+            let refused = NewContact::parse(invalid.as_bytes()).expect_err("a slip");
             assert!(format!("{refused:?}").contains(named), "{refused:?}");
         }
     }

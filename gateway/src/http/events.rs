@@ -9,7 +9,7 @@
 use std::collections::HashMap;
 
 use client::record::Channel;
-use client::watch::Happened;
+use client::watch::WatchEntry;
 use client::webhook::EVENTS;
 use proto::api::v1 as api;
 use proto::api::v1::watch_request::Kind;
@@ -25,12 +25,12 @@ use super::views::{self, Record, Time, time, word};
 const DEFAULT_KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", Kind::Agent)];
 
 /// A client's event subscription.
-pub(super) struct Wanted {
+pub(super) struct Subscription {
     pub after: Option<api::Token>,
     pub kinds: Vec<Kind>,
 }
 
-impl Wanted {
+impl Subscription {
     /// Parses a subscription. `last` is the `Last-Event-ID`. `about` is `contact`, `agent`, or
     /// `None` for both.
     pub fn parse(last: Option<&str>, about: Option<&str>) -> Result<Self, Problem> {
@@ -68,7 +68,7 @@ pub(super) struct CloudEvent<'a> {
     /// The cluster that emitted the event.
     source: &'a str,
     #[serde(rename = "type", serialize_with = "with_product")]
-    #[schemars(extend("enum" = types()))]
+    #[schemars(extend("enum" = event_types()))]
     pub kind: &'a str,
     /// ID of the contact, agent or webhook.
     pub subject: &'a str,
@@ -139,7 +139,7 @@ fn with_product<S: Serializer>(kind: &str, serializer: S) -> Result<S::Ok, S::Er
     serializer.collect_str(&format_args!("quorumcall.{kind}"))
 }
 
-fn types() -> Vec<String> {
+fn event_types() -> Vec<String> {
     let all = EVENTS.iter().chain(&["webhook.events-missed", "webhook.test"]);
     all.map(|kind| format!("quorumcall.{kind}")).collect()
 }
@@ -173,7 +173,7 @@ impl<'a> CloudEvent<'a> {
 
 /// Returns the public events of a log entry, each paired with its CloudEvent.
 pub(super) fn cloud_events<'a>(
-    happened: &'a Happened,
+    happened: &'a WatchEntry,
     token: api::Token,
     source: &'a str,
 ) -> Vec<(&'a stored::Event, CloudEvent<'a>)> {
@@ -190,8 +190,8 @@ pub(super) fn cloud_events<'a>(
         let ordinal = *before;
         *before += 1;
         let id = format!("{place}-{kind}-{subject}-{ordinal}");
-        let told = CloudEvent::new((source, id), (kind, subject), happened.stamp_ms, data);
-        Some((event, told))
+        let cloud_event = CloudEvent::new((source, id), (kind, subject), happened.stamp_ms, data);
+        Some((event, cloud_event))
     });
     events.collect()
 }
@@ -217,7 +217,11 @@ pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
 
 /// Formats the events of a log entry, or a checkpoint for an entry without events. Returns `None`
 /// if none of its events is public.
-pub(super) fn written(happened: &Happened, token: api::Token, source: &str) -> Option<String> {
+pub(super) fn format_entry(
+    happened: &WatchEntry,
+    token: api::Token,
+    source: &str,
+) -> Option<String> {
     let place = id(token);
     if happened.events.is_empty() {
         return Some(checkpoint(token, source));
@@ -332,9 +336,9 @@ mod tests {
             event("c-1", E::Queued("support".to_owned())),
             event("c-2", E::Queued("support".to_owned())),
         ];
-        let happened = Happened { index: 41, stamp_ms: 1_797_877_800_123, events };
+        let happened = WatchEntry { index: 41, stamp_ms: 1_797_877_800_123, events };
         let token = api::Token { epoch: 5, index: 41 };
-        let text = written(&happened, token, "//c").expect("three events");
+        let text = format_entry(&happened, token, "//c").expect("three events");
         let ids: Vec<_> = text.lines().filter(|line| line.starts_with("id:")).collect();
         assert_eq!(ids, ["id: 5-41"], "text is escaped: {text}");
         assert!(text.contains("\n\nid: 5-41\ndata: "), "the ID is on the last event: {text}");
@@ -346,14 +350,14 @@ mod tests {
         let ids: Vec<_> = events.iter().map(|event| &event["id"]).collect();
         let expected = ["c-1-0", "c-1-1", "c-2-0"].map(|end| format!("5-41-contact.queued-{end}"));
         assert_eq!(ids, expected.iter().collect::<Vec<_>>());
-        let again = Wanted::parse(Some("5-41"), None).ok().and_then(|wanted| wanted.after);
+        let again = Subscription::parse(Some("5-41"), None).ok().and_then(|wanted| wanted.after);
         assert_eq!(again, Some(token));
     }
 
     #[test]
     fn empty_entry_advances_cursor() {
-        let happened = Happened { index: 41, stamp_ms: 1_797_877_800_123, events: Vec::new() };
-        let text = written(&happened, api::Token { epoch: 5, index: 41 }, "//c");
+        let happened = WatchEntry { index: 41, stamp_ms: 1_797_877_800_123, events: Vec::new() };
+        let text = format_entry(&happened, api::Token { epoch: 5, index: 41 }, "//c");
         let text = text.expect("a checkpoint");
         let data =
             text.strip_prefix("event: checkpoint\nid: 5-41\ndata:").expect("an id with data");
@@ -369,20 +373,21 @@ mod tests {
         let record = stored::ContactRecord { notes: Some(notes.to_owned()), ..Default::default() };
         let events =
             vec![event("c-1", E::NotesSet(notes.to_owned())), event("c-1", E::Closed(record))];
-        let happened = Happened { index: 41, stamp_ms: 1_797_877_800_123, events };
-        let text = written(&happened, api::Token { epoch: 5, index: 41 }, "//c").expect("an event");
+        let happened = WatchEntry { index: 41, stamp_ms: 1_797_877_800_123, events };
+        let text =
+            format_entry(&happened, api::Token { epoch: 5, index: 41 }, "//c").expect("an event");
         assert!(text.contains("contact.closed") && !text.contains("notes"), "{text}");
         assert!(!text.contains(notes), "{text}");
     }
 
     #[test]
     fn invalid_cursor_or_kind_is_rejected() {
-        for wrong in ["7", "a-b", "1-2-3", "-1-2"] {
-            assert!(Wanted::parse(Some(wrong), None).is_err(), "{wrong}");
+        for invalid in ["7", "a-b", "1-2-3", "-1-2"] {
+            assert!(Subscription::parse(Some(invalid), None).is_err(), "{invalid}");
         }
-        assert!(Wanted::parse(None, Some("weather")).is_err());
+        assert!(Subscription::parse(None, Some("weather")).is_err());
         assert!(
-            Wanted::parse(Some(""), Some("agent"))
+            Subscription::parse(Some(""), Some("agent"))
                 .is_ok_and(|wanted| wanted.kinds == [Kind::Agent])
         );
     }

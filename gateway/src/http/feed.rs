@@ -21,12 +21,12 @@ use proto::api::v1 as api;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::answer::{Body, event_stream};
-use super::events::{Wanted, checkpoint, written};
+use super::events::{Subscription, checkpoint, format_entry};
 use super::nodes::Nodes;
 use super::permits::Permit;
 use super::problem::Problem;
-use super::source::{Begun, Source};
+use super::responses::{Body, event_stream};
+use super::watch_source::{WatchAttempt, WatchSource};
 
 /// The keep-alive interval, which lets a client detect a failed gateway within two seconds.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
@@ -44,30 +44,32 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 const STREAM_LIFETIME: Duration = Duration::from_secs(3_600);
 
 struct EventFeed {
-    source: Source,
+    source: WatchSource,
     watch: Watch,
-    program: mpsc::Sender<String>,
+    client: mpsc::Sender<String>,
     /// When the next keep-alive is due.
-    sign_at: Instant,
-    ends: Instant,
+    keep_alive_at: Instant,
+    deadline: Instant,
     _permit: Permit<PublicKey>,
 }
 
 pub(super) async fn open(
     nodes: Arc<Nodes>,
     key: Bearer,
-    wanted: Wanted,
+    wanted: Subscription,
     permit: Permit<PublicKey>,
 ) -> Result<Response<Body>, Problem> {
-    let Wanted { after, kinds } = wanted;
-    let source = Source { nodes, owner: Some(key), kinds };
-    let watch = begin(&source, after).await?;
+    let Subscription { after, kinds } = wanted;
+    let source = WatchSource { nodes, owner: Some(key), kinds };
+    let watch = start_watch(&source, after).await?;
     // Send a checkpoint, so that a client disconnected before the first event can resume.
     let first = format!("retry: 1000\n{}", checkpoint(watch.token(), source.nodes.source()));
-    let (program, texts) = mpsc::channel(QUEUED_MAX);
+    let (client, texts) = mpsc::channel(QUEUED_MAX);
     let now = Instant::now();
-    let (sign_at, ends) = (now + KEEP_ALIVE_INTERVAL, now + STREAM_LIFETIME);
-    tokio::spawn(EventFeed { source, watch, program, sign_at, ends, _permit: permit }.run(first));
+    let (keep_alive_at, deadline) = (now + KEEP_ALIVE_INTERVAL, now + STREAM_LIFETIME);
+    tokio::spawn(
+        EventFeed { source, watch, client, keep_alive_at, deadline, _permit: permit }.run(first),
+    );
     let events = stream::unfold(texts, |mut texts| async move {
         let text = texts.recv().await?;
         Some((Bytes::from(text), texts))
@@ -76,17 +78,17 @@ pub(super) async fn open(
 }
 
 /// Starts a watch on the first node that can serve it, retrying through an election.
-async fn begin(source: &Source, after: Option<api::Token>) -> Result<Watch, Problem> {
+async fn start_watch(source: &WatchSource, after: Option<api::Token>) -> Result<Watch, Problem> {
     let until = Instant::now() + WATCH_START_TIMEOUT;
     loop {
-        match source.begin(after).await? {
-            Begun::Established(watch) => return Ok(*watch),
-            Begun::Gone(_) => {
+        match source.try_watch(after).await? {
+            WatchAttempt::Established(watch) => return Ok(*watch),
+            WatchAttempt::Expired(_) => {
                 let detail = "the events after this ID are no longer retained: reload the current state, \
                      then reconnect without `Last-Event-ID`";
                 return Err(Problem::new(StatusCode::GONE, "events-gone", detail));
             }
-            Begun::Later => sleep(RETRY_DELAY).await,
+            WatchAttempt::Unavailable => sleep(RETRY_DELAY).await,
         }
         if Instant::now() >= until {
             return Err(Problem::unavailable());
@@ -100,27 +102,27 @@ impl EventFeed {
     async fn run(mut self, first: String) {
         let mut text = Some(first);
         while let Some(next) = text {
-            if send(&self.program, next).await.is_none() {
+            if send(&self.client, next).await.is_none() {
                 return;
             }
-            self.sign_at = Instant::now() + KEEP_ALIVE_INTERVAL;
+            self.keep_alive_at = Instant::now() + KEEP_ALIVE_INTERVAL;
             text = self.next().await;
         }
     }
 
     /// Returns the next message, or `None` if the stream has ended.
     async fn next(&mut self) -> Option<String> {
-        while Instant::now() < self.ends {
-            match timeout_at(self.sign_at, self.watch.next()).await {
+        while Instant::now() < self.deadline {
+            match timeout_at(self.keep_alive_at, self.watch.next()).await {
                 Err(_) => return Some(KEEP_ALIVE.to_owned()),
                 Ok(Ok(happened)) => {
                     let source = self.source.nodes.source();
-                    let text = written(&happened, self.watch.token(), source);
+                    let text = format_entry(&happened, self.watch.token(), source);
                     if text.is_some() {
                         return text;
                     }
                     // A long run of non-public events must not suppress keep-alives.
-                    if Instant::now() >= self.sign_at {
+                    if Instant::now() >= self.keep_alive_at {
                         return Some(KEEP_ALIVE.to_owned());
                     }
                 }
@@ -137,11 +139,11 @@ impl EventFeed {
     /// Resumes on another node, sending keep-alives in the meantime. Returns `None` if no node can.
     async fn fail_over(&mut self) -> Option<()> {
         let watch = {
-            let mut begins = pin!(begin(&self.source, Some(self.watch.token())));
+            let mut starting = pin!(start_watch(&self.source, Some(self.watch.token())));
             loop {
-                match timeout(KEEP_ALIVE_INTERVAL, begins.as_mut()).await {
-                    Ok(begun) => break begun.ok()?,
-                    Err(_) => send(&self.program, KEEP_ALIVE.to_owned()).await?,
+                match timeout(KEEP_ALIVE_INTERVAL, starting.as_mut()).await {
+                    Ok(started) => break started.ok()?,
+                    Err(_) => send(&self.client, KEEP_ALIVE.to_owned()).await?,
                 }
             }
         };
@@ -165,9 +167,9 @@ mod tests {
         for _ in 0..QUEUED_MAX {
             send(&program, KEEP_ALIVE.to_owned()).await.expect("room");
         }
-        let begun = Instant::now();
+        let started = Instant::now();
         assert!(send(&program, KEEP_ALIVE.to_owned()).await.is_none());
-        assert_eq!(begun.elapsed().as_secs(), SEND_TIMEOUT.as_secs());
+        assert_eq!(started.elapsed().as_secs(), SEND_TIMEOUT.as_secs());
         texts.recv().await.expect("a text");
         assert!(
             send(&program, KEEP_ALIVE.to_owned()).await.is_some(),

@@ -49,16 +49,16 @@ pub(super) const WORKSPACES_PER_SESSION_MAX: usize = 4;
 /// Maximum concurrent reads, which leaves CPU time for contacts and agents.
 pub(super) const READS_MAX: usize = 32;
 /// How long a read waits for a permit.
-pub(super) const READ_WAIT: Duration = Duration::from_secs(10);
+pub(super) const READ_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum concurrent sign-ins, since password verification is deliberately slow.
 pub(super) const SIGN_INS_MAX: usize = 32;
 /// How long a sign-in waits for a permit.
-pub(super) const SIGN_IN_WAIT: Duration = Duration::from_secs(30);
+pub(super) const SIGN_IN_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum concurrent revalidations with the OpenID provider. 2,500 agents cause 60 per second,
 /// each as slow as the provider.
 pub(super) const RENEWALS_MAX: usize = 64;
 /// How long a revalidation waits for a permit.
-pub(super) const RENEWAL_WAIT: Duration = Duration::from_secs(5);
+pub(super) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum concurrent lookups of sessions that are new to this gateway. When a site is lost, all
 /// its users arrive at once; the limit shields the leader from forged secrets.
 pub(super) const SESSION_LOOKUPS_MAX: usize = 64;
@@ -70,7 +70,7 @@ pub(super) const REPORTS_MAX: usize = 2;
 /// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
 pub(super) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long a report waits for a permit.
-pub(super) const REPORT_WAIT: Duration = Duration::from_secs(10);
+pub(super) const REPORT_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The cost of a request to its key's bucket: 100 per second.
 const REQUEST_COST: Duration = Duration::from_millis(10);
@@ -89,7 +89,7 @@ const KEYS_MAX: usize = 16_384;
 /// The capacity class of a request. Each class has its own per-key bucket and node connections, so
 /// that reports cannot starve contacts or agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Share {
+pub(super) enum RequestClass {
     Reads,
     /// New contacts, and all agent actions.
     Writes,
@@ -105,7 +105,7 @@ impl TokenBucket {
     }
 
     /// Returns the bucket after a request, or the wait until the request would fit.
-    fn after(self, cost: Duration) -> Result<Self, Duration> {
+    fn charged(self, cost: Duration) -> Result<Self, Duration> {
         let now = Instant::now();
         let next = now.max(self.0) + cost;
         match (next - now).checked_sub(BURST) {
@@ -116,29 +116,29 @@ impl TokenBucket {
 
     /// Charges a request, or returns the wait until it would fit.
     fn take(&mut self, cost: Duration) -> Result<(), Duration> {
-        *self = self.after(cost)?;
+        *self = self.charged(cost)?;
         Ok(())
     }
 }
 
-pub(super) struct Usage(Mutex<UsageState>);
+pub(super) struct RateLimiter(Mutex<UsageState>);
 
 struct UsageState {
     /// The read and write buckets of each validated key.
     accepted: HashMap<PublicKey, [TokenBucket; 2]>,
-    strangers: TokenBucket,
+    unknown_keys: TokenBucket,
     /// The bucket of each address that has sent an invalid key or session.
-    refused: HashMap<IpAddr, TokenBucket>,
+    rejected: HashMap<IpAddr, TokenBucket>,
 }
 
-impl Default for Usage {
+impl Default for RateLimiter {
     fn default() -> Self {
-        let (accepted, refused) = (HashMap::new(), HashMap::new());
-        Self(Mutex::new(UsageState { accepted, strangers: TokenBucket::empty(), refused }))
+        let (accepted, rejected) = (HashMap::new(), HashMap::new());
+        Self(Mutex::new(UsageState { accepted, unknown_keys: TokenBucket::empty(), rejected }))
     }
 }
 
-impl Usage {
+impl RateLimiter {
     fn lock_state(&self) -> MutexGuard<'_, UsageState> {
         // Poisoning is harmless: each change is a single assignment.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
@@ -150,37 +150,42 @@ impl Usage {
     ///
     /// Fails if the key has exceeded its rate, or the address has sent too many invalid
     /// credentials.
-    pub fn count(&self, key: &PublicKey, share: Share, from: IpAddr) -> Result<(), Problem> {
-        let UsageState { accepted, strangers, refused } = &mut *self.lock_state();
+    pub fn charge(
+        &self,
+        key: &PublicKey,
+        share: RequestClass,
+        from: IpAddr,
+    ) -> Result<(), Problem> {
+        let UsageState { accepted, unknown_keys, rejected } = &mut *self.lock_state();
         if let Some(buckets) = accepted.get_mut(key) {
             return buckets[share as usize].take(REQUEST_COST).map_err(|wait| {
-                Problem::too_many(
+                Problem::too_many_requests(
                     "this API key has exceeded the limit of 100 requests per second",
                     wait,
                 )
             });
         }
-        if let Some(Err(wait)) = refused.get(&from).map(|bucket| bucket.after(REJECTION_COST)) {
+        if let Some(Err(wait)) = rejected.get(&from).map(|bucket| bucket.charged(REJECTION_COST)) {
             let why = "too many invalid API keys or sessions from your address";
-            return Err(Problem::too_many(why, wait));
+            return Err(Problem::too_many_requests(why, wait));
         }
         // Users failing over from another site must not be throttled. A concurrency limit applies
         // instead.
         if key.is_session() {
             return Ok(());
         }
-        strangers.take(UNKNOWN_KEY_COST).map_err(|wait| {
-            Problem::too_many("this gateway is verifying too many new API keys", wait)
+        unknown_keys.take(UNKNOWN_KEY_COST).map_err(|wait| {
+            Problem::too_many_requests("this gateway is verifying too many new API keys", wait)
         })
     }
 
     /// Returns whether a key has been validated on this gateway.
-    pub fn knows(&self, key: &PublicKey) -> bool {
+    pub fn is_validated(&self, key: &PublicKey) -> bool {
         self.lock_state().accepted.contains_key(key)
     }
 
     /// Records that the cluster has accepted a key.
-    pub fn accept(&self, key: &PublicKey) {
+    pub fn mark_validated(&self, key: &PublicKey) {
         let UsageState { accepted, .. } = &mut *self.lock_state();
         if accepted.contains_key(key) {
             return;
@@ -196,15 +201,15 @@ impl Usage {
 
     /// Records that the cluster has rejected a key sent from this address.
     pub fn refuse(&self, key: &PublicKey, from: IpAddr) {
-        let UsageState { accepted, refused, .. } = &mut *self.lock_state();
+        let UsageState { accepted, rejected, .. } = &mut *self.lock_state();
         accepted.remove(key);
-        if refused.len() >= KEYS_MAX {
+        if rejected.len() >= KEYS_MAX {
             let now = Instant::now();
-            refused.retain(|_, bucket| bucket.0 > now);
+            rejected.retain(|_, bucket| bucket.0 > now);
         }
-        if refused.len() < KEYS_MAX || refused.contains_key(&from) {
+        if rejected.len() < KEYS_MAX || rejected.contains_key(&from) {
             // Concurrent lookups may exceed the bucket's capacity.
-            let _ = refused.entry(from).or_insert_with(TokenBucket::empty).take(REJECTION_COST);
+            let _ = rejected.entry(from).or_insert_with(TokenBucket::empty).take(REJECTION_COST);
         }
     }
 }
@@ -219,72 +224,77 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn reads_do_not_starve_writes() {
-        let (usage, key) = (Usage::default(), PublicKey::of_program([1; 32]));
-        usage.accept(&key);
+        let (usage, key) = (RateLimiter::default(), PublicKey::of_program([1; 32]));
+        usage.mark_validated(&key);
         for _ in 0..200 {
-            usage.count(&key, Share::Reads, OFFICE).expect("within the quota");
+            usage.charge(&key, RequestClass::Reads, OFFICE).expect("within the quota");
         }
-        let refused = usage.count(&key, Share::Reads, OFFICE).expect_err("the limit is exceeded");
+        let refused =
+            usage.charge(&key, RequestClass::Reads, OFFICE).expect_err("the limit is exceeded");
         assert_eq!(refused.status().as_u16(), 429);
-        usage.count(&key, Share::Writes, OFFICE).expect("writes have a separate quota");
+        usage.charge(&key, RequestClass::Writes, OFFICE).expect("writes have a separate quota");
         tokio::time::advance(REQUEST_COST).await;
-        usage.count(&key, Share::Reads, OFFICE).expect("allowed a moment later");
+        usage.charge(&key, RequestClass::Reads, OFFICE).expect("allowed a moment later");
     }
 
     #[tokio::test(start_paused = true)]
     async fn unknown_keys_share_one_bucket() {
-        let usage = Usage::default();
-        let good = PublicKey::of_program([255; 32]);
-        usage.accept(&good);
+        let usage = RateLimiter::default();
+        let valid = PublicKey::of_program([255; 32]);
+        usage.mark_validated(&valid);
         for made_up in 0..40 {
             let key = PublicKey::of_program([made_up; 32]);
             usage
-                .count(&key, Share::Reads, OFFICE)
+                .charge(&key, RequestClass::Reads, OFFICE)
                 .expect("a few unknown keys are allowed through");
             usage.refuse(&key, OFFICE);
         }
         usage
-            .count(&PublicKey::of_program([40; 32]), Share::Writes, OFFICE)
+            .charge(&PublicKey::of_program([40; 32]), RequestClass::Writes, OFFICE)
             .expect_err("the limit is exceeded");
-        usage.count(&good, Share::Writes, OFFICE).expect("a known key is allowed");
-        usage.refuse(&good, OFFICE);
+        usage.charge(&valid, RequestClass::Writes, OFFICE).expect("a known key is allowed");
+        usage.refuse(&valid, OFFICE);
         usage
-            .count(&good, Share::Writes, OFFICE)
+            .charge(&valid, RequestClass::Writes, OFFICE)
             .expect_err("a revoked key is limited like an unknown one");
     }
 
     #[tokio::test(start_paused = true)]
     async fn forged_sessions_are_throttled_before_lookup() {
-        let usage = Usage::default();
-        let good = PublicKey::of_session([255; 32]);
-        usage.accept(&good);
+        let usage = RateLimiter::default();
+        let valid = PublicKey::of_session([255; 32]);
+        usage.mark_validated(&valid);
         let made_up = |number| PublicKey::of_session([number; 32]);
         let mut looked_at = 0;
-        while usage.count(&made_up(looked_at), Share::Writes, OFFICE).is_ok() {
+        while usage.charge(&made_up(looked_at), RequestClass::Writes, OFFICE).is_ok() {
             usage.refuse(&made_up(looked_at), OFFICE);
             looked_at += 1;
         }
         assert_eq!(looked_at, 100);
-        usage.count(&good, Share::Writes, OFFICE).expect("a signed-in colleague is allowed");
-        let elsewhere = IpAddr::V4(Ipv4Addr::new(10, 0, 0, 6));
-        usage.count(&made_up(0), Share::Writes, elsewhere).expect("another address is allowed");
+        usage
+            .charge(&valid, RequestClass::Writes, OFFICE)
+            .expect("a signed-in colleague is allowed");
+        let other_address = IpAddr::V4(Ipv4Addr::new(10, 0, 0, 6));
+        usage
+            .charge(&made_up(0), RequestClass::Writes, other_address)
+            .expect("another address is allowed");
         tokio::time::advance(REJECTION_COST).await;
-        usage.count(&made_up(0), Share::Writes, OFFICE).expect("allowed a moment later");
+        usage.charge(&made_up(0), RequestClass::Writes, OFFICE).expect("allowed a moment later");
     }
 
     #[tokio::test(start_paused = true)]
     async fn failover_of_many_sessions_is_not_throttled() {
-        let usage = Usage::default();
+        let usage = RateLimiter::default();
         let sessions = (0..=255).map(|person| PublicKey::of_session([person; 32]));
         for session in sessions {
-            usage.count(&session, Share::Writes, OFFICE).expect("no user is locked out");
-            usage.accept(&session);
+            usage.charge(&session, RequestClass::Writes, OFFICE).expect("no user is locked out");
+            usage.mark_validated(&session);
         }
         let one = PublicKey::of_session([0; 32]);
-        assert!(usage.knows(&one));
+        assert!(usage.is_validated(&one));
         for _ in 0..200 {
-            usage.count(&one, Share::Reads, OFFICE).expect("within the quota");
+            usage.charge(&one, RequestClass::Reads, OFFICE).expect("within the quota");
         }
-        usage.count(&one, Share::Reads, OFFICE).expect_err("a session is rate-limited too");
+        usage.charge(&one, RequestClass::Reads, OFFICE).expect_err("a session is rate-limited too");
     }
 }

@@ -12,36 +12,36 @@
 //! types. Only `webhooks` reads events as the gateway itself.
 
 mod administration;
-mod answer;
 mod centre;
 mod config;
 mod contacts;
-mod curves;
 mod events;
+mod extract;
 mod feed;
-mod forecast;
 mod limits;
 mod nodes;
 mod openapi;
 mod pages;
-mod parts;
 mod permits;
+mod preview;
 mod problem;
 mod query;
 mod report_body;
 mod reports;
+mod request_context;
 mod requests;
+mod responses;
 mod routes;
-mod seat;
-mod source;
 mod supervision;
 #[cfg(test)]
 mod tests;
+mod time_series;
 mod tls;
 mod views;
-mod visit;
 mod waiting;
+mod watch_source;
 mod webhooks;
+mod workspace;
 mod write_timeout;
 
 use std::convert::Infallible;
@@ -67,18 +67,18 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
-pub(crate) use self::config::Written;
+pub(crate) use self::config::HttpToml;
 pub use self::config::{HttpConfig, TlsFiles};
-use self::limits::{Share, Usage};
+use self::limits::{RateLimiter, RequestClass};
 use self::nodes::Nodes;
 pub use self::openapi::openapi;
 use self::pages::StaticFiles;
 use self::permits::{Permit, Permits};
 pub use self::routes::{Parameter, ROUTES, Route};
-pub use self::seat::Pages;
-pub(crate) use self::seat::RawPagesConfig;
-use self::seat::WorkspaceSessions;
 use self::tls::Certificates;
+pub(crate) use self::workspace::RawPagesConfig;
+pub use self::workspace::WebAppConfig;
+use self::workspace::WorkspaceSessions;
 use self::write_timeout::WriteTimeout;
 use crate::crm::Crm;
 use crate::error::GatewayError;
@@ -86,10 +86,10 @@ use crate::numbers::NumberPlan;
 use crate::outbound::Secret;
 
 /// Backoff after a failed `accept`, for example when out of file descriptors.
-const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
 
 /// Returns the Markdown help page for an error code, or `None` if the code is unknown.
-pub type Explain = fn(&str) -> Option<&'static str>;
+pub type HelpPageFn = fn(&str) -> Option<&'static str>;
 
 /// An HTTP server that is bound to its address.
 pub struct HttpServer {
@@ -99,33 +99,33 @@ pub struct HttpServer {
 
 struct Server {
     nodes: Arc<Nodes>,
-    usage: Usage,
+    rate_limiter: RateLimiter,
     connections: Arc<Semaphore>,
-    strangers: Arc<Permits<IpAddr>>,
+    unauthenticated: Arc<Permits<IpAddr>>,
     /// Permits for event streams.
     streams: Arc<Permits<PublicKey>>,
     /// Permits for agent workspace streams.
-    seats: Arc<Permits<PublicKey>>,
+    workspace_streams: Arc<Permits<PublicKey>>,
     reads: Arc<Semaphore>,
     reports: Arc<Semaphore>,
     sign_ins: Arc<Semaphore>,
     renewals: Arc<Semaphore>,
-    newcomers: Arc<Semaphore>,
-    desks: Arc<WorkspaceSessions>,
+    session_lookups: Arc<Semaphore>,
+    workspaces: Arc<WorkspaceSessions>,
     crm: Arc<Crm>,
     numbers: NumberPlan,
     /// `None` for plain HTTP.
     certificates: Option<Certificates>,
     /// `None` if the web app is disabled.
-    pages: Option<(Pages, StaticFiles)>,
-    explain: Explain,
+    pages: Option<(WebAppConfig, StaticFiles)>,
+    help_page: HelpPageFn,
 }
 
 /// The remote peer of a connection.
 struct RemotePeer {
     address: IpAddr,
     /// Counts the connection against its address until it has authenticated.
-    stranger: Mutex<Option<Permit<IpAddr>>>,
+    unauthenticated_permit: Mutex<Option<Permit<IpAddr>>>,
 }
 
 impl RemotePeer {
@@ -134,9 +134,9 @@ impl RemotePeer {
     }
 
     /// Marks the connection as authenticated.
-    fn accept(&self) {
+    fn mark_authenticated(&self) {
         // Poisoning is harmless: the value is replaced as a whole.
-        *self.stranger.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        *self.unauthenticated_permit.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
 }
 
@@ -154,7 +154,7 @@ impl HttpServer {
         site: &str,
         side: watch::Receiver<Side>,
         placement: watch::Receiver<Placement>,
-        explain: Explain,
+        explain: HelpPageFn,
     ) -> Result<Self, GatewayError> {
         let HttpConfig { listen, tls, pages, lookup_secret, numbers } = config;
         let certificates = tls.map(Certificates::load).transpose();
@@ -163,9 +163,9 @@ impl HttpServer {
         let listener = listener.map_err(|error| GatewayError::Http {
             why: format!("cannot listen on {listen}: {error}"),
         })?;
-        let nodes = Arc::new(Nodes::find(identity, site, side, placement).await?);
+        let nodes = Arc::new(Nodes::discover(identity, site, side, placement).await?);
         tracing::info!(%listen, pages = pages.is_some(), "HTTP server listening");
-        if let Some(domain) = pages.as_ref().and_then(Pages::domain) {
+        if let Some(domain) = pages.as_ref().and_then(WebAppConfig::domain) {
             let why = "browsers send session cookies to every server in this domain; it should \
                        host only gateways";
             tracing::info!(domain, "{why}");
@@ -191,15 +191,15 @@ impl HttpServer {
         // Dropping the set aborts the tasks.
         let mut tasks = JoinSet::new();
         let nodes = server.nodes.clone();
-        tasks.spawn(async move { nodes.follow().await });
+        tasks.spawn(async move { nodes.poll_cluster().await });
         let (nodes, crm) = (server.nodes.clone(), server.crm.clone());
         tasks.spawn(async move {
             loop {
-                crm.read_rules(&nodes.client(Share::Reads)).await;
-                tokio::time::sleep(crm.pause()).await;
+                crm.read_rules(&nodes.client(RequestClass::Reads)).await;
+                tokio::time::sleep(crm.refresh_delay()).await;
             }
         });
-        tasks.spawn(webhooks::send(server.nodes.clone()));
+        tasks.spawn(webhooks::run_webhooks(server.nodes.clone()));
         loop {
             let accepted = tokio::select! {
                 accepted = listener.accept() => accepted,
@@ -209,7 +209,7 @@ impl HttpServer {
                 Ok(accepted) => accepted,
                 Err(error) => {
                     tracing::warn!(%error, "failed to accept HTTP connection");
-                    tokio::time::sleep(ACCEPT_BACK_OFF).await;
+                    tokio::time::sleep(ACCEPT_BACKOFF).await;
                     continue;
                 }
             };
@@ -218,18 +218,18 @@ impl HttpServer {
                 tracing::warn!(%from, "HTTP connection rejected: connection limit reached");
                 continue;
             };
-            let stranger = match server.strangers.take(&network(from.ip())) {
-                Ok(stranger) => Mutex::new(Some(stranger)),
+            let unauthenticated_permit = match server.unauthenticated.acquire(&network(from.ip())) {
+                Ok(unauthenticated_permit) => Mutex::new(Some(unauthenticated_permit)),
                 Err(full) => {
                     tracing::warn!(%from, ?full, "HTTP connection rejected: too many new connections");
                     continue;
                 }
             };
-            let guest = RemotePeer { address: from.ip().to_canonical(), stranger };
+            let peer = RemotePeer { address: from.ip().to_canonical(), unauthenticated_permit };
             let server = server.clone();
             tasks.spawn(async move {
                 let _permit = permit;
-                server.serve(stream, &guest).await;
+                server.serve(stream, &peer).await;
             });
         }
     }
@@ -239,28 +239,31 @@ impl Server {
     fn new(
         nodes: Arc<Nodes>,
         certificates: Option<Certificates>,
-        pages: Option<Pages>,
-        explain: Explain,
+        pages: Option<WebAppConfig>,
+        help_page: HelpPageFn,
         lookup_secret: Option<Secret>,
         numbers: NumberPlan,
     ) -> Self {
         let at_once = |most| Arc::new(Semaphore::new(most));
         Self {
             nodes,
-            usage: Usage::default(),
+            rate_limiter: RateLimiter::default(),
             connections: at_once(limits::CONNECTIONS_MAX),
-            strangers: Permits::new(
+            unauthenticated: Permits::new(
                 limits::UNAUTHENTICATED_PER_ADDRESS_MAX,
                 limits::UNAUTHENTICATED_MAX,
             ),
             streams: Permits::new(limits::STREAMS_PER_KEY_MAX, limits::STREAMS_MAX),
-            seats: Permits::new(limits::WORKSPACES_PER_SESSION_MAX, limits::WORKSPACES_MAX),
+            workspace_streams: Permits::new(
+                limits::WORKSPACES_PER_SESSION_MAX,
+                limits::WORKSPACES_MAX,
+            ),
             reads: at_once(limits::READS_MAX),
             reports: at_once(limits::REPORTS_MAX),
             sign_ins: at_once(limits::SIGN_INS_MAX),
             renewals: at_once(limits::RENEWALS_MAX),
-            newcomers: at_once(limits::SESSION_LOOKUPS_MAX),
-            desks: Arc::default(),
+            session_lookups: at_once(limits::SESSION_LOOKUPS_MAX),
+            workspaces: Arc::default(),
             crm: Arc::new(Crm::new(lookup_secret, numbers.clone())),
             numbers,
             certificates,
@@ -268,11 +271,11 @@ impl Server {
                 let files = StaticFiles::new(&pages);
                 (pages, files)
             }),
-            explain,
+            help_page,
         }
     }
 
-    async fn serve(&self, stream: TcpStream, guest: &RemotePeer) {
+    async fn serve(&self, stream: TcpStream, peer: &RemotePeer) {
         // A failure only adds latency.
         let _ = stream.set_nodelay(true);
         // A failure only delays the detection of a dead peer.
@@ -283,19 +286,19 @@ impl Server {
         );
         let stream = WriteTimeout::new(stream, limits::WRITE_TIMEOUT);
         let Some(certificates) = &self.certificates else {
-            return self.converse(stream, guest).await;
+            return self.serve_http(stream, peer).await;
         };
         let acceptor = TlsAcceptor::from(certificates.current());
         match timeout(limits::HEAD_TIMEOUT, acceptor.accept(stream)).await {
-            Ok(Ok(stream)) => self.converse(stream, guest).await,
+            Ok(Ok(stream)) => self.serve_http(stream, peer).await,
             Ok(Err(error)) => tracing::debug!(%error, "TLS handshake with client failed"),
             Err(_) => tracing::debug!("TLS handshake with client timed out"),
         }
     }
 
-    async fn converse(&self, stream: impl AsyncRead + AsyncWrite + Unpin, guest: &RemotePeer) {
+    async fn serve_http(&self, stream: impl AsyncRead + AsyncWrite + Unpin, peer: &RemotePeer) {
         let service = service_fn(|request: Request<Incoming>| async {
-            Ok::<_, Infallible>(self.answer(request, guest).await)
+            Ok::<_, Infallible>(self.handle(request, peer).await)
         });
         let mut connection = pin!(
             Builder::new()

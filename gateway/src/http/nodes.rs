@@ -13,18 +13,20 @@ use client::{Client, ClientError, Endpoint, Identity};
 use hyper::StatusCode;
 use tokio::sync::watch;
 
-use super::limits::Share;
+use super::limits::RequestClass;
 use super::problem::Problem;
 use crate::error::GatewayError;
 use crate::island::connection_params;
-use crate::nodes::{CALL_TIMEOUT, Cluster, Node, Outages, ask, connect, find};
+use crate::nodes::{
+    CALL_TIMEOUT, ClusterView, NodeAddress, Outages, connect, discover, query_cluster,
+};
 
 /// Polling interval for the cluster's nodes and sites, the same as a wallboard's.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// The feature level that introduces API keys. An older node would ignore the key and respond with
 /// the gateway's own privileges. Once this level is active, such a node stops and can neither start
 /// nor join.
-const RULES_OF_KEYS: u32 = 3;
+const API_KEYS_FEATURE_LEVEL: u32 = 3;
 /// Timeout for users' calls to an island. Its node is close, and stops responding once the island
 /// has ended.
 const ISLAND_CALL_TIMEOUT: Duration = Duration::from_secs(3);
@@ -42,51 +44,56 @@ pub(super) struct Nodes {
     connections: RwLock<Connections>,
     /// The users' connections in island mode, with the side that they lead to.
     island: Mutex<Option<(Side, Connections)>>,
-    lanes: Mutex<Vec<Weak<Lane>>>,
+    lanes: Mutex<Vec<Weak<SessionLane>>>,
     /// The highest active feature level seen so far, or 0 if none has been seen.
-    version: AtomicU32,
+    feature_level: AtomicU32,
     outages: watch::Sender<Outages>,
 }
 
 /// Separate connections for reads, commands and events. A slow client's events fill their
 /// connection's flow-control window, and nodes limit the concurrent calls per connection.
 struct Connections {
-    nodes: Vec<Node>,
+    nodes: Vec<NodeAddress>,
     reads: Client,
-    work: Client,
+    commands: Client,
     events: Client,
 }
 
 impl Connections {
-    fn new(identity: &Identity, nodes: Vec<Node>, reads: Client) -> Result<Self, ClientError> {
+    fn new(
+        identity: &Identity,
+        nodes: Vec<NodeAddress>,
+        reads: Client,
+    ) -> Result<Self, ClientError> {
         let addresses: Vec<_> = reads.nodes().map(|(address, _)| address.to_owned()).collect();
-        let work = Client::new(identity, &addresses, CALL_TIMEOUT)?;
+        let commands = Client::new(identity, &addresses, CALL_TIMEOUT)?;
         let events = Client::new(identity, &addresses, CALL_TIMEOUT)?;
-        Ok(Self { nodes, reads, work, events })
+        Ok(Self { nodes, reads, commands, events })
     }
 
-    fn within(self, deadline: Duration) -> Self {
-        let (reads, work) = (self.reads.within(deadline), self.work.within(deadline));
-        Self { reads, work, ..self }
+    fn with_timeout(self, deadline: Duration) -> Self {
+        let (reads, commands) =
+            (self.reads.with_deadline(deadline), self.commands.with_deadline(deadline));
+        Self { reads, commands, ..self }
     }
 
     /// Returns the connection for reads or for commands.
-    fn client(&self, share: Share) -> Client {
+    fn client(&self, share: RequestClass) -> Client {
         match share {
-            Share::Reads => self.reads.clone(),
-            Share::Writes => self.work.clone(),
+            RequestClass::Reads => self.reads.clone(),
+            RequestClass::Writes => self.commands.clone(),
         }
     }
 }
 
 /// A set of connections shared by a group of agent sessions.
-pub(super) struct Lane {
+pub(super) struct SessionLane {
     pub endpoints: Vec<Endpoint>,
     pub placement: watch::Receiver<Placement>,
     side: Side,
 }
 
-impl Lane {
+impl SessionLane {
     /// Returns whether both lanes lead to the same nodes.
     pub fn has_same_nodes(&self, other: &Self) -> bool {
         let addresses = |lane: &Self| {
@@ -99,18 +106,19 @@ impl Lane {
 impl Nodes {
     /// Discovers the nodes, preferring those at `site`. Users follow the site to its current
     /// `side`.
-    pub async fn find(
+    pub async fn discover(
         identity: Arc<Identity>,
         site: &str,
         side: watch::Receiver<Side>,
         placement: watch::Receiver<Placement>,
     ) -> Result<Self, GatewayError> {
-        let (reads, endpoints, version) = find(&identity, site).await?;
+        let (reads, endpoints, feature_level) = discover(&identity, site).await?;
         let nodes = endpoints.into_iter().map(|node| (node.site, node.address)).collect();
         let connections = Connections::new(&identity, nodes, reads);
         let connections = connections.map_err(|error| GatewayError::Cluster { error })?;
         let source = format!("//{}.quorumcall.internal", identity.cluster);
-        let (connections, version) = (RwLock::new(connections), AtomicU32::new(version));
+        let (connections, feature_level) =
+            (RwLock::new(connections), AtomicU32::new(feature_level));
         let (site, outages) = (site.to_owned(), watch::Sender::default());
         let (island, lanes) = (Mutex::default(), Mutex::default());
         Ok(Self {
@@ -122,22 +130,23 @@ impl Nodes {
             connections,
             island,
             lanes,
-            version,
+            feature_level,
             outages,
         })
     }
 
     /// Uses the identity's nodes without discovery, assuming feature level `version`.
     #[cfg(test)]
-    pub fn known(identity: Identity, deadline: Duration, version: u32) -> Self {
+    pub fn without_discovery(identity: Identity, deadline: Duration, feature_level: u32) -> Self {
         let reads =
             Client::new(&identity, &[], deadline).expect("the identity lists at least one node");
         let (site, source) = ("kyiv".to_owned(), "//c".to_owned());
         let nodes = reads.nodes().map(|(address, _)| (site.clone(), address.to_owned())).collect();
         let connections = Connections::new(&identity, nodes, reads)
             .expect("the identity lists at least one node");
-        let connections = connections.within(deadline);
-        let (connections, version) = (RwLock::new(connections), AtomicU32::new(version));
+        let connections = connections.with_timeout(deadline);
+        let (connections, feature_level) =
+            (RwLock::new(connections), AtomicU32::new(feature_level));
         let (island, lanes, outages) =
             (Mutex::default(), Mutex::default(), watch::Sender::default());
         let (identity, side) = (Arc::new(identity), watch::channel(Side::default()).1);
@@ -151,29 +160,29 @@ impl Nodes {
             connections,
             island,
             lanes,
-            version,
+            feature_level,
             outages,
         }
     }
 
     /// Makes users follow `side`, for a site that may enter island mode.
     #[cfg(test)]
-    pub fn following(self, side: watch::Receiver<Side>) -> Self {
+    pub fn with_side(self, side: watch::Receiver<Side>) -> Self {
         Self { side, ..self }
     }
 
     /// Returns the cluster connection for reads or for commands.
-    pub fn client(&self, share: Share) -> Client {
+    pub fn client(&self, share: RequestClass) -> Client {
         // Poisoning is harmless: the value is replaced as a whole.
         self.connections.read().unwrap_or_else(PoisonError::into_inner).client(share)
     }
 
     /// Like `client`, for web app users, who are routed to the island if there is one.
-    pub fn client_for_users(&self, share: Share) -> Client {
+    pub fn client_for_users(&self, share: RequestClass) -> Client {
         let side = self.side.borrow().clone();
         // Poisoning is harmless: the value is replaced as a whole.
         let mut island = self.island.lock().unwrap_or_else(PoisonError::into_inner);
-        if island.as_ref().is_none_or(|(known, _)| *known != side) {
+        if island.as_ref().is_none_or(|(cached, _)| *cached != side) {
             *island = self.connect_island(&side).map(|connections| (side, connections));
         }
         match &*island {
@@ -191,7 +200,7 @@ impl Nodes {
         let connections = connect(&identity, &self.site, nodes.clone())
             .and_then(|(reads, _)| Connections::new(&identity, nodes, reads))
             .inspect_err(|error| tracing::error!(%error, "failed to connect users to the island"));
-        Some(connections.ok()?.within(ISLAND_CALL_TIMEOUT))
+        Some(connections.ok()?.with_timeout(ISLAND_CALL_TIMEOUT))
     }
 
     /// Returns whether this site is in island mode.
@@ -213,7 +222,7 @@ impl Nodes {
 
     /// Returns connections for one more agent session. They are shared for as long as any session
     /// holds them.
-    pub fn lane(&self) -> Result<Arc<Lane>, ClientError> {
+    pub fn lane(&self) -> Result<Arc<SessionLane>, ClientError> {
         // Poisoning is harmless: every change leaves the list valid.
         let mut lanes = self.lanes.lock().unwrap_or_else(PoisonError::into_inner);
         lanes.retain(|lane| lane.strong_count() > 0);
@@ -226,7 +235,7 @@ impl Nodes {
         let nodes = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let (identity, nodes) = connection_params(&side, &self.identity, &nodes);
         let (_, endpoints) = connect(&identity, &self.site, nodes)?;
-        let lane = Arc::new(Lane { endpoints, placement: self.placement.clone(), side });
+        let lane = Arc::new(SessionLane { endpoints, placement: self.placement.clone(), side });
         lanes.push(Arc::downgrade(&lane));
         Ok(lane)
     }
@@ -237,7 +246,7 @@ impl Nodes {
     }
 
     /// Derives 32 hex digits from `text` that only this gateway can compute.
-    pub fn derive(&self, text: &str) -> String {
+    pub fn derive_token(&self, text: &str) -> String {
         self.identity.derive(text)
     }
 
@@ -251,7 +260,7 @@ impl Nodes {
     }
 
     /// Returns the sites that have nodes.
-    pub fn cities(&self) -> BTreeSet<String> {
+    pub fn sites(&self) -> BTreeSet<String> {
         let connections = self.connections.read().unwrap_or_else(PoisonError::into_inner);
         connections.nodes.iter().map(|(site, _)| site.clone()).collect()
     }
@@ -267,11 +276,11 @@ impl Nodes {
     ///
     /// Fails if the feature level is too low, or no node has responded yet.
     pub fn check_keys_enforced(&self) -> Result<(), Problem> {
-        match self.version.load(Ordering::Relaxed) {
+        match self.feature_level.load(Ordering::Relaxed) {
             0 => Err(Problem::unavailable()),
-            now if now < RULES_OF_KEYS => {
+            now if now < API_KEYS_FEATURE_LEVEL => {
                 let why = format!(
-                    "API keys require feature level {RULES_OF_KEYS}, but the cluster is at level \
+                    "API keys require feature level {API_KEYS_FEATURE_LEVEL}, but the cluster is at level \
                      {now}: finalise the upgrade"
                 );
                 Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", why))
@@ -285,7 +294,9 @@ impl Nodes {
         if addresses.is_empty() {
             return true;
         }
-        let Ok(Cluster { nodes, down, .. }) = ask(&self.client(Share::Reads)).await else {
+        let Ok(ClusterView { nodes, down, .. }) =
+            query_cluster(&self.client(RequestClass::Reads)).await
+        else {
             return false;
         };
         let mut members = nodes.iter().filter(|(_, address)| addresses.contains(address));
@@ -293,24 +304,26 @@ impl Nodes {
     }
 
     /// Keeps the lists of nodes and outages up to date. Never returns.
-    pub async fn follow(&self) {
+    pub async fn poll_cluster(&self) {
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;
             // If the request fails, keep the known state.
-            let Ok(mut cluster) = ask(&self.client(Share::Reads)).await else { continue };
+            let Ok(mut cluster) = query_cluster(&self.client(RequestClass::Reads)).await else {
+                continue;
+            };
             if let Some(outages) = cluster.outages.take() {
-                self.outages.send_if_modified(|known| {
-                    let are_others = *known != outages;
-                    *known = outages;
+                self.outages.send_if_modified(|cached| {
+                    let are_others = *cached != outages;
+                    *cached = outages;
                     are_others
                 });
             }
-            let version = cluster.version;
+            let version = cluster.feature_level;
             match self.update_nodes(cluster) {
                 // Set this after updating the nodes, since a removed node may run any software
                 // version.
                 Ok(()) => {
-                    self.version.fetch_max(version, Ordering::Relaxed);
+                    self.feature_level.fetch_max(version, Ordering::Relaxed);
                 }
                 Err(error) => tracing::error!(%error, "failed to switch to the updated node list"),
             }
@@ -318,11 +331,11 @@ impl Nodes {
     }
 
     /// Updates the connections to the cluster's current nodes.
-    fn update_nodes(&self, cluster: Cluster) -> Result<(), ClientError> {
-        let known = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
+    fn update_nodes(&self, cluster: ClusterView) -> Result<(), ClientError> {
+        let cached = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let now: BTreeSet<_> = cluster.nodes.iter().collect();
         // Compare sites too, since they are unknown if no node responded at start-up.
-        if now.is_empty() || now == known.iter().collect::<BTreeSet<_>>() {
+        if now.is_empty() || now == cached.iter().collect::<BTreeSet<_>>() {
             return Ok(());
         }
         self.identity.remember(&cluster.nodes);

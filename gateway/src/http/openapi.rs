@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::ROUTES;
 use super::events::CloudEvent;
 use super::problem::Told;
-use super::routes::{Asks, Does, Route};
+use super::routes::{ApiOperation, Handler, Route};
 
 /// The serialised document, with the line breaks of doc comments removed from descriptions.
 static DOCUMENT: LazyLock<String> = LazyLock::new(|| document().to_string().replace(r"\n", " "));
@@ -19,10 +19,10 @@ const API_DESCRIPTION: &str = "HTTP API of a multi-site contact centre. If a req
      closes, or until 100,000 more contacts have closed. After that, or with a renewed API key, \
      a retried `POST` enqueues the contact again, and so does a late `PUT`. Job queues that \
      retry for hours should use `PUT` with their own ID, and check with `GET` first.";
-const SESSION: &str = "Session cookie of a user signed in to the gateway's web app. It allows reads and changes to \
+const SESSION_DESCRIPTION: &str = "Session cookie of a user signed in to the gateway's web app. It allows reads and changes to \
      agent states. The cookie is named `__Secure-qc_session` with gateways at several sites, and \
      `qc_session` without HTTPS.";
-const STATUSES: &str = "400 malformed request · 401 missing or invalid API key · 403 the key's principal lacks the \
+const ERROR_STATUSES: &str = "400 malformed request · 401 missing or invalid API key · 403 the key's principal lacks the \
      role · 404 not found · 408 timed out reading the body · 409 or 422 rejected, see the code · \
      410 the events are no longer retained · 429 too many requests, see `Retry-After` · 502 a \
      node failed, safe to retry · 503 cluster unavailable, nothing was changed, see \
@@ -83,12 +83,12 @@ fn document() -> Value {
                     "type": "apiKey",
                     "in": "cookie",
                     "name": "__Host-qc_session",
-                    "description": SESSION,
+                    "description": SESSION_DESCRIPTION,
                 },
             },
             "responses": {
                 "Problem": {
-                    "description": STATUSES,
+                    "description": ERROR_STATUSES,
                     "content": { "application/problem+json": { "schema": problem } },
                 },
             },
@@ -99,32 +99,32 @@ fn document() -> Value {
 
 fn operation(route: &Route, taken: &mut SchemaGenerator, answered: &mut SchemaGenerator) -> Value {
     let mut operation = json!({
-        "operationId": route.words.id,
-        "summary": route.words.summary,
+        "operationId": route.docs.id,
+        "summary": route.docs.summary,
         "responses": { "default": { "$ref": "#/components/responses/Problem" } },
     });
-    if !route.words.more.is_empty() {
-        operation["description"] = json!(route.words.more);
+    if !route.docs.description.is_empty() {
+        operation["description"] = json!(route.docs.description);
     }
-    if route.calls.is_none() {
+    if route.node_method.is_none() {
         operation["security"] = json!([]);
     }
     let parameters = parameters(route);
     if !parameters.is_empty() {
         operation["parameters"] = json!(parameters);
     }
-    if let Some(body) = route.body {
+    if let Some(body) = route.request_schema {
         let content = json!({ "application/json": { "schema": body(taken) } });
         operation["requestBody"] = json!({ "required": true, "content": content });
     }
-    let kind = match route.does {
-        Does::Explain => "text/markdown",
-        Does::Asks(Asks::Watch) => "text/event-stream",
+    let kind = match route.handler {
+        Handler::ErrorHelp => "text/markdown",
+        Handler::Api(ApiOperation::Watch) => "text/event-stream",
         _ => "application/json",
     };
     for (status, about) in route.statuses {
         let mut answer = json!({ "description": about });
-        if let Some(schema) = route.answers {
+        if let Some(schema) = route.response_schema {
             answer["content"] = json!({ kind: { "schema": schema(answered) } });
         }
         operation["responses"][status.to_string()] = answer;
@@ -148,25 +148,29 @@ fn parameters(route: &Route) -> Vec<Value> {
         json!({ "name": name, "in": "path", "required": true, "description": about, "schema": text() })
     });
     let in_query = route.parameters.iter().map(|parameter| {
-        let (name, about, schema) = (parameter.name, parameter.about, (parameter.schema)());
+        let (name, about, schema) = (parameter.name, parameter.description, (parameter.schema)());
         json!({ "name": name, "in": "query", "description": about, "schema": schema })
     });
-    let in_head = match route.does {
-        Does::Asks(Asks::AddContact) => Some((
+    let in_head = match route.handler {
+        Handler::Api(ApiOperation::AddContact) => Some((
             "Idempotency-Key",
             "A unique string chosen by the client. A retry with the same key does not enqueue \
              the contact again.",
         )),
-        Does::Asks(Asks::Supervises(_) | Asks::PutWebhook | Asks::DeleteWebhook) => Some((
+        Handler::Api(
+            ApiOperation::Supervisor(_) | ApiOperation::PutWebhook | ApiOperation::DeleteWebhook,
+        ) => Some((
             "Idempotency-Key",
             "A unique string chosen by the client. For ten minutes, retrying the same request \
              with the same key has no further effect.",
         )),
-        Does::Asks(Asks::Watch) => Some(("Last-Event-ID", "ID of the last event received.")),
+        Handler::Api(ApiOperation::Watch) => {
+            Some(("Last-Event-ID", "ID of the last event received."))
+        }
         _ => None,
     };
     let in_head = in_head.map(|(name, about)| {
-        let required = route.does == Does::Asks(Asks::AddContact);
+        let required = route.handler == Handler::Api(ApiOperation::AddContact);
         json!({ "name": name, "in": "header", "required": required, "description": about, "schema": text() })
     });
     in_path.chain(in_query).chain(in_head).collect()
@@ -191,13 +195,15 @@ mod tests {
 
     /// Checks that `new` is backward compatible with `old`. If `is_sent`, the part describes a
     /// request, which may accept more forms but must not require more.
-    fn keeps(old: &Value, new: &Value, is_sent: bool) -> Result<(), String> {
+    fn check_compatible(old: &Value, new: &Value, is_sent: bool) -> Result<(), String> {
         match (old, new) {
-            (Value::Object(old), Value::Object(new)) => keeps_fields(old, new, is_sent),
+            (Value::Object(old), Value::Object(new)) => check_fields_compatible(old, new, is_sent),
             (Value::Array(old), Value::Array(new)) => {
-                let has = |old: &&Value| new.iter().any(|new| keeps(old, new, is_sent).is_ok());
+                let is_retained = |old: &&Value| {
+                    new.iter().any(|new| check_compatible(old, new, is_sent).is_ok())
+                };
                 old.iter()
-                    .find(|old| !has(old))
+                    .find(|old| !is_retained(old))
                     .map_or(Ok(()), |gone| Err(format!(": {gone} is gone")))
             }
             _ if old == new => Ok(()),
@@ -205,7 +211,7 @@ mod tests {
         }
     }
 
-    fn keeps_fields(
+    fn check_fields_compatible(
         old: &Map<String, Value>,
         new: &Map<String, Value>,
         is_sent: bool,
@@ -227,12 +233,12 @@ mod tests {
                 // These keys are property names, not schema keywords.
                 (Some(fields), Some(now)) => {
                     for (name, old) in fields {
-                        let kept = keeps(old, &now[name], is_sent);
-                        kept.map_err(|why| format!("/{name}{why}"))?;
+                        let result = check_compatible(old, &now[name], is_sent);
+                        result.map_err(|why| format!("/{name}{why}"))?;
                     }
                 }
                 (None, Some(now)) => {
-                    keeps(old, now, is_sent).map_err(|why| format!("/{key}{why}"))?;
+                    check_compatible(old, now, is_sent).map_err(|why| format!("/{key}{why}"))?;
                 }
                 (_, None) => return Err(format!("/{key} is gone")),
             }
@@ -252,7 +258,7 @@ mod tests {
                     true => &document["paths"][name],
                     false => &document["components"]["schemas"][name],
                 };
-                keeps(old, now, false).err().map(|why| format!("{name}{why}"))
+                check_compatible(old, now, false).err().map(|why| format!("{name}{why}"))
             })
             .collect();
         assert!(differences.is_empty(), "{differences:#?}");

@@ -11,8 +11,8 @@ use hyper::header::{
 };
 use hyper::{Response, StatusCode};
 
-use super::answer::{Body, answer, whole};
-use super::seat::Pages;
+use super::responses::{Body, build_response, whole};
+use super::workspace::WebAppConfig;
 
 /// All files by path, gzip-compressed by `build.rs`. None of them is confidential.
 pub(super) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
@@ -47,70 +47,70 @@ fn accepts_gzip(headers: &HeaderMap) -> bool {
 }
 
 /// The path of the agent workspace, which shows screen pops in a frame or a window.
-const AGENTS: &str = "/";
+const WORKSPACE_PATH: &str = "/";
 /// The header that isolates a page from other sites' windows, whichever opened the other.
 const OPENER_POLICY: &str = "cross-origin-opener-policy";
 
 /// The static file server.
 pub(super) struct StaticFiles {
     /// The web app's content security policy.
-    content: String,
+    csp: String,
     /// Other headers sent with every file.
-    rules: HeaderMap,
+    headers: HeaderMap,
     /// Contents and ETag, by path.
     files: HashMap<&'static str, (&'static [u8], HeaderValue)>,
 }
 
 impl StaticFiles {
-    pub fn new(pages: &Pages) -> Self {
-        let mut rules = HeaderMap::new();
+    pub fn new(pages: &WebAppConfig) -> Self {
+        let mut headers = HeaderMap::new();
         let others: String =
             pages.gateways().iter().skip(1).map(|other| format!(" {other}")).collect();
-        let content = format!(
+        let csp = format!(
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self'; \
              connect-src 'self'{others}; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
         );
         // Make browsers revalidate on every use.
-        rules.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
-        rules.insert(VARY, HeaderValue::from_static("accept-encoding"));
-        rules.insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
-        rules.insert(OPENER_POLICY, HeaderValue::from_static("same-origin"));
+        headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
+        headers.insert(VARY, HeaderValue::from_static("accept-encoding"));
+        headers.insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
+        headers.insert(OPENER_POLICY, HeaderValue::from_static("same-origin"));
         let devices = HeaderName::from_static("permissions-policy");
         let none = HeaderValue::from_static("camera=(), geolocation=(), microphone=()");
-        rules.insert(devices, none);
+        headers.insert(devices, none);
         if pages.is_https() {
             let a_year = HeaderValue::from_static("max-age=31536000");
-            rules.insert(STRICT_TRANSPORT_SECURITY, a_year);
+            headers.insert(STRICT_TRANSPORT_SECURITY, a_year);
         }
-        let files = FILES.iter().map(|(path, file)| (*path, (*file, version(file, "")))).collect();
-        Self { content, rules, files }
+        let files = FILES.iter().map(|(path, file)| (*path, (*file, etag(file, "")))).collect();
+        Self { csp, headers, files }
     }
 
     /// Returns the response for `path` (304 if the browser's copy is current), or `None` if there
     /// is no such file. `framed` yields the origins that the agent workspace may frame.
-    pub fn answer(
+    pub fn respond(
         &self,
         path: &str,
         headers: &HeaderMap,
         framed: impl FnOnce() -> String,
     ) -> Option<Response<Body>> {
         let (file, version_alone) = self.files.get(path)?;
-        let (mut content, mut version) = (self.content.clone(), version_alone.clone());
-        let framed = if path == AGENTS { framed() } else { String::new() };
+        let (mut content, mut version) = (self.csp.clone(), version_alone.clone());
+        let framed = if path == WORKSPACE_PATH { framed() } else { String::new() };
         if !framed.is_empty() {
             content += &format!("; frame-src {framed}");
             // Include the origins in the ETag, or a cached page would keep the old policy.
-            version = self::version(file, &framed);
+            version = self::etag(file, &framed);
         }
-        let is_known = headers.get(IF_NONE_MATCH).is_some_and(|known| {
-            let mut known = known.as_bytes().split(|b| *b == b',').map(<[u8]>::trim_ascii);
-            known.any(|known| known == version.as_bytes())
+        let is_known = headers.get(IF_NONE_MATCH).is_some_and(|cached| {
+            let mut cached = cached.as_bytes().split(|b| *b == b',').map(<[u8]>::trim_ascii);
+            cached.any(|cached| cached == version.as_bytes())
         });
         let is_compressed = !is_known && accepts_gzip(headers);
         let mut response = match (is_known, is_compressed) {
-            (true, _) => answer(StatusCode::NOT_MODIFIED, content_type(path), whole("")),
-            (false, true) => answer(StatusCode::OK, content_type(path), whole(*file)),
-            (false, false) => answer(StatusCode::OK, content_type(path), whole(text(file))),
+            (true, _) => build_response(StatusCode::NOT_MODIFIED, content_type(path), whole("")),
+            (false, true) => build_response(StatusCode::OK, content_type(path), whole(*file)),
+            (false, false) => build_response(StatusCode::OK, content_type(path), whole(text(file))),
         };
         let headers = response.headers_mut();
         if is_compressed {
@@ -121,10 +121,10 @@ impl StaticFiles {
         if let Ok(content) = HeaderValue::try_from(content) {
             headers.insert(CONTENT_SECURITY_POLICY, content);
         }
-        for (name, value) in &self.rules {
+        for (name, value) in &self.headers {
             headers.insert(name.clone(), value.clone());
         }
-        if path == AGENTS {
+        if path == WORKSPACE_PATH {
             // The workspace keeps using the window that it opened for the CRM.
             headers.insert(OPENER_POLICY, HeaderValue::from_static("same-origin-allow-popups"));
         }
@@ -134,7 +134,7 @@ impl StaticFiles {
 
 /// Computes a file's ETag. It is weak because it is the same with and without compression (RFC
 /// 9110, section 8.8.3).
-fn version(file: &[u8], framed: &str) -> HeaderValue {
+fn etag(file: &[u8], framed: &str) -> HeaderValue {
     let mut hasher = DefaultHasher::new();
     hasher.write(file);
     hasher.write(framed.as_bytes());
@@ -151,7 +151,7 @@ mod tests {
 
     /// Returns a file's text and its compressed size.
     fn file(path: &str) -> (String, usize) {
-        let found = FILES.iter().find(|(known, _)| *known == path);
+        let found = FILES.iter().find(|(cached, _)| *cached == path);
         let (_, file) = found.unwrap_or_else(|| panic!("there is no {path}"));
         (String::from_utf8(text(file)).expect("UTF-8"), file.len())
     }
@@ -175,7 +175,8 @@ mod tests {
 
     #[tokio::test]
     async fn files_are_compressed_if_client_accepts_gzip() {
-        let files = StaticFiles::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
+        let files =
+            StaticFiles::new(&WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good"));
         let (text, size) = file("/pages/agent.js");
         for (taken, is_compressed) in [
             ("gzip, deflate, br, zstd", true),
@@ -186,7 +187,7 @@ mod tests {
         ] {
             let mut headers = HeaderMap::new();
             headers.insert(ACCEPT_ENCODING, HeaderValue::from_static(taken));
-            let answer = files.answer("/pages/agent.js", &headers, String::new).expect("a file");
+            let answer = files.respond("/pages/agent.js", &headers, String::new).expect("a file");
             assert_eq!(answer.headers()[VARY], "accept-encoding");
             assert_eq!(answer.headers().contains_key(CONTENT_ENCODING), is_compressed, "{taken}");
             let Ok(body) = answer.into_body().collect().await;
@@ -197,32 +198,36 @@ mod tests {
 
     #[test]
     fn files_are_cacheable_and_csp_blocks_other_origins() {
-        let pages = Pages::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
+        let pages = WebAppConfig::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
         let files = StaticFiles::new(&pages.expect("good"));
-        let answer = |path, headers: &HeaderMap| files.answer(path, headers, String::new);
+        let answer = |path, headers: &HeaderMap| files.respond(path, headers, String::new);
         let first = answer("/", &HeaderMap::new()).expect("a page");
         assert_eq!(first.status(), StatusCode::OK);
-        let rules = first.headers()[CONTENT_SECURITY_POLICY].to_str().expect("ASCII");
-        assert!(rules.contains("connect-src 'self' https://lviv.desk.example; "), "{rules}");
-        assert!(rules.starts_with("default-src 'none'; ") && !rules.contains("unsafe"), "{rules}");
+        let policy = first.headers()[CONTENT_SECURITY_POLICY].to_str().expect("ASCII");
+        assert!(policy.contains("connect-src 'self' https://lviv.desk.example; "), "{policy}");
+        assert!(
+            policy.starts_with("default-src 'none'; ") && !policy.contains("unsafe"),
+            "{policy}"
+        );
         let version = first.headers()[ETAG].clone();
-        let known = version.to_str().expect("ASCII");
-        for known in [known, &format!("\"x\", {known}")] {
+        let cached = version.to_str().expect("ASCII");
+        for cached in [cached, &format!("\"x\", {cached}")] {
             let mut headers = HeaderMap::new();
-            headers.insert(IF_NONE_MATCH, HeaderValue::try_from(known).expect("a header"));
+            headers.insert(IF_NONE_MATCH, HeaderValue::try_from(cached).expect("a header"));
             let again = answer("/", &headers).expect("a page");
             assert_eq!(again.status(), StatusCode::NOT_MODIFIED);
             assert_eq!(again.headers()[ETAG], version);
         }
-        for nowhere in ["/pages", "/pages/", "/pages/../Cargo.toml", "/index.html"] {
-            assert!(answer(nowhere, &HeaderMap::new()).is_none(), "{nowhere}");
+        for missing in ["/pages", "/pages/", "/pages/../Cargo.toml", "/index.html"] {
+            assert!(answer(missing, &HeaderMap::new()).is_none(), "{missing}");
         }
     }
 
     #[test]
     fn pages_have_cross_site_protection_headers() {
-        let files = StaticFiles::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
-        let page = files.answer("/floor", &HeaderMap::new(), String::new).expect("a page");
+        let files =
+            StaticFiles::new(&WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good"));
+        let page = files.respond("/floor", &HeaderMap::new(), String::new).expect("a page");
         for (name, value) in [
             ("cross-origin-opener-policy", "same-origin"),
             ("cross-origin-resource-policy", "same-site"),
@@ -234,7 +239,7 @@ mod tests {
         ] {
             assert_eq!(page.headers()[name], value, "{name}");
         }
-        let agents = files.answer("/", &HeaderMap::new(), String::new).expect("a page");
+        let agents = files.respond("/", &HeaderMap::new(), String::new).expect("a page");
         assert_eq!(agents.headers()["cross-origin-opener-policy"], "same-origin-allow-popups");
         let policy = page.headers()[CONTENT_SECURITY_POLICY].to_str().expect("ASCII");
         for rule in ["base-uri 'none'", "form-action 'self'", "frame-ancestors 'none'"] {
@@ -244,16 +249,17 @@ mod tests {
 
     #[test]
     fn workspace_may_frame_only_configured_origins() {
-        let files = StaticFiles::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
+        let files =
+            StaticFiles::new(&WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good"));
         let answer = |path, framed: &str| {
-            let answer = files.answer(path, &HeaderMap::new(), || framed.to_owned());
+            let answer = files.respond(path, &HeaderMap::new(), || framed.to_owned());
             let headers = answer.expect("a page").headers().clone();
-            let rules = headers[CONTENT_SECURITY_POLICY].to_str().expect("ASCII").to_owned();
-            (rules, headers[ETAG].clone())
+            let policy = headers[CONTENT_SECURITY_POLICY].to_str().expect("ASCII").to_owned();
+            (policy, headers[ETAG].clone())
         };
-        let (none, (rules, version)) = (answer("/", ""), answer("/", "https://crm.example"));
+        let (none, (policy, version)) = (answer("/", ""), answer("/", "https://crm.example"));
         assert!(!none.0.contains("frame-src") && none.0.starts_with("default-src 'none'"));
-        assert!(rules.ends_with("; frame-src https://crm.example"), "{rules}");
+        assert!(policy.ends_with("; frame-src https://crm.example"), "{policy}");
         assert_ne!(version, none.1, "the version changes, so browsers reload the page");
         assert_eq!(answer("/wall", "https://crm.example"), answer("/wall", ""));
     }

@@ -6,22 +6,22 @@ use std::hash::Hash;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub(super) struct Permits<K: Eq + Hash> {
-    each_max: usize,
-    all_max: usize,
+    per_holder_max: usize,
+    total_max: usize,
     taken: Mutex<HashMap<K, usize>>,
 }
 
 /// The limit that was reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Full {
+pub(super) enum LimitReached {
     /// The per-holder limit.
     PerHolder,
-    All,
+    Total,
 }
 
 impl<K: Clone + Eq + Hash> Permits<K> {
-    pub fn new(each_max: usize, all_max: usize) -> Arc<Self> {
-        Arc::new(Self { each_max, all_max, taken: Mutex::default() })
+    pub fn new(per_holder_max: usize, total_max: usize) -> Arc<Self> {
+        Arc::new(Self { per_holder_max, total_max, taken: Mutex::default() })
     }
 
     /// Acquires a permit, which is released on drop.
@@ -29,13 +29,13 @@ impl<K: Clone + Eq + Hash> Permits<K> {
     /// # Errors
     ///
     /// Fails if either limit has been reached.
-    pub fn take(self: &Arc<Self>, holder: &K) -> Result<Permit<K>, Full> {
+    pub fn acquire(self: &Arc<Self>, holder: &K) -> Result<Permit<K>, LimitReached> {
         let mut taken = self.taken();
-        if taken.values().sum::<usize>() >= self.all_max {
-            return Err(Full::All);
+        if taken.values().sum::<usize>() >= self.total_max {
+            return Err(LimitReached::Total);
         }
-        if taken.get(holder).is_some_and(|taken| *taken >= self.each_max) {
-            return Err(Full::PerHolder);
+        if taken.get(holder).is_some_and(|taken| *taken >= self.per_holder_max) {
+            return Err(LimitReached::PerHolder);
         }
         *taken.entry(holder.clone()).or_default() += 1;
         Ok(Permit { permits: self.clone(), holder: holder.clone() })
@@ -73,13 +73,13 @@ mod tests {
     #[test]
     fn limits_apply_and_dropped_permit_is_released() {
         let permits = Permits::new(2, 3);
-        let first = permits.take(&"a").expect("room");
-        let _second = permits.take(&"a").expect("room");
-        assert_eq!(permits.take(&"a").err(), Some(Full::PerHolder));
-        let third = permits.take(&"b").expect("other keys still get permits");
-        assert_eq!(permits.take(&"c").err(), Some(Full::All));
+        let first = permits.acquire(&"a").expect("room");
+        let _second = permits.acquire(&"a").expect("room");
+        assert_eq!(permits.acquire(&"a").err(), Some(LimitReached::PerHolder));
+        let third = permits.acquire(&"b").expect("other keys still get permits");
+        assert_eq!(permits.acquire(&"c").err(), Some(LimitReached::Total));
         drop(first);
-        let _fourth = permits.take(&"a").expect("a permit is available again");
+        let _fourth = permits.acquire(&"a").expect("a permit is available again");
         drop(third);
         assert_eq!(permits.taken().len(), 1, "keys without permits are removed");
     }

@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tonic::Code;
 
-use super::answer::{Body, json_with_status};
+use super::responses::{Body, json_with_status};
 
 /// Longer details are not translated: they echo client input and would be slow to match.
 const TRANSLATED_BYTES_MAX: usize = 400;
@@ -25,7 +25,7 @@ pub(super) struct Problem {
     code: String,
     detail: String,
     /// The node's rejection, if any, with its original code and the values named in the detail.
-    refusal: Option<Box<Refused>>,
+    rejection: Option<Box<Refused>>,
     /// Seconds until a retry may succeed.
     retry_after: Option<u64>,
     /// The path's allowed methods, if the request used another.
@@ -50,7 +50,7 @@ pub(super) struct Told {
 impl Problem {
     pub fn new(status: StatusCode, code: &str, detail: impl Into<String>) -> Self {
         let (code, detail) = (code.to_owned(), detail.into());
-        Self { status, code, detail, refusal: None, retry_after: None, allow: None }
+        Self { status, code, detail, rejection: None, retry_after: None, allow: None }
     }
 
     /// Creates a 400 Bad Request problem.
@@ -78,7 +78,7 @@ impl Problem {
         }
     }
 
-    pub fn too_many(detail: &str, wait: Duration) -> Self {
+    pub fn too_many_requests(detail: &str, wait: Duration) -> Self {
         let retry_after = Some(wait.as_secs() + 1);
         Self {
             retry_after,
@@ -93,7 +93,7 @@ impl Problem {
     }
 
     /// Adds an explanation, if the cluster did not respond, that the gateway's site is partitioned.
-    pub fn on_island(mut self, site: &str) -> Self {
+    pub fn with_island_hint(mut self, site: &str) -> Self {
         if matches!(self.code.as_str(), "unavailable" | "outcome-unknown") {
             self.detail += &format!(
                 ". {site} is partitioned from the other sites: use a gateway at another site"
@@ -102,10 +102,10 @@ impl Problem {
         self
     }
 
-    pub fn wrong_method(allow: String) -> Self {
+    pub fn method_not_allowed(allow: String) -> Self {
         let detail = format!("allowed methods for this path: {allow}");
-        let wrong = Self::new(StatusCode::METHOD_NOT_ALLOWED, "method-not-allowed", detail);
-        Self { allow: Some(allow), ..wrong }
+        let problem = Self::new(StatusCode::METHOD_NOT_ALLOWED, "method-not-allowed", detail);
+        Self { allow: Some(allow), ..problem }
     }
 
     /// Creates the problem for a missing or expired session.
@@ -114,16 +114,16 @@ impl Problem {
     }
 
     /// Adapts the problem for a web app user, who has a session rather than an API key.
-    pub fn of_person(self) -> Self {
+    pub fn for_user(self) -> Self {
         if self.status == StatusCode::UNAUTHORIZED { Self::not_signed_in() } else { self }
     }
 
     /// Translates the detail, if it matches a known message.
-    pub fn within(self, language: Language) -> Self {
+    pub fn translated(self, language: Language) -> Self {
         if self.detail.len() > TRANSLATED_BYTES_MAX {
             return self;
         }
-        let detail = language.within(|| match self.refusal.as_deref() {
+        let detail = language.within(|| match self.rejection.as_deref() {
             Some(Refused { code, message, values, .. }) => {
                 refusal(code, message, values).into_owned()
             }
@@ -158,11 +158,11 @@ impl Problem {
     }
 
     pub fn response(self) -> Response<Body> {
-        let Self { status, code, detail, refusal, retry_after, allow } = self;
+        let Self { status, code, detail, rejection, retry_after, allow } = self;
         let page = format!("/v1/errors/{code}");
-        let values = refusal.map(|refused| refused.values).unwrap_or_default();
-        let told = Told { page, status: status.as_u16(), code, detail, values };
-        let mut response = json_with_status(status, &told);
+        let values = rejection.map(|refused| refused.values).unwrap_or_default();
+        let details = Told { page, status: status.as_u16(), code, detail, values };
+        let mut response = json_with_status(status, &details);
         let headers = response.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
         if let Some(seconds) = retry_after {
@@ -181,7 +181,7 @@ impl Problem {
 impl From<Refused> for Problem {
     fn from(refused: Refused) -> Self {
         let problem = Self::new(status_of(&refused.code), &refused.code, &*refused.message);
-        Self { refusal: Some(refused.into()), ..problem }
+        Self { rejection: Some(refused.into()), ..problem }
     }
 }
 
@@ -196,17 +196,17 @@ impl From<Rejection> for Problem {
 
 impl From<ClientError> for Problem {
     fn from(error: ClientError) -> Self {
-        let refusal = error.refusal().map(Box::new);
+        let rejection = error.refusal().map(Box::new);
         match error {
             ClientError::KeyNotGood { message } => {
                 Self::new(StatusCode::UNAUTHORIZED, "key-not-good", message)
             }
             ClientError::NotPermitted { message } => {
-                Self { refusal, ..Self::new(StatusCode::FORBIDDEN, "not-permitted", message) }
+                Self { rejection, ..Self::new(StatusCode::FORBIDDEN, "not-permitted", message) }
             }
             ClientError::NotFound { message } => Self::not_found(message),
             ClientError::Refused { code, message } => {
-                Self { refusal, ..Self::new(status_of(&code), &code, message) }
+                Self { rejection, ..Self::new(status_of(&code), &code, message) }
             }
             ClientError::Failed { code: Code::InvalidArgument, message } => {
                 Self::bad_request(message)
@@ -252,10 +252,10 @@ mod tests {
 
     #[test]
     fn unavailable_problem_mentions_partition_on_island() {
-        let problem = Problem::unavailable().on_island("kyiv");
+        let problem = Problem::unavailable().with_island_hint("kyiv");
         assert_eq!(problem.status, StatusCode::SERVICE_UNAVAILABLE);
         assert!(problem.detail.contains("nothing was done. kyiv is partitioned"), "{problem:?}");
-        assert_eq!(Problem::not_found("gone").on_island("kyiv"), Problem::not_found("gone"));
+        assert_eq!(Problem::not_found("gone").with_island_hint("kyiv"), Problem::not_found("gone"));
     }
 
     #[test]
@@ -266,7 +266,7 @@ mod tests {
             message: "queue billing is closed".into(),
             values: [("queue".into(), "billing".into())].into(),
         };
-        let problem = Problem::from(refused).within(Language::Ukrainian);
+        let problem = Problem::from(refused).translated(Language::Ukrainian);
         assert_eq!((problem.status, &*problem.code), (StatusCode::CONFLICT, "queue-closed"));
         assert!(problem.detail.contains("billing") && !problem.detail.contains("closed"));
     }

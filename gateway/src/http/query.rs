@@ -11,13 +11,13 @@ pub(super) struct Query(BTreeMap<String, String>);
 
 impl Query {
     /// Parses a query string. Parameters not in `known` are rejected rather than silently ignored.
-    pub fn parse(query: Option<&str>, known: &[Parameter]) -> Result<Self, Problem> {
+    pub fn parse(query: Option<&str>, allowed: &[Parameter]) -> Result<Self, Problem> {
         let mut parameters = BTreeMap::new();
         for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             let name = percent_decode(&name.replace('+', " "))?;
             let value = percent_decode(&value.replace('+', " "))?;
-            if !known.iter().any(|known| known.name == name) {
+            if !allowed.iter().any(|allowed| allowed.name == name) {
                 return Err(Problem::bad_request(format!("unknown parameter {name:?}")));
             }
             if parameters.insert(name.clone(), value).is_some() {
@@ -34,9 +34,9 @@ impl Query {
     /// Parses an integer parameter, defaulting to 0.
     pub fn number<T: FromStr + Default>(&self, name: &str) -> Result<T, Problem> {
         let Some(text) = self.text(name) else { return Ok(T::default()) };
-        let wrong =
+        let invalid =
             |_| Problem::bad_request(format!("parameter {name:?} must be a number, not {text:?}"));
-        text.parse().map_err(wrong)
+        text.parse().map_err(invalid)
     }
 
     /// Parses a Boolean parameter, defaulting to `false`.
@@ -55,11 +55,12 @@ impl Query {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::http::routes::own;
+    use crate::http::routes::internal_parameter;
 
     #[test]
     fn unknown_or_duplicate_parameters_are_rejected() {
-        let parse = |query| Query::parse(Some(query), &["text", "limit", "skip"].map(own));
+        let parse =
+            |query| Query::parse(Some(query), &["text", "limit", "skip"].map(internal_parameter));
         let query = parse("text=a+b%26c&limit=7").expect("good");
         assert_eq!(query.text("text"), Some("a b&c"));
         assert_eq!((query.number::<u32>("limit"), query.number::<u64>("skip")), (Ok(7), Ok(0)));

@@ -20,13 +20,13 @@ pub(super) struct ReportBody {
     rest: Bytes,
     permit: Option<OwnedSemaphorePermit>,
     /// The deadline after which a slow reader loses the rest.
-    until: Instant,
+    deadline: Instant,
 }
 
 impl ReportBody {
     pub fn new(report: Bytes, permit: OwnedSemaphorePermit) -> Self {
         let permit = Some(permit).filter(|_| report.len() > SMALL_BODY_BYTES_MAX);
-        Self { rest: report, permit, until: Instant::now() + limits::REPORT_DOWNLOAD_TIMEOUT }
+        Self { rest: report, permit, deadline: Instant::now() + limits::REPORT_DOWNLOAD_TIMEOUT }
     }
 }
 
@@ -39,7 +39,7 @@ impl Body for ReportBody {
         _: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, Infallible>>> {
         // Hyper closes the connection if the body is shorter than announced.
-        if self.rest.is_empty() || Instant::now() >= self.until {
+        if self.rest.is_empty() || Instant::now() >= self.deadline {
             return Poll::Ready(None);
         }
         let length = self.rest.len().min(CHUNK_BYTES);

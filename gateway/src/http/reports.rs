@@ -17,13 +17,13 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tonic::Code;
 
-use self::parameters::{Period, asked, wanted};
+use self::parameters::{Period, records_request, report_request};
 pub(super) use self::states::States;
-use super::answer::{Body, ok};
 use super::problem::Problem;
 use super::query::Query;
+use super::request_context::RequestContext;
+use super::responses::{Body, ok};
 use super::views::{self, Attributes, Time, attributes, never_null, without_nulls};
-use super::visit::Visit;
 
 /// Timeout for a report, across all nodes. A node computes one report at a time, which can take
 /// seconds.
@@ -83,19 +83,19 @@ impl ClosedContact {
     }
 }
 
-impl Visit {
+impl RequestContext {
     /// Returns contact statistics per queue, agent or site.
     pub async fn get_report(
         &self,
         subject: api::ReportSubject,
         query: Query,
     ) -> Result<Response<Body>, Problem> {
-        let asked = asked(subject, &query)?;
+        let base_request = report_request(subject, &query)?;
         let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
-        let ask = api::GetReportRequest { from_ms, to_ms, ..asked };
-        let client = self.client.clone().within(REPORT_TIMEOUT);
-        let answer = client.ask_for(&self.key, ask).await?;
-        let row = |row| ReportRow::of(row, ask.repeat_days.is_some());
+        let request = api::GetReportRequest { from_ms, to_ms, ..base_request };
+        let client = self.client.clone().with_deadline(REPORT_TIMEOUT);
+        let answer = client.ask_for(&self.key, request).await?;
+        let row = |row| ReportRow::of(row, request.repeat_days.is_some());
         Ok(ok(&Report {
             rows: answer.rows.into_iter().map(row).collect(),
             incomplete: answer.incomplete,
@@ -105,21 +105,23 @@ impl Visit {
 
     /// Lists closed contacts, for report drill-down or search.
     pub async fn list_closed_contacts(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let wanted = wanted(&query)?;
+        let wanted = records_request(&query)?;
         let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
-        let ask = api::ListRecordsRequest { from_ms, to_ms, ..wanted };
+        let request = api::ListRecordsRequest { from_ms, to_ms, ..wanted };
         let page = match query.is_true("export")? {
-            true => self.ask(client::Export(ask.clone())).await,
-            false => self.ask(ask.clone()).await,
+            true => self.query(client::Export(request.clone())).await,
+            false => self.query(request.clone()).await,
         };
         let page = page.map_err(|error| match error {
             // The other parameters were accepted for the first page, so `after` must be at fault.
-            ClientError::Failed { code: Code::InvalidArgument, message } if ask.after.is_some() => {
+            ClientError::Failed { code: Code::InvalidArgument, message }
+                if request.after.is_some() =>
+            {
                 Problem::bad_request(format!("invalid parameter \"after\": {message}"))
             }
             error => error.into(),
         })?;
-        if (ask.text.is_some() || ask.disposition.is_some()) && !page.has_looked {
+        if (request.text.is_some() || request.disposition.is_some()) && !page.has_looked {
             let why = "nodes of the previous release cannot search by text or disposition: complete \
                  the upgrade";
             return Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", why));
@@ -159,7 +161,7 @@ mod tests {
 
     #[test]
     fn amendments_keep_their_json_format() {
-        let passage = stored::Passage::default();
+        let chunk = stored::Passage::default();
         let noted = |resolved| {
             let disposition = "solved".to_owned();
             What::Disposition(stored::amendment::Disposition { disposition, resolved })
@@ -173,7 +175,7 @@ mod tests {
             (What::Notes("a\nb".to_owned()), json!({ "notes": "a\nb" })),
             (What::PassedOut("112".to_owned()), json!({ "passed_out": "112" })),
             // These are part of the record's history.
-            (What::Passage(passage), json!({})),
+            (What::Passage(chunk), json!({})),
             (What::WrappedUp("anna".to_owned()), json!({})),
         ] {
             let later = stored::Amendment { contact: "c-1".to_owned(), what: Some(what) };
@@ -181,7 +183,7 @@ mod tests {
             let closed = api::RecordedContact { record, amendments: vec![later.clone()] };
             assert_eq!(json!(ClosedContact::of(&closed))["amendments"], json!([expected]));
 
-            let later = vec![views::later(&later)];
+            let later = vec![views::amendment_view(&later)];
             let records = views::Records { records: Vec::new(), later, incomplete: false };
             let expected = match expected.get("passed_out") {
                 Some(number) => json!({ "passed_out_to": number }),

@@ -12,7 +12,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::{Value, json};
 
 pub use self::api::ROUTES;
-use super::limits::Share;
+use super::limits::RequestClass;
 use super::problem::Problem;
 
 /// An HTTP method and path.
@@ -24,16 +24,16 @@ pub struct Route {
     pub path: &'static str,
     /// The node method called on behalf of the key's owner, such as `Reads/ListQueues`, or `None`
     /// if no key is needed.
-    pub calls: Option<&'static str>,
+    pub node_method: Option<&'static str>,
     /// The allowed query parameters.
     pub parameters: &'static [Parameter],
-    pub(super) does: Does,
+    pub(super) handler: Handler,
     /// The route's OpenAPI description. The web app's own routes are not documented.
-    pub(super) words: RouteDocs,
+    pub(super) docs: RouteDocs,
     /// The schema of the request body.
-    pub(super) body: Option<SchemaOf>,
+    pub(super) request_schema: Option<SchemaOf>,
     /// The schema of the response body.
-    pub(super) answers: Option<SchemaOf>,
+    pub(super) response_schema: Option<SchemaOf>,
     /// The success statuses, with their descriptions.
     pub(super) statuses: &'static [(u16, &'static str)],
 }
@@ -46,7 +46,7 @@ pub(super) type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 pub(super) struct RouteDocs {
     pub id: &'static str,
     pub summary: &'static str,
-    pub more: &'static str,
+    pub description: &'static str,
 }
 
 /// A query parameter.
@@ -54,32 +54,32 @@ pub(super) struct RouteDocs {
 pub struct Parameter {
     /// The parameter's name.
     pub name: &'static str,
-    pub(super) about: &'static str,
+    pub(super) description: &'static str,
     pub(super) schema: fn() -> Value,
 }
 
 /// Creates a string parameter.
-const fn text(name: &'static str, about: &'static str) -> Parameter {
-    Parameter { name, about, schema: || json!({ "type": "string" }) }
+const fn text(name: &'static str, description: &'static str) -> Parameter {
+    Parameter { name, description, schema: || json!({ "type": "string" }) }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Does {
+pub(super) enum Handler {
     /// Serves the OpenAPI document.
     OpenApi,
     /// Serves an error's help page.
-    Explain,
+    ErrorHelp,
     /// Calls the cluster on behalf of a key's or session's owner.
-    Asks(Asks),
+    Api(ApiOperation),
     /// Like `Asks`, for the wallboard, which may authenticate with its own key.
-    Wallboard(Asks),
+    Wallboard(ApiOperation),
     /// Serves a request of the web app.
-    Sits(Sits),
+    WebApp(WebAppOperation),
 }
 
 /// A public API operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Asks {
+pub(super) enum ApiOperation {
     ListContacts,
     AddContact,
     PutContact,
@@ -97,7 +97,7 @@ pub(super) enum Asks {
     GetReport(ReportSubject),
     ListClosedContacts,
     GetTimeSeries,
-    Supervises(Supervises),
+    Supervisor(SupervisorAction),
     ListWebhooks,
     GetWebhook,
     PutWebhook,
@@ -107,11 +107,11 @@ pub(super) enum Asks {
 
 /// A supervisor action, not available to API keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Supervises {
-    SteerAgent,
+pub(super) enum SupervisorAction {
+    SetAgentState,
     MoveAgent,
     EndAgentMove,
-    Overhear,
+    Monitor,
     MoveContact,
     RemoveContact,
     CloseQueue,
@@ -120,39 +120,39 @@ pub(super) enum Supervises {
 
 /// A web app operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Sits {
+pub(super) enum WebAppOperation {
     SignIn,
-    Welcome,
+    AcceptInvitation,
     /// Signs a wallboard in with an API key.
-    Screen,
+    WallboardSignIn,
     ListSignInMethods,
     /// Redirects the browser to the OpenID provider.
     OidcRedirect,
     /// Handles the redirect back from the provider.
     OidcCallback,
-    Renew,
+    RenewSession,
     /// Redirects the browser to the provider's sign-out page.
-    Leave,
+    OidcSignOut,
     /// Identifies the wallboard's viewer.
-    Look,
+    GetViewer,
     /// An operation that requires a signed-in user.
-    Stays(Stays),
+    SignedIn(UserOperation),
 }
 
-impl Sits {
+impl WebAppOperation {
     /// Returns whether this is a browser navigation to or from the provider, rather than a request
     /// by a script.
     pub fn is_oidc_navigation(self) -> bool {
-        matches!(self, Self::OidcRedirect | Self::OidcCallback | Self::Leave)
+        matches!(self, Self::OidcRedirect | Self::OidcCallback | Self::OidcSignOut)
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stays {
+pub(super) enum UserOperation {
     SignOut,
-    GetPerson,
-    Follow,
-    Act,
+    GetUser,
+    StreamEvents,
+    AgentAction,
     GetScreenPop,
     GetReturned,
     GetDailyStats,
@@ -169,18 +169,18 @@ pub(super) enum Stays {
 const fn route(
     method: &'static str,
     path: &'static str,
-    calls: Option<&'static str>,
-    does: Does,
+    node_method: Option<&'static str>,
+    handler: Handler,
 ) -> Route {
     Route {
         method,
         path,
-        calls,
+        node_method,
         parameters: &[],
-        does,
-        words: RouteDocs { id: "", summary: "", more: "" },
-        body: None,
-        answers: None,
+        handler,
+        docs: RouteDocs { id: "", summary: "", description: "" },
+        request_schema: None,
+        response_schema: None,
         statuses: &[],
     }
 }
@@ -189,127 +189,209 @@ const fn web_app_route(
     method: &'static str,
     path: &'static str,
     calls: &'static str,
-    what: Sits,
+    what: WebAppOperation,
 ) -> Route {
-    route(method, path, Some(calls), Does::Sits(what))
+    route(method, path, Some(calls), Handler::WebApp(what))
 }
 
-const fn wallboard_route(path: &'static str, calls: &'static str, what: Asks) -> Route {
-    route("GET", path, Some(calls), Does::Wallboard(what))
+const fn wallboard_route(path: &'static str, calls: &'static str, what: ApiOperation) -> Route {
+    route("GET", path, Some(calls), Handler::Wallboard(what))
 }
 
 /// Creates an undocumented parameter that only the web app sends.
-pub(super) const fn own(name: &'static str) -> Parameter {
+pub(super) const fn internal_parameter(name: &'static str) -> Parameter {
     text(name, "")
 }
 
 /// The routes that only the web app uses.
 pub(super) const WEB_APP_ROUTES: &[Route] = &[
-    web_app_route("POST", "/seat/sign-in", "SignIn/WithPassword", Sits::SignIn),
-    web_app_route("POST", "/seat/welcome", "SignIn/WithInvitation", Sits::Welcome),
-    web_app_route("POST", "/seat/key", "Reads/GetCluster", Sits::Screen),
-    web_app_route("GET", "/seat/ways", "SignIn/GetProvider", Sits::ListSignInMethods),
-    web_app_route("GET", "/seat/oidc", "SignIn/WithProvider", Sits::OidcRedirect)
-        .with(&[own("to")]),
-    web_app_route("GET", "/seat/oidc/back", "SignIn/WithProvider", Sits::OidcCallback).with(&[
-        own("code"),
-        own("state"),
-        own("error"),
+    web_app_route("POST", "/seat/sign-in", "SignIn/WithPassword", WebAppOperation::SignIn),
+    web_app_route(
+        "POST",
+        "/seat/welcome",
+        "SignIn/WithInvitation",
+        WebAppOperation::AcceptInvitation,
+    ),
+    web_app_route("POST", "/seat/key", "Reads/GetCluster", WebAppOperation::WallboardSignIn),
+    web_app_route("GET", "/seat/ways", "SignIn/GetProvider", WebAppOperation::ListSignInMethods),
+    web_app_route("GET", "/seat/oidc", "SignIn/WithProvider", WebAppOperation::OidcRedirect)
+        .with_parameters(&[internal_parameter("to")]),
+    web_app_route("GET", "/seat/oidc/back", "SignIn/WithProvider", WebAppOperation::OidcCallback)
+        .with_parameters(&[
+            internal_parameter("code"),
+            internal_parameter("state"),
+            internal_parameter("error"),
+        ]),
+    web_app_route("POST", "/seat/oidc/renew", "SignIn/WithProvider", WebAppOperation::RenewSession),
+    web_app_route("GET", "/seat/oidc/leave", "SignIn/WithProvider", WebAppOperation::OidcSignOut),
+    web_app_route(
+        "POST",
+        "/seat/sign-out",
+        "SignIn/SignOut",
+        WebAppOperation::SignedIn(UserOperation::SignOut),
+    ),
+    web_app_route(
+        "GET",
+        "/seat/me",
+        "SignIn/GetPerson",
+        WebAppOperation::SignedIn(UserOperation::GetUser),
+    ),
+    web_app_route(
+        "GET",
+        "/seat/events",
+        "Desktop/Session",
+        WebAppOperation::SignedIn(UserOperation::StreamEvents),
+    )
+    .with_parameters(&[internal_parameter("session")]),
+    web_app_route(
+        "POST",
+        "/seat/acts",
+        "Desktop/Session",
+        WebAppOperation::SignedIn(UserOperation::AgentAction),
+    ),
+    web_app_route(
+        "GET",
+        "/seat/card",
+        "Seat/GetCard",
+        WebAppOperation::SignedIn(UserOperation::GetScreenPop),
+    )
+    .with_parameters(&[internal_parameter("contact"), internal_parameter("token")]),
+    web_app_route(
+        "GET",
+        "/seat/returned",
+        "Seat/GetReturned",
+        WebAppOperation::SignedIn(UserOperation::GetReturned),
+    )
+    .with_parameters(&[internal_parameter("contact")]),
+    web_app_route(
+        "GET",
+        "/seat/day",
+        "Seat/GetDay",
+        WebAppOperation::SignedIn(UserOperation::GetDailyStats),
+    ),
+    web_app_route(
+        "GET",
+        "/seat/targets",
+        "Seat/ListTargets",
+        WebAppOperation::SignedIn(UserOperation::ListTargets),
+    )
+    .with_parameters(&[internal_parameter("filter")]),
+    web_app_route(
+        "GET",
+        "/seat/choices",
+        "Reads/GetRules",
+        WebAppOperation::SignedIn(UserOperation::ListCodes),
+    ),
+    web_app_route(
+        "GET",
+        "/seat/names",
+        "Seat/GetNames",
+        WebAppOperation::SignedIn(UserOperation::GetNames),
+    )
+    .with_parameters(&[
+        internal_parameter("agents"),
+        internal_parameter("queues"),
+        internal_parameter("sites"),
     ]),
-    web_app_route("POST", "/seat/oidc/renew", "SignIn/WithProvider", Sits::Renew),
-    web_app_route("GET", "/seat/oidc/leave", "SignIn/WithProvider", Sits::Leave),
-    web_app_route("POST", "/seat/sign-out", "SignIn/SignOut", Sits::Stays(Stays::SignOut)),
-    web_app_route("GET", "/seat/me", "SignIn/GetPerson", Sits::Stays(Stays::GetPerson)),
-    web_app_route("GET", "/seat/events", "Desktop/Session", Sits::Stays(Stays::Follow))
-        .with(&[own("session")]),
-    web_app_route("POST", "/seat/acts", "Desktop/Session", Sits::Stays(Stays::Act)),
-    web_app_route("GET", "/seat/card", "Seat/GetCard", Sits::Stays(Stays::GetScreenPop))
-        .with(&[own("contact"), own("token")]),
-    web_app_route("GET", "/seat/returned", "Seat/GetReturned", Sits::Stays(Stays::GetReturned))
-        .with(&[own("contact")]),
-    web_app_route("GET", "/seat/day", "Seat/GetDay", Sits::Stays(Stays::GetDailyStats)),
-    web_app_route("GET", "/seat/targets", "Seat/ListTargets", Sits::Stays(Stays::ListTargets))
-        .with(&[own("filter")]),
-    web_app_route("GET", "/seat/choices", "Reads/GetRules", Sits::Stays(Stays::ListCodes)),
-    web_app_route("GET", "/seat/names", "Seat/GetNames", Sits::Stays(Stays::GetNames)).with(&[
-        own("agents"),
-        own("queues"),
-        own("sites"),
-    ]),
-    web_app_route("GET", "/seat/phone", "SignIn/GetPerson", Sits::Stays(Stays::GetPhone)),
-    web_app_route("GET", "/seat/callbacks", "SignIn/GetPerson", Sits::Stays(Stays::GetCallbacks))
-        .with(&[own("queue")]),
+    web_app_route(
+        "GET",
+        "/seat/phone",
+        "SignIn/GetPerson",
+        WebAppOperation::SignedIn(UserOperation::GetPhone),
+    ),
+    web_app_route(
+        "GET",
+        "/seat/callbacks",
+        "SignIn/GetPerson",
+        WebAppOperation::SignedIn(UserOperation::GetCallbacks),
+    )
+    .with_parameters(&[internal_parameter("queue")]),
     web_app_route(
         "POST",
         "/seat/screen",
         "Administration/SteerIdentity",
-        Sits::Stays(Stays::CreateWallboard),
+        WebAppOperation::SignedIn(UserOperation::CreateWallboard),
     ),
-    web_app_route("POST", "/seat/forecast", "Reads/Preview", Sits::Stays(Stays::Preview)),
+    web_app_route(
+        "POST",
+        "/seat/forecast",
+        "Reads/Preview",
+        WebAppOperation::SignedIn(UserOperation::Preview),
+    ),
     // The only routes that a key opens in a browser, whatever its owner's roles, since a wallboard
     // is publicly accessible.
-    web_app_route("GET", "/wall/seat/me", "SignIn/GetPerson", Sits::Look),
-    wallboard_route("/wall/v1/queues", "Reads/ListQueues", Asks::ListQueues),
-    wallboard_route("/wall/v1/agents", "Reads/ListAgents", Asks::ListAgents)
-        .with(&[own("after"), own("limit")]),
-    wallboard_route("/wall/v1/sites", "Reads/GetCluster", Asks::ListSites),
-    wallboard_route("/wall/v1/curves", "History/GetScreen", Asks::GetTimeSeries)
-        .with(&[own("hours")]),
+    web_app_route("GET", "/wall/seat/me", "SignIn/GetPerson", WebAppOperation::GetViewer),
+    wallboard_route("/wall/v1/queues", "Reads/ListQueues", ApiOperation::ListQueues),
+    wallboard_route("/wall/v1/agents", "Reads/ListAgents", ApiOperation::ListAgents)
+        .with_parameters(&[internal_parameter("after"), internal_parameter("limit")]),
+    wallboard_route("/wall/v1/sites", "Reads/GetCluster", ApiOperation::ListSites),
+    wallboard_route("/wall/v1/curves", "History/GetScreen", ApiOperation::GetTimeSeries)
+        .with_parameters(&[internal_parameter("hours")]),
 ];
 
 impl Route {
-    const fn with(self, parameters: &'static [Parameter]) -> Self {
+    const fn with_parameters(self, parameters: &'static [Parameter]) -> Self {
         Self { parameters, ..self }
     }
 
     /// Adds the route's OpenAPI description.
-    const fn says(self, id: &'static str, summary: &'static str, more: &'static str) -> Self {
-        Self { words: RouteDocs { id, summary, more }, ..self }
+    const fn with_docs(
+        self,
+        id: &'static str,
+        summary: &'static str,
+        description: &'static str,
+    ) -> Self {
+        Self { docs: RouteDocs { id, summary, description }, ..self }
     }
 
-    const fn body<T: JsonSchema>(self) -> Self {
-        Self { body: Some(SchemaGenerator::subschema_for::<T>), ..self }
+    const fn with_body<T: JsonSchema>(self) -> Self {
+        Self { request_schema: Some(SchemaGenerator::subschema_for::<T>), ..self }
     }
 
-    const fn ends(self, statuses: &'static [(u16, &'static str)]) -> Self {
+    const fn with_statuses(self, statuses: &'static [(u16, &'static str)]) -> Self {
         Self { statuses, ..self }
     }
 
-    const fn answers<T: JsonSchema>(self, statuses: &'static [(u16, &'static str)]) -> Self {
-        Self { answers: Some(SchemaGenerator::subschema_for::<T>), ..self.ends(statuses) }
+    const fn with_response<T: JsonSchema>(self, statuses: &'static [(u16, &'static str)]) -> Self {
+        Self {
+            response_schema: Some(SchemaGenerator::subschema_for::<T>),
+            ..self.with_statuses(statuses)
+        }
     }
 
-    pub(super) fn share(&self) -> Share {
-        match self.does {
+    pub(super) fn request_class(&self) -> RequestClass {
+        match self.handler {
             // Treated as writes, since an agent loads the screen pop while a customer waits.
-            Does::Sits(_) => Share::Writes,
-            _ if self.method == "GET" => Share::Reads,
-            _ => Share::Writes,
+            Handler::WebApp(_) => RequestClass::Writes,
+            _ if self.method == "GET" => RequestClass::Reads,
+            _ => RequestClass::Writes,
         }
     }
 
     /// Returns whether the route reads historical data, of which an island has only its own part.
     pub(super) fn is_historical(&self) -> bool {
-        let (Does::Asks(what) | Does::Wallboard(what)) = self.does else { return false };
+        let (Handler::Api(what) | Handler::Wallboard(what)) = self.handler else { return false };
         matches!(
             what,
-            Asks::ListRecords
-                | Asks::ListAgentStates
-                | Asks::GetReport(_)
-                | Asks::ListClosedContacts
-                | Asks::GetTimeSeries
+            ApiOperation::ListRecords
+                | ApiOperation::ListAgentStates
+                | ApiOperation::GetReport(_)
+                | ApiOperation::ListClosedContacts
+                | ApiOperation::GetTimeSeries
         )
     }
 
     /// Returns whether the route requires a user session. Nodes reject API keys for it.
     pub(super) fn requires_session(&self) -> bool {
-        matches!(self.does, Does::Sits(_) | Does::Asks(Asks::Supervises(_)))
+        matches!(self.handler, Handler::WebApp(_) | Handler::Api(ApiOperation::Supervisor(_)))
     }
 
     /// Returns whether the route accepts user sessions. Only API clients may create contacts.
     pub(super) fn accepts_sessions(&self) -> bool {
-        let is_administration =
-            matches!(self.does, Does::Asks(Asks::PutWebhook | Asks::DeleteWebhook));
+        let is_administration = matches!(
+            self.handler,
+            Handler::Api(ApiOperation::PutWebhook | ApiOperation::DeleteWebhook)
+        );
         self.method == "GET" || self.requires_session() || is_administration
     }
 
@@ -318,14 +400,14 @@ impl Route {
     /// session.
     fn methods(&self) -> &[&'static str] {
         match self.method {
-            "GET" if !matches!(self.does, Does::Sits(_)) => &["GET", "HEAD"],
+            "GET" if !matches!(self.handler, Handler::WebApp(_)) => &["GET", "HEAD"],
             _ => slice::from_ref(&self.method),
         }
     }
 
     /// Matches `path`. Returns its path parameter (empty if the route has none), or `None` if it
     /// does not match.
-    fn takes(&self, path: &str) -> Option<String> {
+    fn match_path(&self, path: &str) -> Option<String> {
         let (mut wanted, mut given) = (self.path.split('/'), path.split('/'));
         let mut name = String::new();
         loop {
@@ -347,16 +429,16 @@ pub(super) fn find(
     has_pages: bool,
 ) -> Result<(&'static Route, String), Problem> {
     let all = ROUTES.iter().chain(WEB_APP_ROUTES.iter().filter(|_| has_pages));
-    let there: Vec<_> = all.filter_map(|route| Some((route, route.takes(path)?))).collect();
-    match there.iter().find(|(route, _)| route.methods().contains(&method.as_str())) {
+    let matching: Vec<_> = all.filter_map(|route| Some((route, route.match_path(path)?))).collect();
+    match matching.iter().find(|(route, _)| route.methods().contains(&method.as_str())) {
         Some((route, name)) => Ok((*route, percent_decode(name)?)),
-        None if there.is_empty() => {
+        None if matching.is_empty() => {
             Err(Problem::not_found("path not found: see /v1/openapi.json for all paths"))
         }
         None => {
             let methods: Vec<_> =
-                there.iter().flat_map(|(route, _)| route.methods()).copied().collect();
-            Err(Problem::wrong_method(methods.join(", ")))
+                matching.iter().flat_map(|(route, _)| route.methods()).copied().collect();
+            Err(Problem::method_not_allowed(methods.join(", ")))
         }
     }
 }
@@ -374,28 +456,34 @@ mod tests {
     #[test]
     fn path_matches_route_and_yields_parameter() {
         let found = |method: &Method, path| {
-            find(method, path, true).map(|(route, name)| (route.does, name))
+            find(method, path, true).map(|(route, name)| (route.handler, name))
         };
         let name = |name: &str| name.to_owned();
-        assert_eq!(found(&Method::GET, "/v1/queues"), Ok((Does::Asks(Asks::ListQueues), name(""))));
+        assert_eq!(
+            found(&Method::GET, "/v1/queues"),
+            Ok((Handler::Api(ApiOperation::ListQueues), name("")))
+        );
         assert_eq!(
             found(&Method::GET, "/v1/queues/support"),
-            Ok((Does::Asks(Asks::GetQueue), name("support")))
+            Ok((Handler::Api(ApiOperation::GetQueue), name("support")))
         );
         let odd = "/v1/contacts/%D0%B0%2F%22%3Cb%3E/records";
-        assert_eq!(found(&Method::GET, odd), Ok((Does::Asks(Asks::ListRecords), name("а/\"<b>"))));
+        assert_eq!(
+            found(&Method::GET, odd),
+            Ok((Handler::Api(ApiOperation::ListRecords), name("а/\"<b>")))
+        );
         assert_eq!(found(&Method::GET, "/v1/contacts/%FF").unwrap_err().code(), "bad-request");
         assert_eq!(
-            found(&Method::GET, "/v1/queues/").map(|(does, _)| does),
-            Ok(Does::Asks(Asks::GetQueue))
+            found(&Method::GET, "/v1/queues/").map(|(handler, _)| handler),
+            Ok(Handler::Api(ApiOperation::GetQueue))
         );
-        for nowhere in ["/", "/v1", "/v1/queues/support/", "/v1/contacts/a/b", "/v2/queues"] {
-            assert_eq!(found(&Method::GET, nowhere).unwrap_err().code(), "not-found", "{nowhere}");
+        for missing in ["/", "/v1", "/v1/queues/support/", "/v1/contacts/a/b", "/v2/queues"] {
+            assert_eq!(found(&Method::GET, missing).unwrap_err().code(), "not-found", "{missing}");
         }
         assert!(found(&Method::GET, "/seat/me").is_ok());
         assert!(find(&Method::GET, "/seat/me", false).is_err(), "the web app is disabled");
-        let wrong = found(&Method::PATCH, "/v1/contacts/a").unwrap_err();
-        assert_eq!(wrong.code(), "method-not-allowed");
-        assert_eq!(wrong.response().headers()["allow"], "PUT, GET, HEAD, DELETE");
+        let problem = found(&Method::PATCH, "/v1/contacts/a").unwrap_err();
+        assert_eq!(problem.code(), "method-not-allowed");
+        assert_eq!(problem.response().headers()["allow"], "PUT, GET, HEAD, DELETE");
     }
 }

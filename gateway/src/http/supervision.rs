@@ -13,13 +13,13 @@ use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::administration::{Once, of_config, of_contact};
-use super::answer::{Body, DONE, ok};
+use super::administration::{Idempotency, wrap_config_command, wrap_contact_command};
 use super::centre::NewState;
 use super::problem::Problem;
-use super::routes::Supervises;
+use super::request_context::RequestContext;
+use super::responses::{Body, DONE, ok};
+use super::routes::SupervisorAction;
 use super::views::Grade;
-use super::visit::Visit;
 
 /// An agent's grade for each queue.
 pub(super) type Grades = BTreeMap<String, Grade>;
@@ -84,7 +84,7 @@ fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 }
 
 /// Validates a mandatory reason.
-pub(super) fn needed(reason: String) -> Result<Option<String>, Problem> {
+pub(super) fn required_reason(reason: String) -> Result<Option<String>, Problem> {
     match reason.is_empty() {
         true => Err(Problem::bad_request("a `reason` is required for the audit log")),
         false => Ok(Some(reason)),
@@ -105,65 +105,72 @@ pub(super) fn move_command(
     Command::MoveAgent(MoveAgent { agent, queues, home_site, duration_ms, expected })
 }
 
-impl Visit {
+impl RequestContext {
     /// Performs a supervisor action on the agent, contact or queue `name`.
     pub async fn supervise(
         &self,
-        what: Supervises,
+        what: SupervisorAction,
         name: &str,
-        once: &Once,
+        once: &Idempotency,
         body: &[u8],
     ) -> Result<Response<Body>, Problem> {
         match what {
-            Supervises::SteerAgent => self.steer_agent(name, once, NewState::parse(body)?).await,
-            Supervises::MoveAgent => self.move_agent(name, once, parse(body)?).await,
-            Supervises::EndAgentMove => self.end_agent_move(name, once, parse(body)?).await,
-            Supervises::Overhear => self.overhear(name, once, parse(body)?).await,
-            Supervises::MoveContact => self.move_contact(name, once, parse(body)?).await,
-            Supervises::RemoveContact => self.remove_contact(name, once, parse(body)?).await,
-            Supervises::CloseQueue => self.close_queue(name, once, parse(body)?).await,
-            Supervises::ReopenQueue => self.reopen_queue(name, once, parse(body)?).await,
+            SupervisorAction::SetAgentState => {
+                self.set_agent_state(name, once, NewState::parse(body)?).await
+            }
+            SupervisorAction::MoveAgent => self.move_agent(name, once, parse(body)?).await,
+            SupervisorAction::EndAgentMove => self.end_agent_move(name, once, parse(body)?).await,
+            SupervisorAction::Monitor => self.monitor(name, once, parse(body)?).await,
+            SupervisorAction::MoveContact => self.move_contact(name, once, parse(body)?).await,
+            SupervisorAction::RemoveContact => self.remove_contact(name, once, parse(body)?).await,
+            SupervisorAction::CloseQueue => self.close_queue(name, once, parse(body)?).await,
+            SupervisorAction::ReopenQueue => self.reopen_queue(name, once, parse(body)?).await,
         }
     }
 
-    async fn move_agent(&self, id: &str, once: &Once, to: Move) -> Result<Response<Body>, Problem> {
+    async fn move_agent(
+        &self,
+        id: &str,
+        once: &Idempotency,
+        to: Move,
+    ) -> Result<Response<Body>, Problem> {
         let Move { queues, home_site, for_ms, revision, reason } = to;
-        let reason = needed(reason)?;
+        let reason = required_reason(reason)?;
         let command = move_command(id.to_owned(), queues, home_site, for_ms, Some(revision));
-        self.change(once, reason, of_config(command)).await
+        self.submit_change(once, reason, wrap_config_command(command)).await
     }
 
     /// Ends an agent's temporary move.
     async fn end_agent_move(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         end: EarlyEnd,
     ) -> Result<Response<Body>, Problem> {
         let EarlyEnd { revision, reason } = end;
         let end = EndMove { agent: id.to_owned(), expected: Some(revision) };
-        self.change(once, reason, of_config(Command::EndMove(end))).await
+        self.submit_change(once, reason, wrap_config_command(Command::EndMove(end))).await
     }
 
     /// Submits a change whose response carries no data.
-    pub async fn change(
+    pub async fn submit_change(
         &self,
-        once: &Once,
+        once: &Idempotency,
         reason: Option<String>,
         command: Group,
     ) -> Result<Response<Body>, Problem> {
-        self.make(once, reason, command).await?;
+        self.commit(once, reason, command).await?;
         Ok(ok(&DONE))
     }
 
     /// Rings a supervisor's phone to monitor a conversation.
-    async fn overhear(
+    async fn monitor(
         &self,
         contact: &str,
-        once: &Once,
-        ear: Ear,
+        once: &Idempotency,
+        monitor: Ear,
     ) -> Result<Response<Body>, Problem> {
-        let Ear { phone, site, how, reason } = ear;
+        let Ear { phone, site, how, reason } = monitor;
         let how = match how {
             How::Listen => stored::Overhearing::Listen,
             How::Whisper => stored::Overhearing::Whisper,
@@ -174,8 +181,8 @@ impl Visit {
             phone: Some(stored::Phone { name: phone, site }),
             how: how.into(),
         };
-        let command = of_contact(contact_command::Command::Overhear(overhear));
-        self.change(once, Some(reason), command).await
+        let command = wrap_contact_command(contact_command::Command::Overhear(overhear));
+        self.submit_change(once, Some(reason), command).await
     }
 }
 
@@ -186,17 +193,17 @@ mod tests {
     #[test]
     fn move_requires_reason_and_revision() {
         assert!(parse::<Move>(br#"{"queues":{"billing":1},"revision":5,"reason":"x"}"#).is_ok());
-        for wrong in [
+        for invalid in [
             r#"{"queues":{"billing":1},"reason":"x"}"#,
             r#"{"queues":{"billing":1},"revision":5}"#,
             r#"{"queues":["billing"],"revision":5,"reason":"x"}"#,
         ] {
-            assert!(parse::<Move>(wrong.as_bytes()).is_err(), "{wrong}");
+            assert!(parse::<Move>(invalid.as_bytes()).is_err(), "{invalid}");
         }
-        let ear = parse::<Ear>(br#"{"phone":"7001","site":"kyiv","reason":"training"}"#);
+        let monitor = parse::<Ear>(br#"{"phone":"7001","site":"kyiv","reason":"training"}"#);
         assert!(
-            matches!(ear, Ok(Ear { how: How::Listen, .. })),
-            "the default mode is silent monitoring: {ear:?}"
+            matches!(monitor, Ok(Ear { how: How::Listen, .. })),
+            "the default mode is silent monitoring: {monitor:?}"
         );
         assert!(parse::<Ear>(br#"{"phone":"7001","site":"kyiv"}"#).is_err());
     }

@@ -1,7 +1,7 @@
 //! Responses that the gateway produces itself, without a cluster.
 
-mod texts;
-mod told;
+mod compatibility;
+mod escaping;
 
 use std::fs::{self, File, Permissions};
 use std::net::Ipv4Addr;
@@ -18,44 +18,45 @@ use super::*;
 const KEY: &str = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
 
 /// Creates an identity for a cluster that does not exist.
-pub(super) fn identity(folder: &Path, endpoint: SocketAddr) -> Identity {
+pub(super) fn identity(dir: &Path, endpoint: SocketAddr) -> Identity {
     let mut parameters = CertificateParams::default();
     let name = format!("spiffe://{:032x}.quorumcall.internal/principal/gateway", 7);
     parameters.subject_alt_names = vec![SanType::URI(name.try_into().expect("ASCII"))];
     let key = KeyPair::generate().expect("a key");
     let certificate = parameters.self_signed(&key).expect("a certificate").pem();
     let text = format!("endpoint: {endpoint}\n{certificate}{certificate}{}", key.serialize_pem());
-    let path = folder.join("identity");
+    let path = dir.join("identity");
     fs::write(&path, text).expect("writable");
     fs::set_permissions(&path, Permissions::from_mode(0o600)).expect("ours");
     Identity::load(&path).expect("an identity")
 }
 
 /// A gateway whose node accepts connections but never responds.
-struct Alone {
+struct IsolatedGateway {
     address: SocketAddr,
-    _silent: TcpListener,
+    _unresponsive: TcpListener,
 }
 
-impl Alone {
+impl IsolatedGateway {
     /// Starts a gateway that assumes feature level `version`.
     async fn start(version: u32) -> Self {
-        let here = (Ipv4Addr::LOCALHOST, 0);
-        let silent = TcpListener::bind(here).await.expect("a port");
-        let folder = tempfile::tempdir().expect("a folder");
-        let identity = identity(folder.path(), silent.local_addr().expect("bound"));
-        let nodes = Arc::new(Nodes::known(identity, Duration::from_millis(50), version));
-        let explain: Explain = |code| (code == "key-missing").then_some("Send your key.");
+        let localhost = (Ipv4Addr::LOCALHOST, 0);
+        let unresponsive = TcpListener::bind(localhost).await.expect("a port");
+        let dir = tempfile::tempdir().expect("a folder");
+        let identity = identity(dir.path(), unresponsive.local_addr().expect("bound"));
+        let nodes =
+            Arc::new(Nodes::without_discovery(identity, Duration::from_millis(50), version));
+        let explain: HelpPageFn = |code| (code == "key-missing").then_some("Send your key.");
         let server = Server::new(nodes, None, None, explain, None, NumberPlan::default());
-        let listener = TcpListener::bind(here).await.expect("a port");
+        let listener = TcpListener::bind(localhost).await.expect("a port");
         let http = HttpServer { listener, server: Arc::new(server) };
         let address = http.address().expect("bound");
         tokio::spawn(http.run(std::future::pending()));
-        Self { address, _silent: silent }
+        Self { address, _unresponsive: unresponsive }
     }
 
     /// Sends a request and returns the raw response.
-    async fn ask(&self, request: &str, headers: &str, body: &str) -> String {
+    async fn request(&self, request: &str, headers: &str, body: &str) -> String {
         let length = body.len();
         let request = format!(
             "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Length: {length}\r\n{headers}\r\n{body}"
@@ -71,7 +72,7 @@ impl Alone {
 
 #[tokio::test]
 async fn errors_have_code_and_help_link() {
-    let gateway = Alone::start(3).await;
+    let gateway = IsolatedGateway::start(3).await;
     let contact = r#"{"queue":"support","channel":"email"}"#;
     for (request, headers, body, status, code) in [
         ("GET /v1/queues", "", "", 401, "key-missing"),
@@ -86,7 +87,7 @@ async fn errors_have_code_and_help_link() {
         ("POST /v1/contacts", KEY, contact, 400, "idempotency-key-missing"),
         ("GET /v1/queues", KEY, "", 503, "unavailable"),
     ] {
-        let answer = gateway.ask(request, headers, body).await;
+        let answer = gateway.request(request, headers, body).await;
         assert!(answer.starts_with(&format!("HTTP/1.1 {status} ")), "{request}: {answer}");
         assert!(answer.contains("application/problem+json"), "{answer}");
         let (_, problem) = answer.split_once("\r\n\r\n").expect("a body");
@@ -96,17 +97,17 @@ async fn errors_have_code_and_help_link() {
         assert_eq!(answer.contains("retry-after: "), status == 503, "{answer}");
     }
     let long = format!("\"{}\"", "x".repeat(limits::BODY_BYTES_MAX));
-    let answer = gateway.ask("PUT /v1/contacts/t-1", KEY, &long).await;
+    let answer = gateway.request("PUT /v1/contacts/t-1", KEY, &long).await;
     assert!(answer.starts_with("HTTP/1.1 413 "), "{answer}");
-    let page = gateway.ask("GET /v1/errors/key-missing", "", "").await;
+    let page = gateway.request("GET /v1/errors/key-missing", "", "").await;
     assert!(page.ends_with("Send your key."), "{page}");
-    let document = gateway.ask("GET /v1/openapi.json", "", "").await;
+    let document = gateway.request("GET /v1/openapi.json", "", "").await;
     assert!(document.ends_with(openapi()), "without a key");
 }
 
 #[tokio::test]
 async fn head_returns_same_headers_as_get() {
-    let gateway = Alone::start(3).await;
+    let gateway = IsolatedGateway::start(3).await;
     for (path, headers, status) in [
         ("/v1/openapi.json", "", 200),
         ("/v1/errors/key-missing", "", 200),
@@ -114,9 +115,9 @@ async fn head_returns_same_headers_as_get() {
         ("/v1/queues", KEY, 503),
         ("/v1/nowhere", "", 404),
     ] {
-        let whole = gateway.ask(&format!("GET {path}"), headers, "").await;
+        let whole = gateway.request(&format!("GET {path}"), headers, "").await;
         let (_, body) = whole.split_once("\r\n\r\n").expect("a body");
-        let head = gateway.ask(&format!("HEAD {path}"), headers, "").await;
+        let head = gateway.request(&format!("HEAD {path}"), headers, "").await;
         assert!(head.starts_with(&format!("HTTP/1.1 {status} ")), "{path}: {head}");
         assert!(head.contains(&format!("content-length: {}\r\n", body.len())), "{path}: {head}");
         assert!(head.ends_with("\r\n\r\n"), "{path}: {head}");
@@ -126,9 +127,9 @@ async fn head_returns_same_headers_as_get() {
 #[tokio::test]
 async fn keys_are_not_forwarded_until_all_nodes_enforce_them() {
     for (version, expected, code) in [(0, 503, "unavailable"), (2, 409, "needs-upgrade")] {
-        let gateway = Alone::start(version).await;
+        let gateway = IsolatedGateway::start(version).await;
         for request in ["GET /v1/queues", "GET /v1/events", "DELETE /v1/contacts/t-1"] {
-            let answer = gateway.ask(request, KEY, "").await;
+            let answer = gateway.request(request, KEY, "").await;
             assert!(answer.starts_with(&format!("HTTP/1.1 {expected} ")), "{request}: {answer}");
             assert!(answer.contains(&format!("\"code\":\"{code}\"")), "{request}: {answer}");
         }
@@ -137,10 +138,10 @@ async fn keys_are_not_forwarded_until_all_nodes_enforce_them() {
 
 #[test]
 fn renewed_certificate_is_reloaded_once_both_files_exist() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     let files = TlsFiles {
-        certificate: folder.path().join("certificate.pem"),
-        key: folder.path().join("key.pem"),
+        certificate: dir.path().join("certificate.pem"),
+        key: dir.path().join("key.pem"),
     };
     let mut age = Duration::from_secs(3_600);
     let mut write = |path: &Path, text: String| {

@@ -19,11 +19,11 @@ type FileTimestamps = [Option<[i64; 4]>; 2];
 
 pub(super) struct Certificates {
     files: TlsFiles,
-    held: Mutex<Held>,
+    loaded: Mutex<LoadedCertificate>,
 }
 
-struct Held {
-    changed: FileTimestamps,
+struct LoadedCertificate {
+    timestamps: FileTimestamps,
     config: Arc<ServerConfig>,
 }
 
@@ -34,20 +34,20 @@ impl Certificates {
     ///
     /// Fails if the files cannot be read or are invalid.
     pub fn load(files: TlsFiles) -> Result<Self, String> {
-        let changed = changed(&files);
-        let config = read(&files)?;
-        Ok(Self { files, held: Mutex::new(Held { changed, config }) })
+        let timestamps = file_timestamps(&files);
+        let config = load_server_config(&files)?;
+        Ok(Self { files, loaded: Mutex::new(LoadedCertificate { timestamps, config }) })
     }
 
     /// Returns the configuration for new connections, reloading it if the files have changed. Each
     /// call costs two `stat` calls.
     pub fn current(&self) -> Arc<ServerConfig> {
         // Poisoning is harmless: each change is a single assignment.
-        let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
-        let now = changed(&self.files);
-        if now != held.changed {
-            held.changed = now;
-            match read(&self.files) {
+        let mut held = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
+        let now = file_timestamps(&self.files);
+        if now != held.timestamps {
+            held.timestamps = now;
+            match load_server_config(&self.files) {
                 Ok(config) => {
                     tracing::info!("HTTPS certificate reloaded");
                     held.config = config;
@@ -68,12 +68,12 @@ impl Certificates {
 impl TlsFiles {
     /// Returns when the server certificate expires, in ms since 1970, or `None` if the files are unusable.
     pub(crate) fn expires_ms(&self) -> Option<u64> {
-        read(self).ok()?;
+        load_server_config(self).ok()?;
         client::certificate_expiry_ms(&CertificateDer::from_pem_file(&self.certificate).ok()?)
     }
 }
 
-fn changed(files: &TlsFiles) -> FileTimestamps {
+fn file_timestamps(files: &TlsFiles) -> FileTimestamps {
     let changed = |path: &Path| {
         let file = fs::metadata(path).ok()?;
         Some([file.mtime(), file.mtime_nsec(), file.ctime(), file.ctime_nsec()])
@@ -81,24 +81,25 @@ fn changed(files: &TlsFiles) -> FileTimestamps {
     [changed(&files.certificate), changed(&files.key)]
 }
 
-fn read(files: &TlsFiles) -> Result<Arc<ServerConfig>, String> {
+fn load_server_config(files: &TlsFiles) -> Result<Arc<ServerConfig>, String> {
     let TlsFiles { certificate, key } = files;
-    let wrong = |path: &Path, why: String| format!("{}: {why}", path.display());
+    let invalid = |path: &Path, why: String| format!("{}: {why}", path.display());
     let pem = |path: &Path| {
         const FILE_BYTES_MAX: u64 = 1 << 20;
-        proto::text_file::read(path, FILE_BYTES_MAX).map_err(|error| wrong(path, error.to_string()))
+        proto::text_file::read(path, FILE_BYTES_MAX)
+            .map_err(|error| invalid(path, error.to_string()))
     };
     let chain = CertificateDer::pem_slice_iter(pem(certificate)?.as_bytes())
         .collect::<Result<Vec<_>, _>>()
-        .map_err(|error| wrong(certificate, error.to_string()))?;
+        .map_err(|error| invalid(certificate, error.to_string()))?;
     let private = PrivateKeyDer::from_pem_slice(pem(key)?.as_bytes())
-        .map_err(|error| wrong(key, error.to_string()))?;
+        .map_err(|error| invalid(key, error.to_string()))?;
     let mut config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
         .with_protocol_versions(&[&TLS13])
         .map_err(|error| error.to_string())?
         .with_no_client_auth()
         .with_single_cert(chain, private)
-        .map_err(|error| wrong(certificate, error.to_string()))?;
+        .map_err(|error| invalid(certificate, error.to_string()))?;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     Ok(Arc::new(config))
 }

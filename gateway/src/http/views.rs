@@ -26,8 +26,8 @@ pub(super) use self::centre::{
     alarms, queue, reason, service_level, site,
 };
 pub(super) use self::contacts::{
-    Contact, Contacts, Offers, Record, Records, closed, closed_contact, contact, contact_detail,
-    later, never_null, offer, record, whole_record, without_nulls,
+    Contact, Contacts, Offers, Record, Records, amendment_view, closed, closed_contact, contact,
+    contact_detail, full_record, never_null, offer, record, without_nulls,
 };
 pub(super) use crate::contact::{attributes, channel, word};
 
@@ -93,7 +93,7 @@ pub(super) fn as_of<T>(answer: T, freshness: Option<&api::Freshness>) -> AsOf<T>
 
 /// Merges the variants of a schema into one object with all their fields, so that clients need not
 /// distinguish them.
-fn merged(schema: &mut Schema) {
+fn merge_variants(schema: &mut Schema) {
     let forms = schema.remove("anyOf");
     let forms = forms.as_ref().and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
     let mut fields = Map::new();

@@ -7,12 +7,12 @@ use proto::stored::v1::contact_command::{self, Move, Remove};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::administration::{Once, of_config, of_contact};
-use super::answer::Body;
-use super::parts::parse_time;
+use super::administration::{Idempotency, wrap_config_command, wrap_contact_command};
+use super::extract::parse_time;
 use super::problem::Problem;
-use super::supervision::{EarlyEnd, needed};
-use super::visit::Visit;
+use super::request_context::RequestContext;
+use super::responses::Body;
+use super::supervision::{EarlyEnd, required_reason};
 
 /// A move of a contact to another queue.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -60,54 +60,55 @@ impl Closure {
             flush,
             expected: Some(revision),
         };
-        Ok((config_command::Command::CloseQueue(close), needed(reason)?))
+        Ok((config_command::Command::CloseQueue(close), required_reason(reason)?))
     }
 }
 
-impl Visit {
+impl RequestContext {
     pub async fn move_contact(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         to: NewQueue,
     ) -> Result<Response<Body>, Problem> {
         let NewQueue { queue: to, reason } = to;
         let command = contact_command::Command::Move(Move { contact: id.to_owned(), to });
-        self.change(once, reason, of_contact(command)).await
+        self.submit_change(once, reason, wrap_contact_command(command)).await
     }
 
     /// Removes a waiting contact.
     pub async fn remove_contact(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         removal: Removal,
     ) -> Result<Response<Body>, Problem> {
         let command = contact_command::Command::Remove(Remove { contact: id.to_owned() });
-        self.change(once, needed(removal.reason)?, of_contact(command)).await
+        self.submit_change(once, required_reason(removal.reason)?, wrap_contact_command(command))
+            .await
     }
 
     pub async fn close_queue(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         closure: Closure,
     ) -> Result<Response<Body>, Problem> {
         let (command, reason) = closure.into_command(id)?;
-        self.change(once, reason, of_config(command)).await
+        self.submit_change(once, reason, wrap_config_command(command)).await
     }
 
     /// Reopens a closed queue.
     pub async fn reopen_queue(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         end: EarlyEnd,
     ) -> Result<Response<Body>, Problem> {
         let EarlyEnd { revision, reason } = end;
         let reopen = ReopenQueue { queue: id.to_owned(), expected: Some(revision) };
-        let command = of_config(config_command::Command::ReopenQueue(reopen));
-        self.change(once, reason, command).await
+        let command = wrap_config_command(config_command::Command::ReopenQueue(reopen));
+        self.submit_change(once, reason, command).await
     }
 }
 

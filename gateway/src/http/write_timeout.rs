@@ -12,14 +12,14 @@ use tokio::time::{Sleep, sleep};
 
 pub(super) struct WriteTimeout<S> {
     stream: S,
-    within: Duration,
+    timeout: Duration,
     /// The deadline of the pending write, if any.
-    late: Option<Pin<Box<Sleep>>>,
+    deadline: Option<Pin<Box<Sleep>>>,
 }
 
 impl<S> WriteTimeout<S> {
-    pub fn new(stream: S, within: Duration) -> Self {
-        Self { stream, within, late: None }
+    pub fn new(stream: S, timeout: Duration) -> Self {
+        Self { stream, timeout, deadline: None }
     }
 
     fn check<T>(
@@ -28,11 +28,11 @@ impl<S> WriteTimeout<S> {
         written: Poll<io::Result<T>>,
     ) -> Poll<io::Result<T>> {
         if written.is_ready() {
-            self.late = None;
+            self.deadline = None;
             return written;
         }
-        let within = self.within;
-        let late = self.late.get_or_insert_with(|| Box::pin(sleep(within)));
+        let within = self.timeout;
+        let late = self.deadline.get_or_insert_with(|| Box::pin(sleep(within)));
         late.as_mut().poll(cx).map(|()| Err(ErrorKind::TimedOut.into()))
     }
 }
@@ -90,19 +90,19 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn slow_reader_is_tolerated_and_stalled_reader_times_out() {
-        let (here, mut there) = duplex(1);
-        let mut stream = WriteTimeout::new(here, Duration::from_secs(30));
+        let (local, mut remote) = duplex(1);
+        let mut stream = WriteTimeout::new(local, Duration::from_secs(30));
         let reads = tokio::spawn(async move {
             for _ in 0..3 {
                 sleep(Duration::from_secs(20)).await;
-                there.read_u8().await.expect("the write succeeds");
+                remote.read_u8().await.expect("the write succeeds");
             }
-            there
+            remote
         });
-        let begun = Instant::now();
+        let start = Instant::now();
         let error = stream.write_all(b"12345").await.expect_err("the peer does not read the rest");
         assert_eq!(error.kind(), ErrorKind::TimedOut);
-        assert_eq!(begun.elapsed().as_secs(), 60 + 30);
+        assert_eq!(start.elapsed().as_secs(), 60 + 30);
         drop(reads);
     }
 }

@@ -23,7 +23,7 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsConnector;
 
-use super::{Answer, NoAnswer, Post, reach};
+use super::{Post, PostError, PostResponse, address_filter};
 
 /// The maximum number of resolved addresses to try concurrently.
 const ADDRESSES_MAX: usize = 4;
@@ -43,13 +43,13 @@ const CA_BUNDLE_PATHS: [&str; 4] = [
 
 /// The scheme, host and port of a URL.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Server {
+pub(super) struct RemoteServer {
     pub is_https: bool,
     host: String,
     port: u16,
 }
 
-impl Server {
+impl RemoteServer {
     pub fn of(url: &Uri) -> Option<Self> {
         let (is_https, usual) = match url.scheme_str()? {
             "https" => (true, 443),
@@ -64,24 +64,24 @@ impl Server {
 pub(super) struct Connection {
     sender: SendRequest<Full<Bytes>>,
     pub address: IpAddr,
-    pub opened: Instant,
+    pub opened_at: Instant,
     /// When the connection was last used.
-    pub since: Instant,
+    pub last_used: Instant,
 }
 
 impl Connection {
     /// Connects to `server` at one of its permitted addresses.
     pub async fn open(
-        server: &Server,
+        server: &RemoteServer,
         private: &[IpAddr],
         tls: &Result<TlsConnector, rustls::Error>,
-    ) -> Result<Self, NoAnswer> {
+    ) -> Result<Self, PostError> {
         let found =
-            resolve_addresses(server).await.map_err(|error| NoAnswer::NoAddress { error })?;
+            resolve_addresses(server).await.map_err(|error| PostError::Unresolved { error })?;
         let mut allowed = Vec::new();
         let mut refused = None;
         for address in found {
-            match reach::check(address, private, server.is_https) {
+            match address_filter::check_address(address, private, server.is_https) {
                 Ok(()) => allowed.push(address),
                 Err(why) => refused = Some(why),
             }
@@ -91,22 +91,22 @@ impl Connection {
         let tries: Vec<_> = tries.collect();
         if tries.is_empty() {
             let error = io::Error::other("the host name resolves to no address");
-            return Err(refused.unwrap_or(NoAnswer::NoAddress { error }));
+            return Err(refused.unwrap_or(PostError::Unresolved { error }));
         }
-        let unreachable = |error| NoAnswer::Unreachable { error };
+        let unreachable = |error| PostError::Unreachable { error };
         let ((stream, address), _) = select_ok(tries).await.map_err(unreachable)?;
         let sender = match server.is_https {
             false => http_handshake(stream).await?,
             true => {
                 let name = ServerName::try_from(server.host.clone());
-                let name = name.map_err(|_| NoAnswer::NoServer)?;
+                let name = name.map_err(|_| PostError::InvalidUrl)?;
                 let tls =
                     tls.as_ref().map_err(|error| unreachable(io::Error::other(error.clone())))?;
                 http_handshake(tls.connect(name, stream).await.map_err(unreachable)?).await?
             }
         };
         let now = Instant::now();
-        Ok(Self { sender, address, opened: now, since: now })
+        Ok(Self { sender, address, opened_at: now, last_used: now })
     }
 
     /// Returns `false` if the connection is known to be closed.
@@ -115,42 +115,44 @@ impl Connection {
     }
 
     /// Sends a request and reads the response.
-    pub async fn ask(
+    pub async fn send(
         &mut self,
-        server: &Server,
+        server: &RemoteServer,
         url: &Uri,
         post: Post<'_>,
-    ) -> Result<Answer, NoAnswer> {
-        let broken = |error: hyper::Error| NoAnswer::Broken { error: error.into() };
+    ) -> Result<PostResponse, PostError> {
+        let broken = |error: hyper::Error| PostError::Broken { error: error.into() };
         let path = url.path_and_query().map_or("/", |path| path.as_str());
         let host = url.authority().map_or(server.host.as_str(), |authority| authority.as_str());
         let mut request = Request::new(Full::new(post.body.clone()));
         *request.method_mut() = hyper::Method::POST;
-        *request.uri_mut() = path.parse().map_err(|_| NoAnswer::NoServer)?;
+        *request.uri_mut() = path.parse().map_err(|_| PostError::InvalidUrl)?;
         let headers = request.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
         headers.extend(post.headers.clone());
-        headers.insert(HOST, HeaderValue::try_from(host).map_err(|_| NoAnswer::NoServer)?);
+        headers.insert(HOST, HeaderValue::try_from(host).map_err(|_| PostError::InvalidUrl)?);
         let agent = concat!("quorumcall/", env!("CARGO_PKG_VERSION"));
         headers.insert(USER_AGENT, HeaderValue::from_static(agent));
         self.sender.ready().await.map_err(broken)?;
         let answer = self.sender.send_request(request).await.map_err(broken)?;
         let (status, body) = (answer.status(), answer.into_body());
-        let Some(max) = post.answer_bytes_max else {
+        let Some(max) = post.response_bytes_max else {
             let rest = Limited::new(body, DRAIN_BYTES_MAX).collect();
             // A longer body closes the connection.
             let _ = timeout(DRAIN_TIMEOUT, rest).await;
-            return Ok(Answer { status, body: Bytes::new() });
+            return Ok(PostResponse { status, body: Bytes::new() });
         };
         match Limited::new(body, max).collect().await {
-            Ok(body) => Ok(Answer { status, body: body.to_bytes() }),
-            Err(error) if error.is::<LengthLimitError>() => Err(NoAnswer::TooLong { max }),
-            Err(error) => Err(NoAnswer::Broken { error }),
+            Ok(body) => Ok(PostResponse { status, body: body.to_bytes() }),
+            Err(error) if error.is::<LengthLimitError>() => {
+                Err(PostError::ResponseTooLarge { max })
+            }
+            Err(error) => Err(PostError::Broken { error }),
         }
     }
 }
 
-async fn resolve_addresses(server: &Server) -> io::Result<Vec<IpAddr>> {
+async fn resolve_addresses(server: &RemoteServer) -> io::Result<Vec<IpAddr>> {
     let found = lookup_host((server.host.as_str(), server.port)).await?;
     Ok(found.map(|address| address.ip()).collect())
 }
@@ -164,9 +166,9 @@ async fn connect(address: IpAddr, port: u16) -> io::Result<(TcpStream, IpAddr)> 
 
 async fn http_handshake(
     stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static,
-) -> Result<SendRequest<Full<Bytes>>, NoAnswer> {
+) -> Result<SendRequest<Full<Bytes>>, PostError> {
     let opened = Builder::new().max_buf_size(HEAD_BYTES_MAX).handshake(TokioIo::new(stream)).await;
-    let (sender, connection) = opened.map_err(|error| NoAnswer::Broken { error: error.into() })?;
+    let (sender, connection) = opened.map_err(|error| PostError::Broken { error: error.into() })?;
     tokio::spawn(async move {
         // The pending request receives the error too.
         let _ = connection.await;
@@ -175,7 +177,7 @@ async fn http_handshake(
 }
 
 /// Loads the system's trusted CA certificates.
-pub(super) fn authorities() -> RootCertStore {
+pub(super) fn system_roots() -> RootCertStore {
     let named = env::var_os("SSL_CERT_FILE").map(PathBuf::from);
     let mut files = named.into_iter().chain(CA_BUNDLE_PATHS.map(PathBuf::from));
     let found = files.find_map(|file| CertificateDer::pem_file_iter(file).ok());
@@ -188,7 +190,7 @@ pub(super) fn authorities() -> RootCertStore {
     authorities
 }
 
-pub(super) fn tls(authorities: RootCertStore) -> Result<TlsConnector, rustls::Error> {
+pub(super) fn tls_connector(authorities: RootCertStore) -> Result<TlsConnector, rustls::Error> {
     let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()?
         .with_root_certificates(authorities)

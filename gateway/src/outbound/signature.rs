@@ -63,8 +63,8 @@ mod tests {
 
     #[test]
     fn secret_is_validated_and_redacted() {
-        for wrong in ["", "whsec_", "whsec_AAAA", "whsec_!", &SECRET[6..], &SECRET[..37]] {
-            assert!(Secret::new(wrong).is_none(), "{wrong}");
+        for invalid in ["", "whsec_", "whsec_AAAA", "whsec_!", &SECRET[6..], &SECRET[..37]] {
+            assert!(Secret::new(invalid).is_none(), "{invalid}");
         }
         assert_eq!(format!("{:?}", Secret::new(SECRET)), "Some(whsec_…)");
     }

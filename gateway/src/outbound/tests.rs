@@ -18,51 +18,51 @@ use tokio_rustls::TlsAcceptor;
 use super::*;
 
 /// A timeout that no successful operation reaches.
-const PATIENCE: Duration = Duration::from_secs(10);
-const HERE: [IpAddr; 1] = [IpAddr::V4(Ipv4Addr::LOCALHOST)];
+const TEST_TIMEOUT: Duration = Duration::from_secs(10);
+const LOOPBACK: [IpAddr; 1] = [IpAddr::V4(Ipv4Addr::LOCALHOST)];
 
 /// A mock server.
-pub(crate) struct Played {
+pub(crate) struct MockServer {
     pub address: SocketAddr,
-    seen: Arc<Seen>,
+    traffic: Arc<Traffic>,
 }
 
 #[derive(Default)]
-struct Seen {
-    lines: AtomicUsize,
+struct Traffic {
+    connections: AtomicUsize,
     /// Heads and bodies of requests.
     requests: Mutex<Vec<(String, String)>>,
 }
 
 /// How the mock server handles a request.
 #[derive(Clone)]
-pub(crate) enum Does {
+pub(crate) enum MockBehaviour {
     /// Responds with this status and body.
-    Answer(u16, String),
+    Respond(u16, String),
     /// Responds, then closes the connection without notice.
-    AnswerAndClose,
-    Nothing,
+    RespondAndClose,
+    Stall,
 }
 
-impl Played {
-    pub async fn start(does: Does) -> Self {
-        Self::start_with(does, None).await
+impl MockServer {
+    pub async fn start(behaviour: MockBehaviour) -> Self {
+        Self::start_with(behaviour, None).await
     }
 
-    async fn start_with(does: Does, tls: Option<TlsAcceptor>) -> Self {
+    async fn start_with(behaviour: MockBehaviour, tls: Option<TlsAcceptor>) -> Self {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
         let address = listener.local_addr().expect("bound");
-        let seen = Arc::<Seen>::default();
-        let played = Self { address, seen: seen.clone() };
+        let seen = Arc::<Traffic>::default();
+        let played = Self { address, traffic: seen.clone() };
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                seen.lines.fetch_add(1, Ordering::Relaxed);
-                let (seen, does, tls) = (seen.clone(), does.clone(), tls.clone());
+                seen.connections.fetch_add(1, Ordering::Relaxed);
+                let (seen, behaviour, tls) = (seen.clone(), behaviour.clone(), tls.clone());
                 tokio::spawn(async move {
                     match tls {
-                        None => converse(stream, &seen, &does).await,
+                        None => serve_connection(stream, &seen, &behaviour).await,
                         Some(tls) => match tls.accept(stream).await {
-                            Ok(stream) => converse(stream, &seen, &does).await,
+                            Ok(stream) => serve_connection(stream, &seen, &behaviour).await,
                             Err(_) => None,
                         },
                     }
@@ -76,21 +76,21 @@ impl Played {
         format!("http://{}/look-up?by=qc", self.address)
     }
 
-    pub fn lines(&self) -> usize {
-        self.seen.lines.load(Ordering::Relaxed)
+    pub fn connections(&self) -> usize {
+        self.traffic.connections.load(Ordering::Relaxed)
     }
 
     /// Returns the head and body of each request received.
     pub fn requests(&self) -> Vec<(String, String)> {
-        self.seen.requests.lock().expect("no thread panicked").clone()
+        self.traffic.requests.lock().expect("no thread panicked").clone()
     }
 }
 
 /// Serves requests until the connection closes.
-async fn converse(
+async fn serve_connection(
     stream: impl AsyncRead + AsyncWrite + Unpin,
-    seen: &Seen,
-    does: &Does,
+    seen: &Traffic,
+    behaviour: &MockBehaviour,
 ) -> Option<()> {
     let mut stream = BufReader::new(stream);
     loop {
@@ -105,45 +105,51 @@ async fn converse(
         stream.read_exact(&mut body).await.ok()?;
         let body = String::from_utf8(body).ok()?;
         seen.requests.lock().expect("no thread panicked").push((head, body));
-        let (status, body) = match does {
-            Does::Answer(status, body) => (*status, body.as_str()),
-            Does::AnswerAndClose => (200, ""),
-            Does::Nothing => std::future::pending().await,
+        let (status, body) = match behaviour {
+            MockBehaviour::Respond(status, body) => (*status, body.as_str()),
+            MockBehaviour::RespondAndClose => (200, ""),
+            MockBehaviour::Stall => std::future::pending().await,
         };
         let length = body.len();
         let answer = format!("HTTP/1.1 {status} So\r\nContent-Length: {length}\r\n\r\n{body}");
         stream.write_all(answer.as_bytes()).await.ok()?;
         stream.flush().await.ok()?;
-        if matches!(does, Does::AnswerAndClose) {
+        if matches!(behaviour, MockBehaviour::RespondAndClose) {
             return None;
         }
     }
 }
 
-async fn post(outbound: &Outbound, url: &str, private: &[IpAddr]) -> Result<Answer, NoAnswer> {
-    post_for(outbound, url, private, Some(100)).await
-}
-
-async fn post_for(
-    outbound: &Outbound,
+async fn post(
+    outbound: &OutboundClient,
     url: &str,
     private: &[IpAddr],
-    answer_bytes_max: Option<usize>,
-) -> Result<Answer, NoAnswer> {
+) -> Result<PostResponse, PostError> {
+    post_with_limit(outbound, url, private, Some(100)).await
+}
+
+async fn post_with_limit(
+    outbound: &OutboundClient,
+    url: &str,
+    private_allowlist: &[IpAddr],
+    response_bytes_max: Option<usize>,
+) -> Result<PostResponse, PostError> {
     let (headers, body) = (HeaderMap::new(), Bytes::from_static(b"{}"));
     let (headers, body) = (&headers, &body);
-    let asked = Post { url, private, headers, body, within: PATIENCE, answer_bytes_max };
-    outbound.post(asked).await
+    let request =
+        Post { url, private_allowlist, headers, body, timeout: TEST_TIMEOUT, response_bytes_max };
+    outbound.post(request).await
 }
 
 #[tokio::test]
 async fn connection_is_reused() {
-    let (crm, outbound) = (Played::start(Does::Answer(404, "no".into())).await, Outbound::new());
+    let (crm, outbound) =
+        (MockServer::start(MockBehaviour::Respond(404, "no".into())).await, OutboundClient::new());
     for _ in 0..3 {
-        let answer = post(&outbound, &crm.url(), &HERE).await.expect("an answer");
+        let answer = post(&outbound, &crm.url(), &LOOPBACK).await.expect("an answer");
         assert_eq!((answer.status.as_u16(), &*answer.body), (404, &b"no"[..]));
     }
-    assert_eq!(crm.lines(), 1);
+    assert_eq!(crm.connections(), 1);
     let (head, body) = crm.requests().pop().expect("a request");
     assert!(head.starts_with("POST /look-up?by=qc HTTP/1.1\r\n"), "{head}");
     assert!(head.contains(&format!("host: {}\r\n", crm.address)), "{head}");
@@ -152,64 +158,76 @@ async fn connection_is_reused() {
 
 #[tokio::test]
 async fn closed_connection_is_replaced() {
-    let (crm, outbound) = (Played::start(Does::AnswerAndClose).await, Outbound::new());
+    let (crm, outbound) =
+        (MockServer::start(MockBehaviour::RespondAndClose).await, OutboundClient::new());
     for _ in 0..3 {
-        assert!(post(&outbound, &crm.url(), &HERE).await.is_ok());
+        assert!(post(&outbound, &crm.url(), &LOOPBACK).await.is_ok());
     }
 }
 
 #[tokio::test]
 async fn busy_connection_is_replaced_after_max_lifetime() {
-    let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
-    post(&outbound, &crm.url(), &HERE).await.expect("an answer");
+    let (crm, outbound) = (
+        MockServer::start(MockBehaviour::Respond(200, String::new())).await,
+        OutboundClient::new(),
+    );
+    post(&outbound, &crm.url(), &LOOPBACK).await.expect("an answer");
     pause();
     advance(CONNECTION_LIFETIME).await;
     resume();
-    post(&outbound, &crm.url(), &HERE).await.expect("an answer");
-    assert_eq!(crm.lines(), 2);
+    post(&outbound, &crm.url(), &LOOPBACK).await.expect("an answer");
+    assert_eq!(crm.connections(), 2);
 }
 
 #[tokio::test]
 async fn private_address_requires_allowlisting() {
-    let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
+    let (crm, outbound) = (
+        MockServer::start(MockBehaviour::Respond(200, String::new())).await,
+        OutboundClient::new(),
+    );
     let by_name = crm.url().replace("127.0.0.1", "localhost");
     for url in [&crm.url(), &by_name] {
         let refused =
             post(&outbound, url, &[]).await.expect_err("the destination is not on the allowlist");
-        assert!(matches!(refused, NoAnswer::Private { .. }), "{refused}");
+        assert!(matches!(refused, PostError::PrivateAddress { .. }), "{refused}");
     }
-    assert_eq!(crm.lines(), 0);
-    post(&outbound, &by_name, &HERE).await.expect("the destination is on the allowlist");
+    assert_eq!(crm.connections(), 0);
+    post(&outbound, &by_name, &LOOPBACK).await.expect("the destination is on the allowlist");
     // A pooled connection does not bypass the allowlist.
     post(&outbound, &by_name, &[]).await.expect_err("the destination is not on the allowlist");
 }
 
 #[tokio::test]
 async fn response_size_is_limited() {
-    let (crm, outbound) =
-        (Played::start(Does::Answer(200, "x".repeat(101))).await, Outbound::new());
+    let (crm, outbound) = (
+        MockServer::start(MockBehaviour::Respond(200, "x".repeat(101))).await,
+        OutboundClient::new(),
+    );
     let refused =
-        post(&outbound, &crm.url(), &HERE).await.expect_err("the length limit is exceeded");
-    assert!(matches!(refused, NoAnswer::TooLong { max: 100 }), "{refused}");
+        post(&outbound, &crm.url(), &LOOPBACK).await.expect_err("the length limit is exceeded");
+    assert!(matches!(refused, PostError::ResponseTooLarge { max: 100 }), "{refused}");
 }
 
 #[tokio::test]
 async fn ignored_body_has_no_size_limit() {
-    let (crm, outbound) =
-        (Played::start(Does::Answer(200, "x".repeat(1 << 20))).await, Outbound::new());
+    let (crm, outbound) = (
+        MockServer::start(MockBehaviour::Respond(200, "x".repeat(1 << 20))).await,
+        OutboundClient::new(),
+    );
     for _ in 0..2 {
-        let answer = post_for(&outbound, &crm.url(), &HERE, None).await.expect("an answer");
+        let answer =
+            post_with_limit(&outbound, &crm.url(), &LOOPBACK, None).await.expect("an answer");
         assert!(answer.status.is_success() && answer.body.is_empty());
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn request_times_out_at_deadline() {
-    let (crm, outbound) = (Played::start(Does::Nothing).await, Outbound::new());
-    let begun = Instant::now();
-    let late = post(&outbound, &crm.url(), &HERE).await.expect_err("the peer does not respond");
-    assert!(matches!(late, NoAnswer::TimedOut), "{late}");
-    assert_eq!(begun.elapsed().as_secs(), PATIENCE.as_secs());
+    let (crm, outbound) = (MockServer::start(MockBehaviour::Stall).await, OutboundClient::new());
+    let start = Instant::now();
+    let late = post(&outbound, &crm.url(), &LOOPBACK).await.expect_err("the peer does not respond");
+    assert!(matches!(late, PostError::TimedOut), "{late}");
+    assert_eq!(start.elapsed().as_secs(), TEST_TIMEOUT.as_secs());
 }
 
 #[tokio::test]
@@ -226,29 +244,33 @@ async fn server_certificate_must_be_trusted() {
         .with_single_cert(vec![certificate.clone()], secret)
         .expect("a certificate");
     let tls = Some(TlsAcceptor::from(Arc::new(config)));
-    let crm = Played::start_with(Does::Answer(200, String::new()), tls).await;
+    let crm = MockServer::start_with(MockBehaviour::Respond(200, String::new()), tls).await;
     let url = format!("https://localhost:{}/", crm.address.port());
     let mut authorities = RootCertStore::empty();
-    let stranger = Outbound::trusting(authorities.clone());
-    let refused = post(&stranger, &url, &HERE).await.expect_err("the certificate is not trusted");
-    assert!(matches!(refused, NoAnswer::Unreachable { .. }), "{refused}");
+    let other_client = OutboundClient::with_roots(authorities.clone());
+    let refused =
+        post(&other_client, &url, &LOOPBACK).await.expect_err("the certificate is not trusted");
+    assert!(matches!(refused, PostError::Unreachable { .. }), "{refused}");
     authorities.add(certificate).expect("a certificate");
-    post(&Outbound::trusting(authorities), &url, &HERE).await.expect("an answer");
+    post(&OutboundClient::with_roots(authorities), &url, &LOOPBACK).await.expect("an answer");
 }
 
 #[tokio::test]
 async fn late_connection_is_pooled_for_next_request() {
-    let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
-    let server = Server::of(&crm.url().parse().expect("a URL")).expect("a server");
-    let mut opens = Box::pin(outbound.open(&server, &HERE));
+    let (crm, outbound) = (
+        MockServer::start(MockBehaviour::Respond(200, String::new())).await,
+        OutboundClient::new(),
+    );
+    let server = RemoteServer::of(&crm.url().parse().expect("a URL")).expect("a server");
+    let mut opens = Box::pin(outbound.open(&server, &LOOPBACK));
     assert!(poll_fn(|cx| Poll::Ready(opens.as_mut().poll(cx).is_pending())).await);
     // Cancel the request.
     drop(opens);
-    let begun = Instant::now();
-    while outbound.kept().is_empty() {
-        assert!(begun.elapsed() < PATIENCE, "the connection never opened");
+    let start = Instant::now();
+    while outbound.pool().is_empty() {
+        assert!(start.elapsed() < TEST_TIMEOUT, "the connection never opened");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
-    post(&outbound, &crm.url(), &HERE).await.expect("an answer");
-    assert_eq!(crm.lines(), 1);
+    post(&outbound, &crm.url(), &LOOPBACK).await.expect("an answer");
+    assert_eq!(crm.connections(), 1);
 }

@@ -7,23 +7,23 @@ fn at(phone: &str) -> stored::Phone {
 }
 
 /// Returns a session on phone 201 with no replies yet, and its event receiver.
-fn session() -> (Session, mpsc::UnboundedReceiver<PhoneAgentEvent>) {
-    let (news, heard) = mpsc::unbounded_channel();
+fn session() -> (PhoneSession, mpsc::UnboundedReceiver<PhoneAgentEvent>) {
+    let (news, events) = mpsc::unbounded_channel();
     let (endpoints, placement) = (watch::channel(Vec::new()).1, watch::Sender::default());
-    let mut session = Session::new("anna", at("201"), endpoints, placement.subscribe(), news);
-    session.use_phone();
-    (session, heard)
+    let mut session = PhoneSession::new("anna", at("201"), endpoints, placement.subscribe(), news);
+    session.register_phone();
+    (session, events)
 }
 
-fn wish(session: &mut Session, wish: Wish, phone: &str, line: &str) {
-    session.fulfil(Asked { wish, phone: at(phone), line: Some(line.into()) });
+fn submit(session: &mut PhoneSession, request: KeypadRequest, phone: &str, line: &str) {
+    session.execute(PhoneRequest { request, phone: at(phone), line: Some(line.into()) });
 }
 
-fn opened() -> DesktopNews {
-    DesktopNews::Opened { index: 1, endpoint: 0, all: api::desktop_event::Opened::default() }
+fn opened() -> DesktopUpdate {
+    DesktopUpdate::Opened { index: 1, endpoint: 0, all: api::desktop_event::Opened::default() }
 }
 
-fn done() -> Result<Committed, ClientError> {
+fn committed() -> Result<Committed, ClientError> {
     Ok(Committed { index: 1, reply: Reply::Done })
 }
 
@@ -32,17 +32,21 @@ fn refused(code: &str) -> Result<Committed, ClientError> {
 }
 
 /// Builds the cluster's reply to the session's phone registration.
-fn phone(session: &Session, tag: u64, result: Result<Committed, ClientError>) -> DesktopNews {
+fn registration_reply(
+    session: &PhoneSession,
+    tag: u64,
+    result: Result<Committed, ClientError>,
+) -> DesktopUpdate {
     let phone = Some(session.phone.clone());
     let request = Request::UsePhone(UsePhone { phone, alone: true });
-    DesktopNews::Answered { tag, request, result }
+    DesktopUpdate::Answered { tag, request, result }
 }
 
 /// Drains the results reported for channels.
-fn answers(heard: &mut mpsc::UnboundedReceiver<PhoneAgentEvent>) -> Vec<(String, bool)> {
-    let news = std::iter::from_fn(|| heard.try_recv().ok());
+fn outcomes(events: &mut mpsc::UnboundedReceiver<PhoneAgentEvent>) -> Vec<(String, bool)> {
+    let news = std::iter::from_fn(|| events.try_recv().ok());
     let answers = news.filter_map(|news| match news {
-        PhoneAgentEvent::Answered { line, is_done } => Some((line, is_done)),
+        PhoneAgentEvent::Outcome { line, succeeded } => Some((line, succeeded)),
         _ => None,
     });
     answers.collect()
@@ -65,13 +69,13 @@ fn stale_lamps_are_turned_off() {
 #[test]
 fn ended_session_does_not_remove_its_successor() {
     let mut agents = PhoneAgents::new(Vec::new(), mpsc::unbounded_channel().0);
-    let (wishes, wished) = mpsc::unbounded_channel();
-    agents.sessions.insert("anna".into(), Seat { phone: "201".into(), wishes });
-    agents.over("anna");
+    let (requests, wished) = mpsc::unbounded_channel();
+    agents.sessions.insert("anna".into(), SessionHandle { phone: "201".into(), requests });
+    agents.remove_ended("anna");
     assert_eq!(agents.agent_at("201"), Some("anna"));
     drop(wished);
     assert_eq!(agents.agent_at("201"), None);
-    agents.over("anna");
+    agents.remove_ended("anna");
     assert!(agents.sessions.is_empty());
 }
 
@@ -79,97 +83,103 @@ fn ended_session_does_not_remove_its_successor() {
 fn login_logs_out_previous_agent_on_same_phone() {
     let mut agents = PhoneAgents::new(Vec::new(), mpsc::unbounded_channel().0);
     let [mut anna, mut borys] = ["anna", "borys"].map(|agent| {
-        let (wishes, wished) = mpsc::unbounded_channel();
-        agents.sessions.insert(agent.into(), Seat { phone: format!("{agent}s"), wishes });
+        let (requests, wished) = mpsc::unbounded_channel();
+        agents
+            .sessions
+            .insert(agent.into(), SessionHandle { phone: format!("{agent}s"), requests });
         wished
     });
-    assert!(agents.wish("anna", at("boryss"), Wish::Ready, Some("line".into())));
-    assert!(anna.try_recv().is_ok_and(|asked| asked.wish == Wish::Ready));
-    assert!(borys.try_recv().is_ok_and(|asked| asked.wish == Wish::LogOut));
+    assert!(agents.submit("anna", at("boryss"), KeypadRequest::Ready, Some("line".into())));
+    assert!(anna.try_recv().is_ok_and(|received| received.request == KeypadRequest::Ready));
+    assert!(borys.try_recv().is_ok_and(|received| received.request == KeypadRequest::LogOut));
     assert_eq!(agents.agent_at("annas"), None);
 }
 
 #[test]
 fn disposition_is_chosen_by_queue() {
-    let (mut session, mut heard) = session();
+    let (mut session, mut events) = session();
     session.wrap_ups.insert(("c-1".into(), 7), "sales".into());
     let disposition = |id: &str, queues: &[&str]| Disposition {
         id: id.into(),
         queues: queues.iter().map(|queue| (*queue).to_owned()).collect(),
     };
     assert!(disposition("sold", &["sales"]).is_for("sales") && disposition("any", &[]).is_for("x"));
-    let said = vec![disposition("helped", &["support"]), disposition("sold", &["sales"])];
-    wish(&mut session, Wish::Done(said), "201", "done");
-    assert_eq!(session.desk.pending(), 2);
-    assert_eq!(answers(&mut heard), [], "the cluster has not confirmed yet");
-    session.answered(2, true);
-    assert_eq!(answers(&mut heard), [("done".into(), true)]);
+    let dispositions = vec![disposition("helped", &["support"]), disposition("sold", &["sales"])];
+    submit(&mut session, KeypadRequest::EndWrapUp(dispositions), "201", "done");
+    assert_eq!(session.desktop.pending(), 2);
+    assert_eq!(outcomes(&mut events), [], "the cluster has not confirmed yet");
+    session.on_reply(2, true);
+    assert_eq!(outcomes(&mut events), [("done".into(), true)]);
 }
 
 #[test]
 fn keypad_request_reports_cluster_result() {
-    let (mut session, mut heard) = session();
-    wish(&mut session, Wish::Ready, "201", "in");
-    assert_eq!(session.desk.pending(), 1, "an agent whose phone does not ring is set to not ready");
-    let rings = phone(&session, 1, done());
-    assert!(session.handle_news(opened()) && session.handle_news(rings));
-    assert_eq!((session.desk.pending(), answers(&mut heard)), (2, vec![]));
-    session.answered(2, true);
-    assert_eq!(answers(&mut heard), [("in".into(), true)]);
+    let (mut session, mut events) = session();
+    submit(&mut session, KeypadRequest::Ready, "201", "in");
+    assert_eq!(
+        session.desktop.pending(),
+        1,
+        "an agent whose phone does not ring is set to not ready"
+    );
+    let rings = registration_reply(&session, 1, committed());
+    assert!(session.on_desktop_event(opened()) && session.on_desktop_event(rings));
+    assert_eq!((session.desktop.pending(), outcomes(&mut events)), (2, vec![]));
+    session.on_reply(2, true);
+    assert_eq!(outcomes(&mut events), [("in".into(), true)]);
     // Completing fails without a wrap-up, and logging out fails during one.
-    wish(&mut session, Wish::Done(Vec::new()), "201", "done");
-    wish(&mut session, Wish::LogOut, "201", "out");
-    assert_eq!(answers(&mut heard), [("done".into(), false)]);
+    submit(&mut session, KeypadRequest::EndWrapUp(Vec::new()), "201", "done");
+    submit(&mut session, KeypadRequest::LogOut, "201", "out");
+    assert_eq!(outcomes(&mut events), [("done".into(), false)]);
     let request = Request::LogOut(LogOut {});
-    let busy = DesktopNews::Answered { tag: 3, request, result: refused("agent-busy") };
-    assert!(session.handle_news(busy));
-    assert_eq!(answers(&mut heard), [("out".into(), false)]);
+    let busy = DesktopUpdate::Answered { tag: 3, request, result: refused("agent-busy") };
+    assert!(session.on_desktop_event(busy));
+    assert_eq!(outcomes(&mut events), [("out".into(), false)]);
 }
 
 #[test]
 fn agent_is_not_logged_in_after_failed_phone_registration() {
     // No node responds.
-    let (mut session, mut heard) = session();
-    wish(&mut session, Wish::Ready, "201", "in");
-    let away = ClientError::Unavailable { within: PATIENCE, last: String::new() };
-    let away = phone(&session, 1, Err(away));
-    assert!(!session.handle_news(away));
-    assert_eq!(answers(&mut heard), [("in".into(), false)]);
+    let (mut session, mut events) = session();
+    submit(&mut session, KeypadRequest::Ready, "201", "in");
+    let away = ClientError::Unavailable { within: REQUEST_TIMEOUT, last: String::new() };
+    let away = registration_reply(&session, 1, Err(away));
+    assert!(!session.on_desktop_event(away));
+    assert_eq!(outcomes(&mut events), [("in".into(), false)]);
     // The cluster is at an older feature level.
-    let (mut session, mut heard) = self::session();
-    wish(&mut session, Wish::Ready, "201", "in");
-    let old = phone(&session, 1, refused("needs-upgrade"));
-    assert!(session.handle_news(opened()) && session.handle_news(old));
-    assert_eq!(answers(&mut heard), [("in".into(), false)]);
-    assert_eq!(session.desk.pending(), 2, "the agent is logged out");
+    let (mut session, mut events) = self::session();
+    submit(&mut session, KeypadRequest::Ready, "201", "in");
+    let old = registration_reply(&session, 1, refused("needs-upgrade"));
+    assert!(session.on_desktop_event(opened()) && session.on_desktop_event(old));
+    assert_eq!(outcomes(&mut events), [("in".into(), false)]);
+    assert_eq!(session.desktop.pending(), 2, "the agent is logged out");
 }
 
 #[test]
 fn login_on_another_phone_moves_session() {
-    let (mut session, mut heard) = session();
-    let rings = phone(&session, 1, done());
-    assert!(session.handle_news(opened()) && session.handle_news(rings));
-    wish(&mut session, Wish::Ready, "202", "in");
-    assert_eq!((session.phone.name.as_str(), session.desk.pending()), ("202", 2));
-    let rings = phone(&session, 2, done());
-    assert!(session.handle_news(rings));
-    session.answered(3, true);
-    assert_eq!(answers(&mut heard), [("in".into(), true)]);
+    let (mut session, mut events) = session();
+    let rings = registration_reply(&session, 1, committed());
+    assert!(session.on_desktop_event(opened()) && session.on_desktop_event(rings));
+    submit(&mut session, KeypadRequest::Ready, "202", "in");
+    assert_eq!((session.phone.name.as_str(), session.desktop.pending()), ("202", 2));
+    let rings = registration_reply(&session, 2, committed());
+    assert!(session.on_desktop_event(rings));
+    session.on_reply(3, true);
+    assert_eq!(outcomes(&mut events), [("in".into(), true)]);
 }
 
 #[test]
 fn phone_is_registered_again_after_logout() {
-    let (mut session, _heard) = session();
-    session.handle_news(opened());
-    assert_eq!(session.desk.pending(), 1, "the request is already pending");
-    let rings = phone(&session, 1, done());
-    session.handle_news(rings);
-    session.handle_news(opened());
-    assert_eq!(session.desk.pending(), 2);
+    let (mut session, _events) = session();
+    session.on_desktop_event(opened());
+    assert_eq!(session.desktop.pending(), 1, "the request is already pending");
+    let rings = registration_reply(&session, 1, committed());
+    session.on_desktop_event(rings);
+    session.on_desktop_event(opened());
+    assert_eq!(session.desktop.pending(), 2);
     // An offer is open on a desktop.
-    let busy = phone(&session, 2, refused("agent-busy"));
-    session.handle_news(busy);
+    let busy = registration_reply(&session, 2, refused("agent-busy"));
+    session.on_desktop_event(busy);
     let gone = api::desktop_event::Gone::default();
-    session.handle_news(DesktopNews::Gone { index: 2, gone });
-    assert_eq!(session.desk.pending(), 3);
+    session.on_desktop_event(DesktopUpdate::Gone { index: 2, gone });
+    assert_eq!(session.desktop.pending(), 3);
 }

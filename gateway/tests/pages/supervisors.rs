@@ -38,7 +38,7 @@ fn agent(id: &str) -> AgentId {
     AgentId::new(id).expect("a valid ID")
 }
 
-fn served(id: &str) -> Vec<Assignment> {
+fn assignments(id: &str) -> Vec<Assignment> {
     vec![Assignment { queue: queue(id), grade: Grade::new(1).expect("a grade") }]
 }
 
@@ -61,14 +61,14 @@ fn centre() -> Centre {
     }
     for (id, home, queue) in [("anna", "kyiv", "billing"), ("borys", "lviv", "loans")] {
         let config = AgentConfig::new(agent(id), label(id), site(home));
-        let config = AgentConfig { queues: served(queue), ..config };
+        let config = AgentConfig { queues: assignments(queue), ..config };
         commands.push(ConfigCommand::PutAgent { config, expected: None }.into());
     }
     let (anna, teams) = (agent("anna"), vec![team("evening")]);
     commands.push(ConfigCommand::PutTeams { agent: anna.clone(), teams, expected: None }.into());
     let lent = ConfigCommand::MoveAgent {
         agent: anna,
-        queues: served("sales"),
+        queues: assignments("sales"),
         home_site: Some(site("lviv")),
         duration: Some(Millis::hours(1)),
         expected: None,
@@ -88,7 +88,7 @@ fn centre() -> Centre {
 }
 
 /// Returns an agent in the JSON form that the web app receives.
-fn shown(agent: &Agent) -> Value {
+fn agent_json(agent: &Agent) -> Value {
     let config = agent.config.to_config();
     let queues: Vec<&str> = config.queues.iter().map(|served| served.queue.as_str()).collect();
     let grades = config.queues.iter().map(|served| (served.queue.as_str(), served.grade.get()));
@@ -110,7 +110,7 @@ fn shown(agent: &Agent) -> Value {
 }
 
 /// Returns all subsets of `names`.
-fn choices(names: &[&'static str]) -> Vec<Vec<&'static str>> {
+fn subsets(names: &[&'static str]) -> Vec<Vec<&'static str>> {
     let mut choices: Vec<Vec<&'static str>> = vec![Vec::new()];
     for name in names {
         let mut with = choices.clone();
@@ -124,12 +124,12 @@ fn choices(names: &[&'static str]) -> Vec<Vec<&'static str>> {
 fn allowed(scope: &Scope, agents: &[&Agent]) -> Value {
     let queues: Vec<&str> = QUEUES.into_iter().filter(|id| scope.has_queue(&queue(id))).collect();
     let sites: Vec<&str> = SITES.into_iter().filter(|id| scope.has_site(&site(id))).collect();
-    let led = agents.iter().filter(|agent| scope.leads(agent));
+    let led = agents.iter().filter(|agent| scope.manages(agent));
     let within = agents.iter().filter(|agent| scope.has_agent(agent));
     // For each agent, the queues whose contacts are in scope while that agent handles them.
     let contacts = agents.iter().map(|&agent| {
-        let has = |id: &&str| scope.has_contact(&queue(id), Some(agent));
-        QUEUES.into_iter().filter(has).collect::<Vec<_>>()
+        let is_in_scope = |id: &&str| scope.has_contact(&queue(id), Some(agent));
+        QUEUES.into_iter().filter(is_in_scope).collect::<Vec<_>>()
     });
     json!({
         "queues": queues,
@@ -143,11 +143,11 @@ fn allowed(scope: &Scope, agents: &[&Agent]) -> Value {
 /// Returns the moves of an agent (queues and site) that the nodes permit Vera to make.
 fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String> {
     let mut moves = Vec::new();
-    for queues in choices(&QUEUES) {
+    for queues in subsets(&QUEUES) {
         for home in SITES {
             let to = ConfigCommand::MoveAgent {
                 agent: agent(id),
-                queues: queues.iter().flat_map(|queue| served(queue)).collect(),
+                queues: queues.iter().flat_map(|queue| assignments(queue)).collect(),
                 home_site: Some(site(home)),
                 duration,
                 // A nonexistent revision, so that the agent is never actually moved.
@@ -167,18 +167,18 @@ fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String>
 }
 
 /// Evaluates `questions` with the web app's script.
-fn ask_pages(questions: &Value) -> Vec<Value> {
+fn evaluate_script(cases: &Value) -> Vec<Value> {
     let mut script = Command::new("node")
-        .arg(super::folder().join("supervisors.js"))
+        .arg(super::dir().join("supervisors.js"))
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .expect("the entry exists");
     let mut input = script.stdin.take().expect("a pipe");
-    input.write_all(questions.to_string().as_bytes()).expect("the script reads its input");
+    input.write_all(cases.to_string().as_bytes()).expect("the script reads its input");
     drop(input);
-    let said = script.wait_with_output().expect("the stream ends").stdout;
-    serde_json::from_slice(&said).expect("a list")
+    let stdout = script.wait_with_output().expect("the stream ends").stdout;
+    serde_json::from_slice(&stdout).expect("a list")
 }
 
 #[test]
@@ -189,9 +189,9 @@ fn web_app_and_nodes_agree_on_supervisor_scope() {
     let mut centre = centre();
     centre.begin(2, LogTime(MORNING));
     let (mut parts, mut expected) = (Vec::new(), Vec::new());
-    for teams in choices(&TEAMS) {
-        for queues in choices(&QUEUES) {
-            for sites in choices(&SITES) {
+    for teams in subsets(&TEAMS) {
+        for queues in subsets(&QUEUES) {
+            for sites in subsets(&SITES) {
                 let scope = Scope {
                     teams: teams.iter().copied().map(team).collect(),
                     queues: queues.iter().copied().map(queue).collect(),
@@ -210,18 +210,19 @@ fn web_app_and_nodes_agree_on_supervisor_scope() {
                 });
                 let agents =
                     AGENTS.map(|id| centre.agent(&agent(id)).expect("the agent is on the roster"));
-                let mut may = allowed(&scope, &agents);
-                may["moves"] = json!(moves);
-                expected.push(may);
+                let mut permitted = allowed(&scope, &agents);
+                permitted["moves"] = json!(moves);
+                expected.push(permitted);
                 let part = json!({ "teams": teams, "queues": queues, "sites": sites });
                 parts.push(if scope.is_everything() { Value::Null } else { part });
             }
         }
     }
     let agents =
-        AGENTS.map(|id| shown(centre.agent(&agent(id)).expect("the agent is on the roster")));
-    let answers =
-        ask_pages(&json!({ "parts": parts, "agents": agents, "queues": QUEUES, "sites": SITES }));
+        AGENTS.map(|id| agent_json(centre.agent(&agent(id)).expect("the agent is on the roster")));
+    let answers = evaluate_script(
+        &json!({ "parts": parts, "agents": agents, "queues": QUEUES, "sites": SITES }),
+    );
     assert_eq!(answers.len(), expected.len());
     for ((part, answer), expected) in parts.iter().zip(&answers).zip(&expected) {
         assert_eq!(answer, expected, "{part}");

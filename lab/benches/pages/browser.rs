@@ -16,15 +16,15 @@ use tokio::time::{Instant, sleep};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use crate::centre::{Centre, NAME};
+use crate::centre::{BenchCentre, HOST_NAME};
 
 /// Timeout for the gateway to start listening.
-const PATIENCE: Duration = Duration::from_secs(60);
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const LISTEN_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Users per office IP address. A gateway accepts 1,024 unauthenticated connections per address.
-const OFFICE: usize = 500;
+const USERS_PER_ADDRESS: usize = 500;
 
-type Line = BufReader<TlsStream<TcpStream>>;
+type Connection = BufReader<TlsStream<TcpStream>>;
 
 /// Gateway connection details shared by all browsers.
 pub struct Gateway {
@@ -36,13 +36,13 @@ pub struct Gateway {
     files: Vec<(String, String)>,
 }
 
-pub struct Answer {
+pub struct HttpResponse {
     pub status: u16,
     head: String,
     body: Vec<u8>,
 }
 
-impl Answer {
+impl HttpResponse {
     fn headers(&self, name: &str) -> impl Iterator<Item = &str> {
         let lines = self.head.lines().filter_map(|line| line.split_once(": "));
         lines.filter(move |(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
@@ -61,22 +61,22 @@ impl Answer {
 
 impl Gateway {
     /// Waits for the gateway to listen, then fetches the agent workspace.
-    pub async fn find(centre: &Centre) -> io::Result<Self> {
+    pub async fn wait_until_ready(centre: &BenchCentre) -> io::Result<Self> {
         let mut roots = RootCertStore::empty();
         roots.add(centre.certificate.clone()).map_err(io::Error::other)?;
         let config = ClientConfig::builder_with_provider(Arc::new(default_provider()));
         let config = config.with_protocol_versions(&[&TLS13]).map_err(io::Error::other)?;
         let config = config.with_root_certificates(roots).with_no_client_auth();
         let at = centre.address;
-        let host = format!("{NAME}:{}", at.port());
+        let host = format!("{HOST_NAME}:{}", at.port());
         let tls = TlsConnector::from(Arc::new(config));
         let mut gateway = Self { at, host, tls, files: Vec::new() };
-        let begun = Instant::now();
+        let started = Instant::now();
         let mut line = loop {
             match gateway.connect(Ipv4Addr::LOCALHOST).await {
                 Ok(line) => break line,
-                Err(error) if begun.elapsed() > PATIENCE => return Err(error),
-                Err(_) => sleep(LOOK_EVERY).await,
+                Err(error) if started.elapsed() > LISTEN_TIMEOUT => return Err(error),
+                Err(_) => sleep(POLL_INTERVAL).await,
             }
         };
         let mut known = vec!["/".to_owned()];
@@ -94,23 +94,23 @@ impl Gateway {
         Ok(gateway)
     }
 
-    async fn connect(&self, from: Ipv4Addr) -> io::Result<Line> {
+    async fn connect(&self, from: Ipv4Addr) -> io::Result<Connection> {
         let socket = TcpSocket::new_v4()?;
         socket.bind(SocketAddr::from((from, 0)))?;
         let stream = socket.connect(self.at).await?;
         stream.set_nodelay(true)?;
-        let name = ServerName::try_from(NAME).map_err(io::Error::other)?;
+        let name = ServerName::try_from(HOST_NAME).map_err(io::Error::other)?;
         Ok(BufReader::new(self.tls.connect(name, stream).await?))
     }
 
     /// Sends a request and reads the response, or only its head for a stream.
     async fn send(
         &self,
-        line: &mut Line,
+        line: &mut Connection,
         request: &str,
         headers: &str,
         body: &str,
-    ) -> io::Result<Answer> {
+    ) -> io::Result<HttpResponse> {
         let (host, length) = (&self.host, body.len());
         let request = format!(
             "{request} HTTP/1.1\r\nHost: {host}\r\nOrigin: https://{host}\r\nContent-Type: application/json\r\n\
@@ -126,7 +126,7 @@ impl Gateway {
         }
         let status = head.split(' ').nth(1).and_then(|status| status.parse().ok());
         let status = status.ok_or_else(|| io::Error::other(format!("no HTTP: {head}")))?;
-        let mut answer = Answer { status, head, body: Vec::new() };
+        let mut answer = HttpResponse { status, head, body: Vec::new() };
         let length = answer.headers("content-length").next().and_then(|bytes| bytes.parse().ok());
         answer.body = vec![0; length.unwrap_or(0)];
         line.read_exact(&mut answer.body).await?;
@@ -148,34 +148,40 @@ pub struct Browser {
     gateway: Arc<Gateway>,
     from: Ipv4Addr,
     /// The authentication header.
-    known_by: String,
+    auth_header: String,
     /// The connection for all requests except the event stream.
-    line: Option<Line>,
+    connection: Option<Connection>,
 }
 
 impl Browser {
-    pub fn new(gateway: &Arc<Gateway>, number: usize, known_by: String) -> Self {
-        let office = u8::try_from(number / OFFICE).expect("the office number fits in a byte");
+    pub fn new(gateway: &Arc<Gateway>, number: usize, auth_header: String) -> Self {
+        let office =
+            u8::try_from(number / USERS_PER_ADDRESS).expect("the office number fits in a byte");
         let from = Ipv4Addr::new(127, 0, 1, 1 + office);
-        Self { gateway: gateway.clone(), from, known_by, line: None }
+        Self { gateway: gateway.clone(), from, auth_header, connection: None }
     }
 
-    pub async fn ask(&mut self, request: &str, body: &str) -> io::Result<Answer> {
-        self.ask_more(request, "", body).await
+    pub async fn request(&mut self, request: &str, body: &str) -> io::Result<HttpResponse> {
+        self.request_with_headers(request, "", body).await
     }
 
-    async fn ask_more(&mut self, request: &str, more: &str, body: &str) -> io::Result<Answer> {
-        let headers = format!("{}{more}", self.known_by);
+    async fn request_with_headers(
+        &mut self,
+        request: &str,
+        more: &str,
+        body: &str,
+    ) -> io::Result<HttpResponse> {
+        let headers = format!("{}{more}", self.auth_header);
         // The gateway closes connections after 30 s idle.
-        if let Some(mut line) = self.line.take()
+        if let Some(mut line) = self.connection.take()
             && let Ok(answer) = self.gateway.send(&mut line, request, &headers, body).await
         {
-            self.line = Some(line);
+            self.connection = Some(line);
             return Ok(answer);
         }
         let mut line = self.gateway.connect(self.from).await?;
         let answer = self.gateway.send(&mut line, request, &headers, body).await?;
-        self.line = Some(line);
+        self.connection = Some(line);
         Ok(answer)
     }
 
@@ -183,30 +189,32 @@ impl Browser {
     pub async fn load(&mut self) -> io::Result<()> {
         let gateway = self.gateway.clone();
         for (path, version) in &gateway.files {
-            let kept = format!("If-None-Match: {version}\r\n");
-            self.ask_more(&format!("GET {path}"), &kept, "").await?.check()?;
+            let conditional_header = format!("If-None-Match: {version}\r\n");
+            self.request_with_headers(&format!("GET {path}"), &conditional_header, "")
+                .await?
+                .check()?;
         }
         Ok(())
     }
 
     /// Stores the cookies from a response.
-    pub fn keep(&mut self, answer: &Answer) {
+    pub fn store_cookies(&mut self, answer: &HttpResponse) {
         let cookies = answer.headers("set-cookie").filter_map(|cookie| cookie.split(';').next());
-        self.known_by = format!("Cookie: {}\r\n", cookies.collect::<Vec<_>>().join("; "));
+        self.auth_header = format!("Cookie: {}\r\n", cookies.collect::<Vec<_>>().join("; "));
     }
 
     /// Opens the event stream.
-    pub async fn follow(&self) -> io::Result<Events> {
+    pub async fn open_events(&self) -> io::Result<EventStream> {
         let mut line = self.gateway.connect(self.from).await?;
-        self.gateway.send(&mut line, "GET /seat/events", &self.known_by, "").await?.check()?;
-        Ok(Events(line))
+        self.gateway.send(&mut line, "GET /seat/events", &self.auth_header, "").await?.check()?;
+        Ok(EventStream(line))
     }
 }
 
 /// The agent workspace's event stream.
-pub struct Events(Line);
+pub struct EventStream(Connection);
 
-impl Events {
+impl EventStream {
     /// Waits for the agent's next state. Fails if the stream has ended.
     pub async fn next(&mut self) -> io::Result<Value> {
         let (mut text, mut is_state) = (String::new(), false);

@@ -16,8 +16,8 @@ use rustls::pki_types::CertificateDer;
 use tempfile::TempDir;
 
 /// The host name in the gateway's certificate.
-pub const NAME: &str = "desk.example";
-const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+pub const HOST_NAME: &str = "desk.example";
+const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// The agents' site, the non-agent principals and the shared queue, with timeouts long enough never
 /// to fire.
 const CENTRE: &str = r#"
@@ -42,21 +42,21 @@ offer_timeout = "10m"
 wrap_up = "10m"
 "#;
 /// Timeout for leader election and gateway startup.
-const PATIENCE: Duration = Duration::from_secs(60);
-const CALL: Duration = Duration::from_secs(30);
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
+const CALL_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-pub struct Centre {
-    program: PathBuf,
+pub struct BenchCentre {
+    binary: PathBuf,
     gateway: Child,
     /// The gateway's listen address.
     pub address: SocketAddr,
     pub certificate: CertificateDer<'static>,
     cluster: LocalCluster,
-    folder: TempDir,
+    dir: TempDir,
 }
 
-impl Drop for Centre {
+impl Drop for BenchCentre {
     fn drop(&mut self) {
         // The gateway may have exited already.
         let _ = self.gateway.kill();
@@ -69,14 +69,14 @@ pub fn name(number: usize) -> String {
     format!("agent-{number}")
 }
 
-fn until<T>(what: &str, mut look: impl FnMut() -> Result<T, String>) -> T {
-    let begun = Instant::now();
+fn poll_until<T>(what: &str, mut poll: impl FnMut() -> Result<T, String>) -> T {
+    let started = Instant::now();
     loop {
-        match look() {
+        match poll() {
             Ok(found) => return found,
-            Err(why) => assert!(begun.elapsed() < PATIENCE, "{what}: {why}"),
+            Err(why) => assert!(started.elapsed() < STARTUP_TIMEOUT, "{what}: {why}"),
         }
-        sleep(LOOK_EVERY);
+        sleep(POLL_INTERVAL);
     }
 }
 
@@ -84,48 +84,49 @@ fn until<T>(what: &str, mut look: impl FnMut() -> Result<T, String>) -> T {
 fn run(program: &Path, cluster: &LocalCluster, args: &[&str]) -> Result<String, String> {
     let mut command = Command::new(program);
     command.arg("--identity").arg(cluster.operator_path()).args(args).stdin(Stdio::null());
-    let ran = command.output().map_err(|error| format!("{}: {error}", program.display()))?;
+    let output = command.output().map_err(|error| format!("{}: {error}", program.display()))?;
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
-    if ran.status.success() { Ok(text(&ran.stdout)) } else { Err(text(&ran.stderr)) }
+    if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
 }
 
-impl Centre {
+impl BenchCentre {
     /// Starts the cluster and gateway with `people` agents.
-    pub fn found(program: &Path, people: usize) -> Self {
+    pub fn bootstrap(binary: &Path, users: usize) -> Self {
         // Avoid /tmp, which may be in memory.
-        let folder = tempfile::Builder::new().prefix("quorumcall-pages-").tempdir_in("/var/tmp");
-        let folder = folder.expect("a folder");
+        let dir = tempfile::Builder::new().prefix("quorumcall-pages-").tempdir_in("/var/tmp");
+        let dir = dir.expect("a folder");
         let plan = LocalPlan {
             name: "Pages".to_owned(),
-            nodes: CITIES.map(|city| SiteId::new(city).expect("a slug")).to_vec(),
+            nodes: SITES.map(|site| SiteId::new(site).expect("a slug")).to_vec(),
             profile: "city",
             replay: false,
             settings: String::new(),
         };
-        let daemon = Daemon::at(program.to_owned());
-        let cluster = LocalCluster::found(daemon, &folder.path().join("nodes"), &plan);
+        let daemon = Daemon::at(binary.to_owned());
+        let cluster = LocalCluster::bootstrap(daemon, &dir.path().join("nodes"), &plan);
         let mut cluster = cluster.expect("a cluster");
         cluster.start_all().expect("nodes");
 
         let mut centre = CENTRE.to_owned();
-        for number in 0..people {
-            let (id, city) = (name(number), CITIES[0]);
+        for number in 0..users {
+            let (id, site) = (name(number), SITES[0]);
             centre += &format!(
-                "[[agent]]\nid = \"{id}\"\nname = \"Agent {number}\"\nhome_site = \"{city}\"\n\
+                "[[agent]]\nid = \"{id}\"\nname = \"Agent {number}\"\nhome_site = \"{site}\"\n\
                  queues = {{ mail = 1 }}\ncapacity = {{ email = 1 }}\n"
             );
         }
-        let file = folder.path().join("centre.toml");
+        let file = dir.path().join("centre.toml");
         fs::write(&file, centre).expect("writable");
         let file = file.display().to_string();
         let apply = ["apply", "-f", &file, "--yes", "--reason", "benchmark"];
-        until("there is no centre", || run(program, &cluster, &apply));
+        poll_until("there is no centre", || run(binary, &cluster, &apply));
 
         let web = PrincipalId::new("web").expect("a name");
         cluster.identity(&web).expect("an identity");
-        let made = generate_simple_self_signed(vec![NAME.to_owned()]).expect("a certificate");
-        let CertifiedKey { cert, signing_key } = made;
-        let at = |name: &str| folder.path().join(name);
+        let certified =
+            generate_simple_self_signed(vec![HOST_NAME.to_owned()]).expect("a certificate");
+        let CertifiedKey { cert, signing_key } = certified;
+        let at = |name: &str| dir.path().join(name);
         fs::write(at("certificate.pem"), cert.pem()).expect("writable");
         fs::write(at("key.pem"), signing_key.serialize_pem()).expect("writable");
         // The port is released before the gateway binds it.
@@ -133,14 +134,14 @@ impl Centre {
         let address = free.expect("a port");
         let config = format!(
             "identity = {:?}\nsite = \"{}\"\n[http]\nlisten = \"{address}\"\ncertificate = \"certificate.pem\"\n\
-             key = \"key.pem\"\n[pages]\naddress = \"https://{NAME}:{}\"\n",
+             key = \"key.pem\"\n[pages]\naddress = \"https://{HOST_NAME}:{}\"\n",
             cluster.identity_path(&web),
-            CITIES[0],
+            SITES[0],
             address.port()
         );
         fs::write(at("gateway.toml"), config).expect("writable");
         let log = File::create(at("gateway.log")).expect("writable");
-        let gateway = Command::new(program)
+        let gateway = Command::new(binary)
             .args(["gateway", "run", "--config"])
             .arg(at("gateway.toml"))
             .stdin(Stdio::null())
@@ -148,34 +149,34 @@ impl Centre {
             .stderr(log)
             .spawn()
             .expect("the gateway starts");
-        let (program, certificate) = (program.to_owned(), cert.der().clone());
-        Self { program, gateway, address, certificate, cluster, folder }
+        let (binary, certificate) = (binary.to_owned(), cert.der().clone());
+        Self { binary, gateway, address, certificate, cluster, dir }
     }
 
     /// Returns the gateway's process id.
-    pub fn gateway(&self) -> u32 {
+    pub fn gateway_pid(&self) -> u32 {
         self.gateway.id()
     }
 
     /// Returns the gateway's log.
     pub fn log(&self) -> String {
-        fs::read_to_string(self.folder.path().join("gateway.log")).unwrap_or_default()
+        fs::read_to_string(self.dir.path().join("gateway.log")).unwrap_or_default()
     }
 
     /// Returns the nodes' process ids.
-    pub fn nodes(&self) -> Vec<u32> {
+    pub fn node_pids(&self) -> Vec<u32> {
         self.cluster.pids()
     }
 
     /// Returns an operator client. Must be called within a runtime.
     pub fn operator(&self) -> Client {
         let operator = self.cluster.operator().expect("an identity");
-        Client::new(&operator, &[], CALL).expect("the identity lists nodes")
+        Client::new(&operator, &[], CALL_TIMEOUT).expect("the identity lists nodes")
     }
 
     /// Creates an API key for the integration that enqueues contacts.
-    pub fn key(&self) -> String {
+    pub fn create_api_key(&self) -> String {
         let add = ["identity", "key", "add", "crm", "--name", "benchmark"];
-        run(&self.program, &self.cluster, &add).expect("a key")
+        run(&self.binary, &self.cluster, &add).expect("a key")
     }
 }

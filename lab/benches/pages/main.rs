@@ -16,8 +16,8 @@
 
 mod browser;
 mod centre;
-mod person;
 mod process;
+mod user;
 
 use std::env;
 use std::io;
@@ -32,67 +32,72 @@ use tokio::task::JoinSet;
 use tokio::time::{interval, sleep, timeout};
 
 use self::browser::{Browser, Gateway};
-use self::centre::Centre;
-use self::person::{Agent, Floor, Person};
-use self::process::{processor, resident};
+use self::centre::BenchCentre;
+use self::process::{cpu_seconds, resident_mib};
+use self::user::{Agent, OfferLatencies, SimulatedUser};
 
 /// A gateway's capacity, less some headroom.
-const PEOPLE_MAX: u64 = 3_500;
+const USERS_MAX: u64 = 3_500;
 /// The gateway's rate limit per API client.
-const A_SECOND_MAX: u64 = 50;
+const RATE_MAX: u64 = 50;
 const SECONDS_MAX: u64 = 600;
 /// Number of users prepared concurrently.
-const AT_ONCE: usize = 32;
+const CONCURRENCY: usize = 32;
 /// Duration of the idle phase, which measures the cost of waiting agents.
-const QUIET: Duration = Duration::from_secs(10);
+const IDLE_DURATION: Duration = Duration::from_secs(10);
 /// Timeout for the last offers to reach a workspace.
-const SETTLED_WITHIN: Duration = Duration::from_secs(10);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time limit of a run, excluding the offer phase.
-const PATIENCE: Duration = Duration::from_secs(900);
+const RUN_TIMEOUT: Duration = Duration::from_secs(900);
 
 fn main() {
     // Skip the flag that Cargo adds.
-    let mut words = env::args().skip(1).filter(|word| !word.starts_with("--"));
-    let Some(program) = words.next() else {
+    let mut args = env::args().skip(1).filter(|word| !word.starts_with("--"));
+    let Some(program) = args.next() else {
         return eprintln!("nothing is measured: name a program, as lab/benches/pages/main.rs says");
     };
     let mut number = |usual: u64, max: u64| {
-        let number = words.next().map_or(usual, |word| word.parse().expect("a number"));
+        let number = args.next().map_or(usual, |word| word.parse().expect("a number"));
         number.clamp(1, max)
     };
-    let people = number(2_500, PEOPLE_MAX) as usize;
-    let (a_second, seconds) = (number(25, A_SECOND_MAX), number(60, SECONDS_MAX));
+    let users = number(2_500, USERS_MAX) as usize;
+    let (a_second, seconds) = (number(25, RATE_MAX), number(60, SECONDS_MAX));
     let limit = getrlimit(Resource::Nofile);
     // The gateway inherits this limit.
     setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit })
         .expect("the process can raise its own limit");
-    let centre = Centre::found(Path::new(&program), people);
+    let centre = BenchCentre::bootstrap(Path::new(&program), users);
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     let run = runtime.block_on(async {
-        let run = measure(&centre, people, a_second, seconds);
-        timeout(PATIENCE + Duration::from_secs(seconds), run).await
+        let run = measure(&centre, users, a_second, seconds);
+        timeout(RUN_TIMEOUT + Duration::from_secs(seconds), run).await
     });
     if let Err(error) = run.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into())) {
         panic!("{error}; gateway log:\n{}", centre.log());
     }
 }
 
-async fn measure(centre: &Centre, people: usize, a_second: u64, seconds: u64) -> io::Result<()> {
-    let gateway = Arc::new(Gateway::find(centre).await?);
-    let pid = centre.gateway();
-    let empty = resident(pid);
-    println!("{people} people prepare their passwords");
-    let people = prepare(centre, &gateway, people).await?;
-    let count = people.len();
+async fn measure(
+    centre: &BenchCentre,
+    users: usize,
+    a_second: u64,
+    seconds: u64,
+) -> io::Result<()> {
+    let gateway = Arc::new(Gateway::wait_until_ready(centre).await?);
+    let pid = centre.gateway_pid();
+    let empty = resident_mib(pid);
+    println!("{users} people prepare their passwords");
+    let users = prepare(centre, &gateway, users).await?;
+    let count = users.len();
 
-    let before = processor(centre.nodes());
+    let before = cpu_seconds(centre.node_pids());
     let (mut all, mut waits, mut again) = (Vec::new(), Vec::new(), 0);
-    for (agent, wait, tries) in sign_in(people).await? {
+    for (agent, wait, tries) in sign_in(users).await? {
         all.push(agent);
         waits.push(wait);
         again += usize::from(tries > 1);
     }
-    let hashing = (processor(centre.nodes()) - before) * 1_000.0 / count as f64;
+    let hashing = (cpu_seconds(centre.node_pids()) - before) * 1_000.0 / count as f64;
     waits.sort();
     let last = at(&waits, 1_000);
     println!(
@@ -108,24 +113,24 @@ async fn measure(centre: &Centre, people: usize, a_second: u64, seconds: u64) ->
         last.as_secs_f64()
     );
 
-    let floor = Arc::new(Floor::default());
+    let floor = Arc::new(OfferLatencies::default());
     let mut pages = JoinSet::new();
     for agent in all {
         pages.spawn(agent.work(floor.clone()));
     }
-    sleep(QUIET).await;
-    let (begun, before) = (Instant::now(), processor([pid]));
-    sleep(QUIET).await;
-    let share = (processor([pid]) - before) / begun.elapsed().as_secs_f64();
-    let full = resident(pid);
+    sleep(IDLE_DURATION).await;
+    let (started, before) = (Instant::now(), cpu_seconds([pid]));
+    sleep(IDLE_DURATION).await;
+    let share = (cpu_seconds([pid]) - before) / started.elapsed().as_secs_f64();
+    let full = resident_mib(pid);
     println!(
         "memory of the gateway: {empty:.0} MiB without pages, {full:.0} MiB with all of them, {:.0} KiB each",
         (full - empty) * 1_024.0 / count as f64
     );
     println!("processor of the gateway while nobody has work: {:.0} % of a core", share * 100.0);
 
-    offer(centre, &gateway, &floor, a_second, seconds).await?;
-    let (shown, missing) = floor.shown();
+    enqueue_contacts(centre, &gateway, &floor, a_second, seconds).await?;
+    let (shown, missing) = floor.results();
     println!(
         "from a contact's arrival to the offer on the page, {} of them, {a_second} a second: p50 {:.1?}, p99 {:.1?} (goal 200 ms), \
          max {:.1?}",
@@ -134,7 +139,7 @@ async fn measure(centre: &Centre, people: usize, a_second: u64, seconds: u64) ->
         at(&shown, 990),
         at(&shown, 1_000)
     );
-    println!("memory of the gateway after that: {:.0} MiB", resident(pid));
+    println!("memory of the gateway after that: {:.0} MiB", resident_mib(pid));
     // No workspace should end before the benchmark does.
     while let Some(ended) = pages.try_join_next() {
         println!("a page has ended: {ended:?}");
@@ -147,16 +152,16 @@ async fn measure(centre: &Centre, people: usize, a_second: u64, seconds: u64) ->
 
 /// Has every user choose a password and open the sign-in page.
 async fn prepare(
-    centre: &Centre,
+    centre: &BenchCentre,
     gateway: &Arc<Gateway>,
-    people: usize,
-) -> io::Result<Vec<Person>> {
+    users: usize,
+) -> io::Result<Vec<SimulatedUser>> {
     let operator = centre.operator();
-    let places = Arc::new(Semaphore::new(AT_ONCE));
-    let mut preparing: JoinSet<io::Result<Person>> = JoinSet::new();
-    for number in 0..people {
+    let places = Arc::new(Semaphore::new(CONCURRENCY));
+    let mut preparing: JoinSet<io::Result<SimulatedUser>> = JoinSet::new();
+    for number in 0..users {
         let places = places.clone();
-        let mut person = Person::new(gateway, number);
+        let mut person = SimulatedUser::new(gateway, number);
         let invitation = person.invite(&operator).await?;
         preparing.spawn(async move {
             let _place = places.acquire_owned().await.expect("the semaphore is never closed");
@@ -170,30 +175,30 @@ async fn prepare(
 
 /// Signs everyone in simultaneously. Returns each agent's wait for the workspace and number of
 /// attempts.
-async fn sign_in(people: Vec<Person>) -> io::Result<Vec<(Agent, Duration, u32)>> {
-    let eight = Arc::new(Barrier::new(people.len()));
+async fn sign_in(users: Vec<SimulatedUser>) -> io::Result<Vec<(Agent, Duration, u32)>> {
+    let eight = Arc::new(Barrier::new(users.len()));
     let mut coming: JoinSet<io::Result<(Agent, Duration, u32)>> = JoinSet::new();
-    for person in people {
+    for person in users {
         let eight = eight.clone();
         coming.spawn(async move {
             eight.wait().await;
-            let begun = Instant::now();
+            let started = Instant::now();
             let (agent, tries) = person.sign_in().await?;
-            Ok((agent, begun.elapsed(), tries))
+            Ok((agent, started.elapsed(), tries))
         });
     }
     coming.join_all().await.into_iter().collect()
 }
 
 /// Enqueues contacts as a CRM would, and waits until they reach a workspace.
-async fn offer(
-    centre: &Centre,
+async fn enqueue_contacts(
+    centre: &BenchCentre,
     gateway: &Arc<Gateway>,
-    floor: &Floor,
+    floor: &OfferLatencies,
     a_second: u64,
     seconds: u64,
 ) -> io::Result<()> {
-    let key = format!("Authorization: Bearer {}\r\n", centre.key());
+    let key = format!("Authorization: Bearer {}\r\n", centre.create_api_key());
     let mut crm = Browser::new(gateway, 0, key);
     let mut pace = interval(Duration::from_secs(1) / a_second as u32);
     for number in 0..a_second * seconds {
@@ -202,11 +207,11 @@ async fn offer(
         floor.expect(&contact);
         let customer = json!({ "from": "max@example.com" });
         let mail = json!({ "queue": "mail", "channel": "email", "attributes": customer });
-        let put = crm.ask(&format!("PUT /v1/contacts/{contact}"), &mail.to_string()).await?;
+        let put = crm.request(&format!("PUT /v1/contacts/{contact}"), &mail.to_string()).await?;
         put.check()?;
     }
-    let end = Instant::now() + SETTLED_WITHIN;
-    while floor.shown().1 > 0 && Instant::now() < end {
+    let end = Instant::now() + SETTLE_TIMEOUT;
+    while floor.results().1 > 0 && Instant::now() < end {
         sleep(Duration::from_millis(50)).await;
     }
     Ok(())

@@ -6,7 +6,7 @@ use std::fs;
 const TICKS_PER_SECOND: f64 = 100.0;
 
 /// Returns a process's resident memory in MiB.
-pub fn resident(pid: u32) -> f64 {
+pub fn resident_mib(pid: u32) -> f64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).expect("the process is running");
     let line = status
         .lines()
@@ -17,7 +17,7 @@ pub fn resident(pid: u32) -> f64 {
 }
 
 /// Returns the total CPU time of the processes in seconds.
-pub fn processor(pids: impl IntoIterator<Item = u32>) -> f64 {
+pub fn cpu_seconds(pids: impl IntoIterator<Item = u32>) -> f64 {
     let ticks = pids.into_iter().map(|pid| {
         // Format: pid (name) state …; fields 12 and 13 after the name are user and system time.
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).expect("the process is running");

@@ -33,7 +33,7 @@ pub enum Mode {
 
 /// Transport for commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Path {
+pub enum SendPath {
     /// Command streams, as used by busy ingresses and desktop servers.
     Stream,
     /// One RPC per command.
@@ -56,12 +56,12 @@ impl FromStr for ComparisonTarget {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (system, endpoint) = text.split_once('=').unwrap_or_default();
-        let good = endpoint.rsplit_once(':').is_some_and(|(host, port)| {
+        let is_valid = endpoint.rsplit_once(':').is_some_and(|(host, port)| {
             !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok()
         });
         match system {
-            "etcd" if good => Ok(Self::Etcd(endpoint.to_owned())),
-            "nats" if good => Ok(Self::Nats(endpoint.to_owned())),
+            "etcd" if is_valid => Ok(Self::Etcd(endpoint.to_owned())),
+            "nats" if is_valid => Ok(Self::Nats(endpoint.to_owned())),
             _ => Err(tr!("bench-against-invalid").into()),
         }
     }
@@ -107,8 +107,8 @@ pub struct BenchArgs {
     #[arg(long, value_enum, default_value_t = Mode::Routed)]
     pub mode: Mode,
     /// Transport for commands.
-    #[arg(long, value_enum, default_value_t = Path::Stream)]
-    pub path: Path,
+    #[arg(long, value_enum, default_value_t = SendPath::Stream)]
+    pub path: SendPath,
     /// Run a second phase paced at half the measured throughput, with latencies measured from each
     /// scheduled start time.
     #[arg(long)]
@@ -150,20 +150,20 @@ mod tests {
     use clap::Parser;
 
     #[derive(Debug, Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
         bench: BenchArgs,
     }
 
     fn parsed(args: &[&str]) -> Result<BenchArgs, String> {
-        let line = Line::try_parse_from(["bench"].iter().chain(args));
+        let line = TestCli::try_parse_from(["bench"].iter().chain(args));
         line.map(|line| line.bench).map_err(|error| error.to_string())
     }
 
     #[test]
     fn defaults_to_routed_contacts_over_streams() {
         let args = parsed(&[]).expect("no argument is required");
-        assert_eq!((args.mode, args.path, args.nodes), (Mode::Routed, Path::Stream, 3));
+        assert_eq!((args.mode, args.path, args.nodes), (Mode::Routed, SendPath::Stream, 3));
         assert_eq!((args.in_flight, args.agents, args.waiting), (64, 1_000, 0));
         assert_eq!((args.contacts, args.duration, args.output), (None, None, Output::Json));
     }

@@ -25,7 +25,7 @@ use proto::api::v1::answer::Answer;
 use proto::stored::v1 as stored;
 use tokio::time::{Instant, sleep};
 
-use super::failures::{broken, no_result, refused};
+use super::failures::{call_failed, no_result, refused};
 use crate::testbed::cluster_failure;
 
 /// The principal that enqueues contacts.
@@ -41,10 +41,10 @@ const AGENTS_PER_CLASS: u64 = 20;
 const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Commands in flight during setup.
-const AT_ONCE: usize = 1_024;
+const SETUP_CONCURRENCY: usize = 1_024;
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Size {
+pub(super) struct CentreSize {
     pub(super) agents: u64,
     pub(super) waiting: u64,
 }
@@ -63,7 +63,7 @@ impl BulkSender {
         principal: PrincipalId,
     ) -> Result<Self, Failure> {
         let channel = client.node(node).ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))?;
-        let stream = CommandStream::open(channel).await.map_err(|error| broken(&error))?;
+        let stream = CommandStream::open(channel).await.map_err(|error| call_failed(&error))?;
         Ok(Self { stream, principal })
     }
 
@@ -76,18 +76,18 @@ impl BulkSender {
         let mut commands = commands.into_iter();
         let mut replies = Vec::new();
         loop {
-            let some: Vec<_> = commands.by_ref().take(AT_ONCE).collect();
+            let some: Vec<_> = commands.by_ref().take(SETUP_CONCURRENCY).collect();
             if some.is_empty() {
                 return Ok(replies);
             }
-            let mut answers = self.answers(&some.iter().collect::<Vec<_>>()).await?;
+            let mut answers = self.send_all(&some.iter().collect::<Vec<_>>()).await?;
             let until = Instant::now() + LEADER_TIMEOUT;
             while answers.iter().any(is_unavailable) && Instant::now() < until {
                 sleep(RETRY_DELAY).await;
                 let is_open = |at: &usize| !matches!(answers[*at], Some(Answer::Committed(_)));
                 let open: Vec<usize> = (0..some.len()).filter(is_open).collect();
                 let again: Vec<_> = open.iter().map(|at| &some[*at]).collect();
-                for (at, answer) in open.into_iter().zip(self.answers(&again).await?) {
+                for (at, answer) in open.into_iter().zip(self.send_all(&again).await?) {
                     answers[at] = answer;
                 }
             }
@@ -98,17 +98,17 @@ impl BulkSender {
     }
 
     /// Sends commands and returns the answer to each.
-    async fn answers(&mut self, commands: &[&Command]) -> Result<Vec<Option<Answer>>, Failure> {
+    async fn send_all(&mut self, commands: &[&Command]) -> Result<Vec<Option<Answer>>, Failure> {
         let encoded = commands.iter().enumerate().map(|(tag, command)| {
             let submission = Submission::new(self.principal.clone(), (*command).clone());
             (tag as u64, encode_submission(&submission).into())
         });
         let encoded: Vec<_> = encoded.collect();
-        self.stream.send(encoded).await.map_err(|error| broken(&error))?;
+        self.stream.send(encoded).await.map_err(|error| call_failed(&error))?;
         let mut answers = vec![None; commands.len()];
         let mut open = commands.len();
         while open > 0 {
-            for (tag, answer) in self.stream.next().await.map_err(|error| broken(&error))? {
+            for (tag, answer) in self.stream.next().await.map_err(|error| call_failed(&error))? {
                 let place = usize::try_from(tag).ok().and_then(|tag| answers.get_mut(tag));
                 if let Some(place) = place {
                     *place = answer.answer;
@@ -140,7 +140,7 @@ fn expect_success(answer: Option<Answer>) -> Result<Reply, Failure> {
 
 /// Returns the commands that configure the centre: principals, skills, queues and agents.
 pub(super) fn configuration(
-    size: Size,
+    size: CentreSize,
     sites: &[(SiteId, NodeId)],
 ) -> Result<Vec<Command>, Rejection> {
     let mut commands: Vec<Command> = Vec::new();
@@ -228,7 +228,7 @@ fn language(number: u64) -> Result<SkillId, Rejection> {
 /// Logs the agents in through `desk` and makes them ready.
 pub(super) async fn log_in(
     desk: &mut BulkSender,
-    size: Size,
+    size: CentreSize,
     sites: &[(SiteId, NodeId)],
 ) -> Result<(), Failure> {
     let agents: Result<Vec<_>, _> = (0..size.agents).map(agent_id).collect();
@@ -248,22 +248,22 @@ pub(super) async fn log_in(
 }
 
 /// Generates contacts.
-pub(super) struct Maker {
+pub(super) struct ContactGenerator {
     attributes: bytes::Bytes,
     /// Random run id, which keeps contact ids unique across runs on one cluster.
     run: u32,
-    made: u64,
+    generated: u64,
 }
 
-impl Maker {
+impl ContactGenerator {
     pub(super) fn new() -> Self {
         let note = stored::Attribute { name: "note".into(), value: "x".repeat(244) };
         let attributes = stored::Attributes { items: vec![note] }.encode_to_vec().into();
-        Self { attributes, run: rand::random(), made: 0 }
+        Self { attributes, run: rand::random(), generated: 0 }
     }
 
     pub(super) fn contact(&mut self) -> stored::Enqueue {
-        let number = self.made;
+        let number = self.generated;
         let level = 2 + 2 * (number / QUEUES / LANGUAGES % 5);
         let skill = format!("bench-language-{}", number / QUEUES % LANGUAGES);
         let requirement = stored::Requirement { skill, level: level as u32 };
@@ -271,8 +271,8 @@ impl Maker {
     }
 
     /// Returns a new contact for an unstaffed queue.
-    pub(super) fn waiting(&mut self) -> stored::Enqueue {
-        self.enqueue(backlog_id(self.made), Vec::new())
+    pub(super) fn backlog_contact(&mut self) -> stored::Enqueue {
+        self.enqueue(backlog_id(self.generated), Vec::new())
     }
 
     fn enqueue(
@@ -280,9 +280,9 @@ impl Maker {
         queue: String,
         requirements: Vec<stored::Requirement>,
     ) -> stored::Enqueue {
-        self.made += 1;
+        self.generated += 1;
         stored::Enqueue {
-            contact: format!("bench-{:08x}-{:012}", self.run, self.made),
+            contact: format!("bench-{:08x}-{:012}", self.run, self.generated),
             queue,
             channel: stored::Channel::Message.into(),
             requirements,
@@ -322,14 +322,14 @@ mod tests {
             for number in 0..agents {
                 at[node_of(number, agents, 3)] += 1;
             }
-            assert!(at.iter().all(|here| *here * 4 >= agents), "{agents}: {at:?}");
+            assert!(at.iter().all(|count| *count * 4 >= agents), "{agents}: {at:?}");
         }
     }
 
     #[test]
     fn contacts_have_unique_ids_and_256_attribute_bytes() {
-        let mut maker = Maker::new();
-        let (one, two) = (maker.contact(), maker.waiting());
+        let mut maker = ContactGenerator::new();
+        let (one, two) = (maker.contact(), maker.backlog_contact());
         assert_eq!(one.attributes.len(), 256);
         assert_ne!(one.contact, two.contact);
         assert!(two.queue.contains("backlog") && two.requirements.is_empty());

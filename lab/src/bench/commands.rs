@@ -10,53 +10,53 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command as Contact, HangUp};
 use proto::stored::v1::submission::Command;
 
-use super::centre::{INGRESS_PRINCIPAL, Maker};
-use super::drive::{Counts, Load};
+use super::centre::{ContactGenerator, INGRESS_PRINCIPAL};
+use super::drive::{Load, LoadStats};
 use super::transport::Transport;
 
-pub(super) struct Commands {
+pub(super) struct CommandLoad {
     transport: Transport,
-    maker: Maker,
+    generator: ContactGenerator,
     /// Commands in flight, by tag.
-    under_way: HashMap<u64, InFlightCommand>,
+    in_flight: HashMap<u64, InFlightCommand>,
     tags: u64,
     /// Enqueued contacts that have not hung up, oldest first.
     present: VecDeque<String>,
     /// Whether contacts are left waiting in unstaffed queues.
-    stays: bool,
-    counts: Counts,
+    builds_backlog: bool,
+    counts: LoadStats,
 }
 
 struct InFlightCommand {
     due: Instant,
     contact: String,
-    arrives: bool,
+    is_enqueue: bool,
 }
 
-impl Commands {
-    pub(super) fn new(transport: Transport, maker: Maker) -> Self {
+impl CommandLoad {
+    pub(super) fn new(transport: Transport, generator: ContactGenerator) -> Self {
         Self {
             transport,
-            maker,
-            under_way: HashMap::new(),
+            generator,
+            in_flight: HashMap::new(),
             tags: 0,
             present: VecDeque::new(),
-            stays: false,
-            counts: Counts::new(),
+            builds_backlog: false,
+            counts: LoadStats::new(),
         }
     }
 
     /// Creates a load that only enqueues contacts into unstaffed queues.
-    pub(super) fn backlog(transport: Transport, maker: Maker) -> Self {
-        Self { stays: true, ..Self::new(transport, maker) }
+    pub(super) fn backlog(transport: Transport, maker: ContactGenerator) -> Self {
+        Self { builds_backlog: true, ..Self::new(transport, maker) }
     }
 
     fn send(&mut self, due: Instant, contact: String, command: Contact) {
-        let arrives = matches!(command, Contact::Enqueue(_));
+        let is_enqueue = matches!(command, Contact::Enqueue(_));
         self.tags += 1;
         let command = stored::ContactCommand { command: Some(command) };
-        self.transport.put(self.tags, INGRESS_PRINCIPAL, Command::Contact(command));
-        self.under_way.insert(self.tags, InFlightCommand { due, contact, arrives });
+        self.transport.queue(self.tags, INGRESS_PRINCIPAL, Command::Contact(command));
+        self.in_flight.insert(self.tags, InFlightCommand { due, contact, is_enqueue });
     }
 
     fn hang_up(&mut self, due: Instant, contact: String) {
@@ -65,14 +65,14 @@ impl Commands {
     }
 
     /// Hangs up all remaining contacts, so that the next run starts from the same state.
-    pub(super) async fn empty(&mut self) -> Result<(), Failure> {
+    pub(super) async fn hang_up_all(&mut self) -> Result<(), Failure> {
         loop {
-            while self.under_way.len() < 1_024
+            while self.in_flight.len() < 1_024
                 && let Some(contact) = self.present.pop_front()
             {
                 self.hang_up(Instant::now(), contact);
             }
-            if self.under_way.is_empty() {
+            if self.in_flight.is_empty() {
                 return Ok(());
             }
             self.flush().await?;
@@ -81,12 +81,16 @@ impl Commands {
     }
 }
 
-impl Load for Commands {
-    fn begin(&mut self, due: Instant) {
+impl Load for CommandLoad {
+    fn start_unit(&mut self, due: Instant) {
         match self.present.pop_front() {
             Some(contact) => self.hang_up(due, contact),
             None => {
-                let enqueue = if self.stays { self.maker.waiting() } else { self.maker.contact() };
+                let enqueue = if self.builds_backlog {
+                    self.generator.backlog_contact()
+                } else {
+                    self.generator.contact()
+                };
                 self.counts.contacts += 1;
                 self.send(due, enqueue.contact.clone(), Contact::Enqueue(enqueue));
             }
@@ -102,34 +106,39 @@ impl Load for Commands {
         let now = Instant::now();
         let mut done = 0;
         for (tag, answer) in outcomes {
-            let Some(InFlightCommand { due, contact, arrives }) = self.under_way.remove(&tag)
+            let Some(InFlightCommand { due, contact, is_enqueue }) = self.in_flight.remove(&tag)
             else {
                 continue;
             };
             done += 1;
-            let committed = self.counts.outcome(answer.answer, now.saturating_duration_since(due));
-            if arrives && committed && !self.stays {
+            let committed =
+                self.counts.record_answer(answer.answer, now.saturating_duration_since(due));
+            if is_enqueue && committed && !self.builds_backlog {
                 self.present.push_back(contact);
             }
         }
         Ok(done)
     }
 
-    fn counts(&mut self) -> &mut Counts {
+    fn counts(&mut self) -> &mut LoadStats {
         &mut self.counts
     }
 }
 
-impl Counts {
+impl LoadStats {
     /// Records a command's outcome. Returns whether it was committed.
-    pub(super) fn outcome(&mut self, answer: Option<Answer>, latency: std::time::Duration) -> bool {
+    pub(super) fn record_answer(
+        &mut self,
+        answer: Option<Answer>,
+        latency: std::time::Duration,
+    ) -> bool {
         match answer {
             Some(Answer::Committed(_)) => {
                 self.committed += 1;
-                self.commands.add(latency);
+                self.commands.record(latency);
                 return true;
             }
-            Some(Answer::Refused(refused)) => *self.refused.entry(refused.code).or_default() += 1,
+            Some(Answer::Refused(refused)) => *self.rejected.entry(refused.code).or_default() += 1,
             Some(Answer::Unavailable(_)) => self.unavailable += 1,
             Some(Answer::Unknown(_)) | None => self.unknown += 1,
         }

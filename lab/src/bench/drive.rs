@@ -20,7 +20,7 @@ const OPEN_IN_FLIGHT_MAX: u64 = 65_536;
 
 pub(super) trait Load {
     /// Starts a unit scheduled for `due`. The next flush sends it.
-    fn begin(&mut self, due: Instant);
+    fn start_unit(&mut self, due: Instant);
 
     /// Sends the started units.
     async fn flush(&mut self) -> Result<(), Failure>;
@@ -28,11 +28,11 @@ pub(super) trait Load {
     /// Waits for responses and returns the number of units they complete. Cancel safe.
     async fn next(&mut self) -> Result<u64, Failure>;
 
-    fn counts(&mut self) -> &mut Counts;
+    fn counts(&mut self) -> &mut LoadStats;
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Counts {
+pub(super) struct LoadStats {
     /// Command latency, from the send or scheduled time to the response.
     pub(super) commands: Latencies,
     /// Routed contact latency, from enqueue to confirmed completion.
@@ -42,21 +42,21 @@ pub(super) struct Counts {
     /// Commands committed.
     pub(super) committed: u64,
     /// Commands rejected, by code.
-    pub(super) refused: BTreeMap<String, u64>,
+    pub(super) rejected: BTreeMap<String, u64>,
     /// Commands that never entered the log.
     pub(super) unavailable: u64,
     /// Commands with an unknown outcome.
     pub(super) unknown: u64,
 }
 
-impl Counts {
+impl LoadStats {
     pub(super) fn new() -> Self {
         Self {
             commands: Latencies::new(),
             routed: Latencies::new(),
             contacts: 0,
             committed: 0,
-            refused: BTreeMap::new(),
+            rejected: BTreeMap::new(),
             unavailable: 0,
             unknown: 0,
         }
@@ -74,19 +74,19 @@ pub(super) enum Pace {
 
 /// When a load stops.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Limit {
+pub(super) struct LoadLimit {
     pub(super) time: Duration,
     pub(super) units: u64,
 }
 
-pub(super) struct Run {
+pub(super) struct LoadRun {
     /// Time from the first unit to the end of the last.
     pub(super) elapsed: Duration,
     pub(super) units: u64,
-    pub(super) counts: Counts,
+    pub(super) counts: LoadStats,
 }
 
-impl Run {
+impl LoadRun {
     /// Returns the units per second.
     pub(super) fn rate(&self) -> f64 {
         per_second(self.units, self.elapsed)
@@ -102,39 +102,39 @@ pub(super) fn per_second(count: u64, elapsed: Duration) -> f64 {
 pub(super) async fn drive(
     load: &mut impl Load,
     pace: Pace,
-    limit: Limit,
+    limit: LoadLimit,
     mut progress: impl FnMut(Duration, u64),
-) -> Result<Run, Failure> {
-    *load.counts() = Counts::new();
+) -> Result<LoadRun, Failure> {
+    *load.counts() = LoadStats::new();
     let first = Instant::now();
-    let (mut begun, mut done) = (0, 0);
+    let (mut started, mut done) = (0, 0);
     loop {
         let now = Instant::now();
         let elapsed = now.saturating_duration_since(first);
-        let over = elapsed >= limit.time || begun >= limit.units;
-        while !over && begun < limit.units {
+        let over = elapsed >= limit.time || started >= limit.units;
+        while !over && started < limit.units {
             let due = match pace {
-                Pace::InFlight(most) if begun - done < most => now,
-                Pace::PerSecond(rate) if begun - done < OPEN_IN_FLIGHT_MAX => {
-                    first + Duration::from_secs_f64(begun as f64 / rate)
+                Pace::InFlight(most) if started - done < most => now,
+                Pace::PerSecond(rate) if started - done < OPEN_IN_FLIGHT_MAX => {
+                    first + Duration::from_secs_f64(started as f64 / rate)
                 }
                 _ => break,
             };
             if due > now {
                 break;
             }
-            load.begin(due);
-            begun += 1;
+            load.start_unit(due);
+            started += 1;
         }
         load.flush().await?;
-        if over && begun == done {
+        if over && started == done {
             break;
         }
         progress(elapsed, done);
         // In an open loop, the next unit starts without waiting for a response.
         let wake = match pace {
             Pace::PerSecond(rate) if !over => {
-                let next = first + Duration::from_secs_f64(begun as f64 / rate);
+                let next = first + Duration::from_secs_f64(started as f64 / rate);
                 Some(next.saturating_duration_since(Instant::now()))
             }
             _ => None,
@@ -142,12 +142,12 @@ pub(super) async fn drive(
         match timeout(wake.unwrap_or(STALL_TIMEOUT), load.next()).await {
             Ok(more) => done += more?,
             Err(_) if wake.is_some() => {}
-            Err(_) => return Err(stalled(begun - done)),
+            Err(_) => return Err(stalled(started - done)),
         }
     }
     let elapsed = first.elapsed();
-    let counts = std::mem::replace(load.counts(), Counts::new());
-    Ok(Run { elapsed, units: done, counts })
+    let counts = std::mem::replace(load.counts(), LoadStats::new());
+    Ok(LoadRun { elapsed, units: done, counts })
 }
 
 fn stalled(missing: u64) -> Failure {
@@ -164,24 +164,24 @@ mod tests {
     use super::*;
 
     /// A load that completes all pending units immediately.
-    struct Echo {
-        counts: Counts,
-        begun: u64,
-        most: u64,
-        dues: Vec<Instant>,
+    struct InstantLoad {
+        counts: LoadStats,
+        started: u64,
+        peak_in_flight: u64,
+        due_times: Vec<Instant>,
     }
 
-    impl Echo {
+    impl InstantLoad {
         fn new() -> Self {
-            Self { counts: Counts::new(), begun: 0, most: 0, dues: Vec::new() }
+            Self { counts: LoadStats::new(), started: 0, peak_in_flight: 0, due_times: Vec::new() }
         }
     }
 
-    impl Load for Echo {
-        fn begin(&mut self, due: Instant) {
-            self.begun += 1;
-            self.most = self.most.max(self.begun);
-            self.dues.push(due);
+    impl Load for InstantLoad {
+        fn start_unit(&mut self, due: Instant) {
+            self.started += 1;
+            self.peak_in_flight = self.peak_in_flight.max(self.started);
+            self.due_times.push(due);
         }
 
         async fn flush(&mut self) -> Result<(), Failure> {
@@ -189,33 +189,33 @@ mod tests {
         }
 
         async fn next(&mut self) -> Result<u64, Failure> {
-            match std::mem::take(&mut self.begun) {
+            match std::mem::take(&mut self.started) {
                 0 => std::future::pending().await,
                 some => Ok(some),
             }
         }
 
-        fn counts(&mut self) -> &mut Counts {
+        fn counts(&mut self) -> &mut LoadStats {
             &mut self.counts
         }
     }
 
     #[tokio::test]
     async fn closed_loop_bounds_concurrency_and_completes_all_units() {
-        let mut echo = Echo::new();
-        let limit = Limit { time: Duration::from_secs(60), units: 1_001 };
+        let mut echo = InstantLoad::new();
+        let limit = LoadLimit { time: Duration::from_secs(60), units: 1_001 };
         let run = drive(&mut echo, Pace::InFlight(16), limit, |_, _| {}).await.expect("a run");
-        assert_eq!((run.units, echo.most), (1_001, 16));
+        assert_eq!((run.units, echo.peak_in_flight), (1_001, 16));
     }
 
     #[tokio::test]
     async fn open_loop_starts_units_at_regular_intervals() {
-        let mut echo = Echo::new();
-        let limit = Limit { time: Duration::from_secs(60), units: 50 };
+        let mut echo = InstantLoad::new();
+        let limit = LoadLimit { time: Duration::from_secs(60), units: 50 };
         let run =
             drive(&mut echo, Pace::PerSecond(1_000.0), limit, |_, _| {}).await.expect("a run");
         assert_eq!(run.units, 50);
-        for pair in echo.dues.windows(2) {
+        for pair in echo.due_times.windows(2) {
             let apart = pair[1] - pair[0];
             assert!(
                 apart.abs_diff(Duration::from_millis(1)) < Duration::from_micros(1),

@@ -15,8 +15,8 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Status};
 use tonic_prost::ProstCodec;
 
-use super::drive::{Counts, Load};
-use super::failures::unmeasured;
+use super::drive::{Load, LoadStats};
+use super::failures::comparison_failed;
 
 const VALUE_BYTES: usize = 200;
 /// Number of keys, written round-robin.
@@ -41,10 +41,10 @@ struct PutResponse {}
 
 pub(super) struct Etcd {
     connections: Vec<Channel>,
-    under_way: FuturesUnordered<BoxFuture<'static, (Instant, Result<(), Status>)>>,
+    in_flight: FuturesUnordered<BoxFuture<'static, (Instant, Result<(), Status>)>>,
     value: bytes::Bytes,
     puts: u64,
-    counts: Counts,
+    counts: LoadStats,
 }
 
 impl Etcd {
@@ -58,10 +58,10 @@ impl Etcd {
             (0..in_flight.div_ceil(CALLS_PER_CONNECTION)).map(connection).collect();
         Ok(Self {
             connections: connections.map_err(|error| unreachable_peer(&error.to_string()))?,
-            under_way: FuturesUnordered::new(),
+            in_flight: FuturesUnordered::new(),
             value: vec![b'x'; VALUE_BYTES].into(),
             puts: 0,
-            counts: Counts::new(),
+            counts: LoadStats::new(),
         })
     }
 }
@@ -75,13 +75,13 @@ async fn put(channel: Channel, request: PutRequest) -> Result<(), Status> {
 }
 
 impl Load for Etcd {
-    fn begin(&mut self, due: Instant) {
+    fn start_unit(&mut self, due: Instant) {
         let key = format!("quorumcall-bench/{:08}", self.puts % KEYS).into();
         let at = (self.puts % self.connections.len() as u64) as usize;
         self.puts += 1;
         let request = PutRequest { key, value: self.value.clone() };
         let answer = put(self.connections[at].clone(), request);
-        self.under_way.push(Box::pin(async move {
+        self.in_flight.push(Box::pin(async move {
             let answer = tokio::time::timeout(CALL_TIMEOUT, answer).await;
             (
                 due,
@@ -97,10 +97,10 @@ impl Load for Etcd {
     }
 
     async fn next(&mut self) -> Result<u64, Failure> {
-        match self.under_way.next().await {
+        match self.in_flight.next().await {
             Some((due, Ok(()))) => {
                 self.counts.committed += 1;
-                self.counts.commands.add(due.elapsed());
+                self.counts.commands.record(due.elapsed());
                 Ok(1)
             }
             Some((_, Err(status))) => {
@@ -110,17 +110,17 @@ impl Load for Etcd {
         }
     }
 
-    fn counts(&mut self) -> &mut Counts {
+    fn counts(&mut self) -> &mut LoadStats {
         &mut self.counts
     }
 }
 
 fn unreachable_peer(why: &str) -> Failure {
-    unmeasured("etcd", why.to_owned())
+    comparison_failed("etcd", why.to_owned())
 }
 
 /// Returns a description of this measurement for the report.
-pub(super) fn described() -> BTreeMap<&'static str, &'static str> {
+pub(super) fn etcd_description() -> BTreeMap<&'static str, &'static str> {
     BTreeMap::from([("system", "etcd"), ("unit", "put of 200 bytes, one call each, no TLS")])
 }
 

@@ -9,7 +9,7 @@ use language::{received, tr};
 use crate::testbed::cluster_failure;
 
 /// Returns the failure for a failed call to the cluster.
-pub(super) fn broken(error: &ClientError) -> Failure {
+pub(super) fn call_failed(error: &ClientError) -> Failure {
     match error {
         ClientError::Unknown { last } => no_result(received(last).into_owned()),
         other => cluster_failure(other),
@@ -35,7 +35,7 @@ pub(super) fn no_result(why: String) -> Failure {
 }
 
 /// Returns the failure for a comparison system that could not be measured.
-pub(super) fn unmeasured(system: &str, why: String) -> Failure {
+pub(super) fn comparison_failed(system: &str, why: String) -> Failure {
     Failure::new(
         ErrorCode::NoResult,
         tr!("bench-comparison-failed", system),

@@ -34,7 +34,7 @@ impl Latencies {
     }
 
     /// Records a latency, saturating at one hour.
-    pub(super) fn add(&mut self, latency: Duration) {
+    pub(super) fn record(&mut self, latency: Duration) {
         let micros = u64::try_from(latency.as_micros()).unwrap_or(u64::MAX);
         self.micros.saturating_record(micros);
     }
@@ -72,7 +72,7 @@ mod tests {
         let mut latencies = Latencies::new();
         assert_eq!(latencies.percentiles(), None);
         for micros in 1..=10_000 {
-            latencies.add(Duration::from_micros(micros));
+            latencies.record(Duration::from_micros(micros));
         }
         let all = latencies.percentiles().expect("some");
         assert_eq!(latencies.count(), 10_000);
@@ -84,8 +84,8 @@ mod tests {
     #[test]
     fn extreme_latencies_are_counted() {
         let mut latencies = Latencies::new();
-        latencies.add(Duration::ZERO);
-        latencies.add(Duration::from_secs(86_400));
+        latencies.record(Duration::ZERO);
+        latencies.record(Duration::from_secs(86_400));
         assert_eq!(latencies.count(), 2);
         let all = latencies.percentiles().expect("some");
         assert!(all.p50 <= 0.001 && all.max >= 3_500_000.0, "{all:?}");

@@ -19,23 +19,23 @@ const IN_MEMORY_FS_TYPES: [u64; 2] = [0x0102_1994, 0x8584_58F6];
 
 /// Returns whether a directory is on an in-memory file system, where syncing provides no
 /// durability.
-pub(super) fn is_in_memory(folder: &Path) -> io::Result<bool> {
-    let system = rustix::fs::statfs(folder)?;
+pub(super) fn is_in_memory(dir: &Path) -> io::Result<bool> {
+    let system = rustix::fs::statfs(dir)?;
     Ok(IN_MEMORY_FS_TYPES.contains(&(system.f_type as u64)))
 }
 
 /// Measures the sync latency after 4 KiB appends, the access pattern of a log.
-pub(super) fn sync_times(folder: &Path) -> io::Result<Option<Percentiles>> {
-    let path = folder.join("sync-probe");
+pub(super) fn sync_times(dir: &Path) -> io::Result<Option<Percentiles>> {
+    let path = dir.join("sync-probe");
     let mut file = File::create(&path)?;
     let mut times = Latencies::new();
-    let began = Instant::now();
+    let started = Instant::now();
     for _ in 0..SYNCS {
         file.write_all(&[7; 4_096])?;
         let sync = Instant::now();
         file.sync_data()?;
-        times.add(sync.elapsed());
-        if began.elapsed() > SYNCS_TIMEOUT {
+        times.record(sync.elapsed());
+        if started.elapsed() > SYNCS_TIMEOUT {
             break;
         }
     }
@@ -45,7 +45,7 @@ pub(super) fn sync_times(folder: &Path) -> io::Result<Option<Percentiles>> {
 }
 
 /// Returns a process's CPU time in seconds, or `None` if unavailable.
-pub(super) fn processor_seconds(pid: u32) -> Option<f64> {
+pub(super) fn cpu_seconds(pid: u32) -> Option<f64> {
     // Format: pid (name) state …; fields 12 and 13 after the name are user and system time.
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     parse_cpu_seconds(&stat)

@@ -26,35 +26,36 @@ use std::time::Duration;
 
 use acd::ids::{PrincipalId, SiteId};
 
-pub use args::{BenchArgs, ComparisonTarget, Mode, Path};
+pub use args::{BenchArgs, ComparisonTarget, Mode, SendPath};
 
 use crate::local::LocalPlan;
 use crate::testbed::{Progress, Testbed, TestbedPlan, Verifiable, cluster_failure, run_on_testbed};
-use admin_tui::{Answer, ErrorCode, Failure, print};
+use admin_tui::{CommandOutput, ErrorCode, Failure, print};
 use centre::{
-    BulkSender, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, Maker, Size, configuration, log_in,
+    BulkSender, CentreSize, ContactGenerator, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, configuration,
+    log_in,
 };
 use client::ClientError;
-use commands::Commands;
-use drive::{Limit, Load, Pace, Run, drive};
+use commands::CommandLoad;
+use drive::{Load, LoadLimit, LoadRun, Pace, drive};
 use etcd::Etcd;
 use failures::{no_result, refused};
 use language::tr;
 use nats::Nats;
-use report::{ComparisonReport, HalfLoad, Machine, Report, SessionsReport, rate, round};
-use routed::Routed;
-use sessions::Sessions;
+use report::{BenchReport, ComparisonReport, HalfLoad, Machine, SessionsReport, rate, round};
+use routed::RoutedLoad;
+use sessions::SessionLoad;
 use transport::Transport;
 
 /// Sites of the local cluster.
-const CITIES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
+const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
 /// Default measurement duration.
-const DURATION: Duration = Duration::from_secs(10);
+const DEFAULT_DURATION: Duration = Duration::from_secs(10);
 const RUN_DURATION_MAX: Duration = Duration::from_millis(args::DURATION_MAX.0);
 
 /// Runs the command and returns its output. Progress goes to `err`.
-pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
-    if args.lose_node && (args.path != Path::Sessions || args.nodes < 3) {
+pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<CommandOutput, Failure> {
+    if args.lose_node && (args.path != SendPath::Sessions || args.nodes < 3) {
         return Err(Failure::new(
             ErrorCode::BadSchedule,
             tr!("bench-not-started"),
@@ -62,7 +63,7 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
             tr!("bench-lose-node-invalid-remedy"),
         ));
     }
-    let nodes = CITIES.iter().take(args.nodes as usize).map(|city| SiteId::new(city));
+    let nodes = SITES.iter().take(args.nodes as usize).map(|site| SiteId::new(site));
     let nodes = nodes.collect::<Result<_, _>>().map_err(refused)?;
     let local = LocalPlan {
         name: "Benchmark".to_owned(),
@@ -71,7 +72,7 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
         replay: false,
         settings: String::new(),
     };
-    let plan = TestbedPlan { purpose: "bench", program: args.program.clone(), local };
+    let plan = TestbedPlan { purpose: "bench", binary: args.program.clone(), local };
     let (report, failure) = run_on_testbed(
         &args.testbed,
         plan,
@@ -80,11 +81,11 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
             measure(args, testbed, progress).await
         },
     )?;
-    Ok(Answer { text: print(&report, args.output)?, failure })
+    Ok(CommandOutput { text: print(&report, args.output)?, failure })
 }
 
-impl Verifiable for Report {
-    fn broken_promises(&self) -> Option<String> {
+impl Verifiable for BenchReport {
+    fn violations(&self) -> Option<String> {
         (!self.state_hash_equal).then(|| tr!("bench-states-diverged").to_owned())
     }
 }
@@ -93,43 +94,43 @@ async fn measure(
     args: &BenchArgs,
     testbed: &mut Testbed,
     progress: &mut Progress<'_>,
-) -> Result<Report, Failure> {
+) -> Result<BenchReport, Failure> {
     let unmeasured = |error: io::Error| no_result(tr!("bench-disk-failed", error));
-    let (disk, in_memory) = match testbed.own() {
+    let (disk, in_memory) = match testbed.local_cluster() {
         Some(own) => (
-            machine::sync_times(own.folder()).map_err(unmeasured)?,
-            machine::is_in_memory(own.folder()).map_err(unmeasured)?,
+            machine::sync_times(own.dir()).map_err(unmeasured)?,
+            machine::is_in_memory(own.dir()).map_err(unmeasured)?,
         ),
         None => (None, false),
     };
     let operator = testbed.operator()?;
     let leader = operator.leader().await.map_err(|error| cluster_failure(&error))?;
-    let size = Size { agents: args.agents, waiting: args.waiting };
-    let Size { agents, waiting } = size;
+    let size = CentreSize { agents: args.agents, waiting: args.waiting };
+    let CentreSize { agents, waiting } = size;
     progress.say(&tr!("bench-progress-preparing", agents, waiting));
     create_centre(args, testbed, leader).await?;
-    let pids = testbed.own().map(|own| own.pids()).unwrap_or_default();
-    let (measured, sessions) = load(args, testbed, leader, &pids, progress).await?;
+    let pids = testbed.local_cluster().map(|own| own.pids()).unwrap_or_default();
+    let (measured, sessions) = run_load(args, testbed, leader, &pids, progress).await?;
     let comparison = operator.compare_states().await.map_err(|error| cluster_failure(&error))?;
     let nodes = operator.nodes().count() as u64;
-    let mut report = Report::new(args, nodes, &measured.run, comparison.equal);
-    report.machine = testbed.own().is_some().then(|| measured.machine(disk));
+    let mut report = BenchReport::new(args, nodes, &measured.run, comparison.equal);
+    report.machine = testbed.local_cluster().is_some().then(|| measured.machine(disk));
     report.fsync = !in_memory;
     report.sessions = sessions;
     if let Some(against) = &args.against {
-        let other = measure_peer(args, against, &measured.run, progress).await?;
+        let other = measure_comparison(args, against, &measured.run, progress).await?;
         report.against = Some(other);
     }
-    report.half_load = measured.half;
+    report.half_load = measured.half_load;
     Ok(report)
 }
 
 async fn create_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Result<(), Failure> {
-    let size = Size { agents: args.agents, waiting: args.waiting };
+    let size = CentreSize { agents: args.agents, waiting: args.waiting };
     let operator = testbed.operator_name().clone();
     let mut admin = BulkSender::open(&testbed.operator()?, leader, operator).await?;
     admin.run(configuration(size, &testbed.nodes).map_err(refused)?).await?;
-    if args.path != Path::Sessions {
+    if args.path != SendPath::Sessions {
         let desk = PrincipalId::new(DESKTOP_PRINCIPAL).map_err(refused)?;
         let mut desk = BulkSender::open(&testbed.client(&desk)?, leader, desk).await?;
         log_in(&mut desk, size, &testbed.nodes).await?;
@@ -137,8 +138,8 @@ async fn create_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Re
     if size.waiting > 0 {
         let edge = PrincipalId::new(INGRESS_PRINCIPAL).map_err(refused)?;
         let transport = Transport::streams(&testbed.client(&edge)?, leader, 1_024).await?;
-        let mut backlog = Commands::backlog(transport, Maker::new());
-        let limit = Limit { time: RUN_DURATION_MAX, units: size.waiting };
+        let mut backlog = CommandLoad::backlog(transport, ContactGenerator::new());
+        let limit = LoadLimit { time: RUN_DURATION_MAX, units: size.waiting };
         let run = drive(&mut backlog, Pace::InFlight(1_024), limit, |_, _| {}).await?;
         if run.counts.committed < size.waiting {
             let why = tr!("bench-backlog-failed");
@@ -149,35 +150,37 @@ async fn create_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Re
 }
 
 /// Runs the load and returns its measurements, with session statistics if applicable.
-async fn load(
+async fn run_load(
     args: &BenchArgs,
     testbed: &mut Testbed,
     leader: usize,
     pids: &[u32],
     progress: &mut Progress<'_>,
-) -> Result<(Measured, Option<SessionsReport>), Failure> {
-    let maker = Maker::new();
+) -> Result<(Measurements, Option<SessionsReport>), Failure> {
+    let maker = ContactGenerator::new();
     let desk = PrincipalId::new(DESKTOP_PRINCIPAL).map_err(refused)?;
     let edge = PrincipalId::new(INGRESS_PRINCIPAL).map_err(refused)?;
     let k = args.in_flight;
     let transport = async |principal: &PrincipalId| match args.path {
-        Path::Unary => Transport::calls(testbed, &testbed.identity(principal)?, leader, k),
-        Path::Stream | Path::Sessions => {
+        SendPath::Unary => Transport::calls(testbed, &testbed.identity(principal)?, leader, k),
+        SendPath::Stream | SendPath::Sessions => {
             Transport::streams(&testbed.client(principal)?, leader, k).await
         }
     };
     match (args.path, args.mode) {
-        (Path::Sessions, mode) => {
+        (SendPath::Sessions, mode) => {
             // The killed node must not be the leader.
-            let but = args.lose_node.then_some(leader);
-            let mut load = Sessions::open(testbed, args.agents, but, mode, maker, progress).await?;
+            let excluded_node = args.lose_node.then_some(leader);
+            let mut load =
+                SessionLoad::open(testbed, args.agents, excluded_node, mode, maker, progress)
+                    .await?;
             let measured = run_phases(args, &mut load, pids, progress).await?;
             let mut report = SessionsReport {
-                log_in_s: round(load.log_in.as_secs_f64(), 3),
+                log_in_s: round(load.login_time.as_secs_f64(), 3),
                 back_s: None,
                 broken: load.broken,
             };
-            if let Some(home) = load.home {
+            if let Some(home) = load.host_node {
                 let node = testbed.nodes[home].1.0;
                 progress.say(&tr!("bench-progress-killing-node", node));
                 kill(testbed, node);
@@ -185,21 +188,21 @@ async fn load(
                 report.back_s = Some(round(back.as_secs_f64(), 3));
                 // Restart the node, which must converge to the same state as the others.
                 start(testbed, node)?;
-                testbed.serving().await?;
+                testbed.wait_until_serving().await?;
             }
             Ok((measured, Some(report)))
         }
         (_, Mode::Commands) => {
-            let mut load = Commands::new(transport(&edge).await?, maker);
+            let mut load = CommandLoad::new(transport(&edge).await?, maker);
             let measured = run_phases(args, &mut load, pids, progress).await?;
-            load.empty().await?;
+            load.hang_up_all().await?;
             Ok((measured, None))
         }
         (_, Mode::Routed) => {
             let (edge, at_desk) = (transport(&edge).await?, transport(&desk).await?);
             let channel = testbed.client(&desk)?.node(leader);
             let channel = channel.ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))?;
-            let mut load = Routed::new(edge, at_desk, channel, maker).await?;
+            let mut load = RoutedLoad::new(edge, at_desk, channel, maker).await?;
             Ok((run_phases(args, &mut load, pids, progress).await?, None))
         }
     }
@@ -207,19 +210,19 @@ async fn load(
 
 /// Kills a node of the local cluster, simulating the loss of its machine.
 fn kill(testbed: &mut Testbed, node: u64) {
-    if let Some(own) = testbed.own() {
+    if let Some(own) = testbed.local_cluster() {
         own.kill(node);
     }
 }
 
 fn start(testbed: &mut Testbed, node: u64) -> Result<(), Failure> {
-    let started = testbed.own().map_or(Ok(()), |own| own.start(node));
+    let started = testbed.local_cluster().map_or(Ok(()), |own| own.start(node));
     started.map_err(|error| no_result(tr!("bench-node-restart-failed", node, error)))
 }
 
-struct Measured {
-    run: Run,
-    half: Option<HalfLoad>,
+struct Measurements {
+    run: LoadRun,
+    half_load: Option<HalfLoad>,
     before: ResourceSample,
     after: ResourceSample,
 }
@@ -230,25 +233,26 @@ async fn run_phases(
     load: &mut impl Load,
     pids: &[u32],
     progress: &mut Progress<'_>,
-) -> Result<Measured, Failure> {
+) -> Result<Measurements, Failure> {
     let pace = Pace::InFlight(args.in_flight);
-    let warm_up = Limit { time: std_duration(args.warm_up), units: u64::MAX };
+    let warm_up = LoadLimit { time: std_duration(args.warm_up), units: u64::MAX };
     if !warm_up.time.is_zero() {
         drive(load, pace, warm_up, |_, _| {}).await?;
     }
     let limit = limit(args);
     let before = ResourceSample::of(pids);
     let run = drive(load, pace, limit, |elapsed, units| {
-        show(progress, tr!("bench-phase-measuring"), elapsed, units)
+        show_progress(progress, tr!("bench-phase-measuring"), elapsed, units)
     });
     let run = run.await?;
     let after = ResourceSample::of(pids);
-    let mut measured = Measured { run, half: None, before, after };
+    let mut measured = Measurements { run, half_load: None, before, after };
     if args.half_load {
         let pace = Pace::PerSecond((measured.run.rate() / 2.0).max(1.0));
-        let tell = |elapsed, units| show(progress, tr!("bench-phase-half-load"), elapsed, units);
-        let half = drive(load, pace, limit, tell).await?;
-        measured.half = Some(HalfLoad {
+        let report_progress =
+            |elapsed, units| show_progress(progress, tr!("bench-phase-half-load"), elapsed, units);
+        let half = drive(load, pace, limit, report_progress).await?;
+        measured.half_load = Some(HalfLoad {
             begun_per_s: rate(half.units, half.elapsed),
             commands_per_s: rate(half.counts.committed, half.elapsed),
             latency_ms: half.counts.commands.percentiles(),
@@ -258,7 +262,7 @@ async fn run_phases(
     Ok(measured)
 }
 
-fn show(progress: &mut Progress<'_>, what: &str, elapsed: Duration, units: u64) {
+fn show_progress(progress: &mut Progress<'_>, what: &str, elapsed: Duration, units: u64) {
     let each = drive::per_second(units, elapsed);
     progress.show(|| {
         let (seconds, each) = (format!("{:.0}", elapsed.as_secs_f64()), format!("{each:.0}"));
@@ -270,11 +274,11 @@ fn std_duration(duration: admin_tui::centre_file::Duration) -> Duration {
     Duration::from_millis(duration.0.0)
 }
 
-fn limit(args: &BenchArgs) -> Limit {
+fn limit(args: &BenchArgs) -> LoadLimit {
     let time = match (args.duration, args.contacts) {
         (Some(duration), _) => std_duration(duration),
         (None, Some(_)) => RUN_DURATION_MAX,
-        (None, None) => DURATION,
+        (None, None) => DEFAULT_DURATION,
     };
     // Without routing, a contact takes two commands.
     let units_each = match args.mode {
@@ -282,13 +286,13 @@ fn limit(args: &BenchArgs) -> Limit {
         Mode::Commands => 2,
     };
     let units = args.contacts.map_or(u64::MAX, |contacts| contacts.saturating_mul(units_each));
-    Limit { time, units }
+    LoadLimit { time, units }
 }
 
-async fn measure_peer(
+async fn measure_comparison(
     args: &BenchArgs,
     against: &ComparisonTarget,
-    ours: &Run,
+    ours: &LoadRun,
     progress: &mut Progress<'_>,
 ) -> Result<ComparisonReport, Failure> {
     progress.say(&tr!("bench-progress-comparison", against));
@@ -296,7 +300,7 @@ async fn measure_peer(
     let (what, run) = match against {
         ComparisonTarget::Etcd(endpoint) => {
             let mut etcd = Etcd::new(endpoint, args.in_flight)?;
-            (etcd::described(), run_phases(&args, &mut etcd, &[], progress).await?.run)
+            (etcd::etcd_description(), run_phases(&args, &mut etcd, &[], progress).await?.run)
         }
         ComparisonTarget::Nats(endpoint) => {
             let mut nats = Nats::open(endpoint).await?;
@@ -304,7 +308,7 @@ async fn measure_peer(
             let closed = nats.close().await;
             let run = measured?.run;
             closed?;
-            (nats::described(), run)
+            (nats::report_description(), run)
         }
     };
     let per_s = run.rate();
@@ -325,28 +329,29 @@ async fn measure_peer(
 
 /// A sample of cumulative CPU time and memory use.
 struct ResourceSample {
-    nodes: Option<f64>,
+    nodes_cpu_seconds: Option<f64>,
     client: Option<f64>,
     resident_mib: Option<f64>,
 }
 
 impl ResourceSample {
     fn of(pids: &[u32]) -> Self {
-        let nodes: Option<Vec<_>> =
-            pids.iter().map(|pid| machine::processor_seconds(*pid)).collect();
+        let nodes: Option<Vec<_>> = pids.iter().map(|pid| machine::cpu_seconds(*pid)).collect();
         let resident = pids.iter().filter_map(|pid| machine::resident_mib(*pid));
         Self {
-            nodes: nodes.filter(|nodes| !nodes.is_empty()).map(|nodes| nodes.iter().sum()),
-            client: machine::processor_seconds(std::process::id()),
+            nodes_cpu_seconds: nodes
+                .filter(|nodes| !nodes.is_empty())
+                .map(|nodes| nodes.iter().sum()),
+            client: machine::cpu_seconds(std::process::id()),
             resident_mib: resident.reduce(f64::max),
         }
     }
 }
 
-impl Measured {
+impl Measurements {
     fn machine(&self, disk: Option<histogram::Percentiles>) -> Machine {
         let spent = |before: Option<f64>, after: Option<f64>| Some(round(after? - before?, 2));
-        let nodes_cpu_s = spent(self.before.nodes, self.after.nodes);
+        let nodes_cpu_s = spent(self.before.nodes_cpu_seconds, self.after.nodes_cpu_seconds);
         let each = |seconds: f64| round(seconds * 1e6 / self.run.counts.committed.max(1) as f64, 1);
         Machine {
             disk_sync_ms: disk,

@@ -14,8 +14,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use super::drive::{Counts, Load};
-use super::failures::unmeasured;
+use super::drive::{Load, LoadStats};
+use super::failures::comparison_failed;
 
 const VALUE_BYTES: usize = 200;
 const REPLICAS: u32 = 3;
@@ -31,14 +31,14 @@ pub(super) struct Nats {
     /// Base name of the stream, its subject and the reply inbox.
     name: String,
     /// Scheduled send times of unacknowledged messages, by number.
-    under_way: HashMap<u64, Instant>,
+    in_flight: HashMap<u64, Instant>,
     published: u64,
-    counts: Counts,
+    counts: LoadStats,
 }
 
 /// The used subset of a JetStream response.
 #[derive(Deserialize)]
-struct Answer {
+struct JetStreamResponse {
     error: Option<ApiError>,
 }
 
@@ -60,9 +60,9 @@ impl Nats {
             received: BytesMut::new(),
             to_send: Vec::new(),
             name,
-            under_way: HashMap::new(),
+            in_flight: HashMap::new(),
             published: 0,
-            counts: Counts::new(),
+            counts: LoadStats::new(),
         };
         let options = r#"{"verbose":false,"pedantic":false,"headers":true,"no_responders":true}"#;
         let hello = format!("CONNECT {options}\r\nSUB _INBOX.{}.* 1\r\n", nats.name);
@@ -75,17 +75,17 @@ impl Nats {
             "max_bytes": STREAM_BYTES_MAX,
             "discard": "old",
         });
-        nats.ask("CREATE", &stream.to_string()).await?;
+        nats.request("CREATE", &stream.to_string()).await?;
         Ok(nats)
     }
 
     /// Deletes the stream.
     pub(super) async fn close(mut self) -> Result<(), Failure> {
-        self.ask("DELETE", "").await
+        self.request("DELETE", "").await
     }
 
     /// Sends a stream management request to JetStream.
-    async fn ask(&mut self, what: &str, payload: &str) -> Result<(), Failure> {
+    async fn request(&mut self, what: &str, payload: &str) -> Result<(), Failure> {
         let subject = format!("$JS.API.STREAM.{what}.{}", self.name);
         self.publish(&subject, Instant::now(), payload.as_bytes());
         self.flush().await?;
@@ -100,7 +100,7 @@ impl Nats {
         self.to_send.extend_from_slice(line.as_bytes());
         self.to_send.extend_from_slice(payload);
         self.to_send.extend_from_slice(b"\r\n");
-        self.under_way.insert(number, due);
+        self.in_flight.insert(number, due);
     }
 
     /// Processes the buffered responses and returns their number.
@@ -111,13 +111,14 @@ impl Nats {
                 Frame::Other => {}
                 Frame::Ping => self.to_send.extend_from_slice(b"PONG\r\n"),
                 Frame::Message { number, body } => {
-                    let answer: Answer = serde_json::from_slice(&body).map_err(failed)?;
+                    let answer: JetStreamResponse =
+                        serde_json::from_slice(&body).map_err(failed)?;
                     if let Some(ApiError { description }) = answer.error {
                         return Err(failed(description));
                     }
-                    if let Some(due) = self.under_way.remove(&number) {
+                    if let Some(due) = self.in_flight.remove(&number) {
                         self.counts.committed += 1;
-                        self.counts.commands.add(due.elapsed());
+                        self.counts.commands.record(due.elapsed());
                         done += 1;
                     }
                 }
@@ -128,7 +129,7 @@ impl Nats {
 }
 
 impl Load for Nats {
-    fn begin(&mut self, due: Instant) {
+    fn start_unit(&mut self, due: Instant) {
         let subject = self.name.clone();
         self.publish(&subject, due, &[b'x'; VALUE_BYTES]);
     }
@@ -151,7 +152,7 @@ impl Load for Nats {
         }
     }
 
-    fn counts(&mut self) -> &mut Counts {
+    fn counts(&mut self) -> &mut LoadStats {
         &mut self.counts
     }
 }
@@ -204,11 +205,11 @@ impl Frame {
 }
 
 fn failed(why: impl ToString) -> Failure {
-    unmeasured("NATS", why.to_string())
+    comparison_failed("NATS", why.to_string())
 }
 
 /// Returns a description of this measurement for the report.
-pub(super) fn described() -> BTreeMap<&'static str, &'static str> {
+pub(super) fn report_description() -> BTreeMap<&'static str, &'static str> {
     let unit = "message of 200 bytes to a stream of three replicas, acknowledged, no TLS";
     BTreeMap::from([("system", "nats"), ("unit", unit)])
 }
@@ -239,9 +240,9 @@ mod tests {
 
     #[test]
     fn errors_carry_server_text() {
-        let nobody = b"HMSG _INBOX.a.1 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n";
-        assert_eq!(frames(nobody), [Err("NATS/1.0 503".to_owned())]);
-        let said = "-ERR 'Authorization Violation'";
-        assert_eq!(frames(format!("{said}\r\n").as_bytes()), [Err(said.to_owned())]);
+        let no_responders = b"HMSG _INBOX.a.1 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n";
+        assert_eq!(frames(no_responders), [Err("NATS/1.0 503".to_owned())]);
+        let error_line = "-ERR 'Authorization Violation'";
+        assert_eq!(frames(format!("{error_line}\r\n").as_bytes()), [Err(error_line.to_owned())]);
     }
 }

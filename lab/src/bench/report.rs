@@ -8,8 +8,8 @@ use admin_tui::Printable;
 use language::tr;
 use serde::Serialize;
 
-use super::args::{BenchArgs, Mode, Path};
-use super::drive::{Run, per_second};
+use super::args::{BenchArgs, Mode, SendPath};
+use super::drive::{LoadRun, per_second};
 use super::histogram::Percentiles;
 use crate::decimal::decimal;
 
@@ -18,7 +18,7 @@ const TLS: bool = true;
 
 /// The result of a benchmark; its JSON fields are stable.
 #[derive(Debug, Serialize)]
-pub(super) struct Report {
+pub(super) struct BenchReport {
     pub(super) mode: &'static str,
     pub(super) path: &'static str,
     pub(super) nodes: u64,
@@ -111,9 +111,9 @@ pub(super) struct Machine {
     pub(super) node_resident_mib: Option<f64>,
 }
 
-impl Report {
+impl BenchReport {
     /// Creates the report for a run. The caller fills in the optional parts.
-    pub(super) fn new(args: &BenchArgs, nodes: u64, run: &Run, equal: bool) -> Self {
+    pub(super) fn new(args: &BenchArgs, nodes: u64, run: &LoadRun, equal: bool) -> Self {
         let counts = &run.counts;
         let routed = counts.routed.count();
         Self {
@@ -122,9 +122,9 @@ impl Report {
                 Mode::Commands => "commands",
             },
             path: match args.path {
-                Path::Stream => "stream",
-                Path::Unary => "unary",
-                Path::Sessions => "sessions",
+                SendPath::Stream => "stream",
+                SendPath::Unary => "unary",
+                SendPath::Sessions => "sessions",
             },
             nodes,
             contacts: counts.contacts,
@@ -137,7 +137,7 @@ impl Report {
             latency_ms: counts.commands.percentiles(),
             routed_latency_ms: counts.routed.percentiles(),
             committed: counts.committed,
-            refused: counts.refused.clone(),
+            refused: counts.rejected.clone(),
             unavailable: counts.unavailable,
             unknown: counts.unknown,
             fsync: true,
@@ -195,12 +195,12 @@ impl Report {
         let refused: u64 = self.refused.values().sum();
         writeln!(text, "{}", tr!("bench-failure-counts", refused, unavailable, unknown))?;
         let [fsync, tls, equal] = [self.fsync, self.tls, self.state_hash_equal]
-            .map(|is_so| if is_so { tr!("value-true") } else { tr!("value-false") });
+            .map(|flag| if flag { tr!("value-true") } else { tr!("value-false") });
         writeln!(text, "{}", tr!("bench-conditions-summary", fsync, tls, equal))
     }
 }
 
-impl Printable for Report {
+impl Printable for BenchReport {
     fn table(&self) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.
@@ -244,31 +244,31 @@ mod tests {
     use language::Language;
 
     use super::*;
-    use crate::bench::drive::Counts;
+    use crate::bench::drive::LoadStats;
 
     #[derive(Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
         bench: BenchArgs,
     }
 
-    fn report(args: &[&str]) -> Report {
-        let line = Line::try_parse_from(["bench"].iter().chain(args)).expect("proper");
-        let mut counts = Counts::new();
+    fn report(args: &[&str]) -> BenchReport {
+        let line = TestCli::try_parse_from(["bench"].iter().chain(args)).expect("proper");
+        let mut counts = LoadStats::new();
         counts.contacts = 10;
         counts.committed = 30;
         for ms in 1..=30 {
-            counts.commands.add(Duration::from_millis(ms));
+            counts.commands.record(Duration::from_millis(ms));
         }
         for ms in 1..=10 {
-            counts.routed.add(Duration::from_millis(3 * ms));
+            counts.routed.record(Duration::from_millis(3 * ms));
         }
-        let run = Run { elapsed: Duration::from_secs(2), units: 10, counts };
-        Report::new(&line.bench, 3, &run, true)
+        let run = LoadRun { elapsed: Duration::from_secs(2), units: 10, counts };
+        BenchReport::new(&line.bench, 3, &run, true)
     }
 
     #[test]
-    fn the_fields_that_scripts_rely_on_are_there() {
+    fn json_report_has_stable_fields() {
         let text = print(&report(&[]), Output::Json).expect("JSON");
         let json: serde_json::Value = serde_json::from_str(&text).expect("JSON");
         assert_eq!((&json["nodes"], &json["contacts"]), (&3.into(), &10.into()));

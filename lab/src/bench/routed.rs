@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::time::Instant;
 
 use admin_tui::Failure;
-use client::watch::{Happened as Entry, Watch};
+use client::watch::{Watch, WatchEntry as Entry};
 use proto::api::v1::watch_request::Kind;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::Command as Contact;
@@ -14,22 +14,22 @@ use proto::stored::v1::submission::Command;
 use proto::stored::v1::work_command::{Accept, Command as Work, Complete};
 use tonic::transport::Channel;
 
-use super::centre::{DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, Maker};
-use super::drive::{Counts, Load};
-use super::failures::{broken, watch_failure};
+use super::centre::{ContactGenerator, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL};
+use super::drive::{Load, LoadStats};
+use super::failures::{call_failed, watch_failure};
 use super::transport::{Outcome, Transport};
 
-pub(super) struct Routed {
-    edge: Transport,
-    desk: Transport,
+pub(super) struct RoutedLoad {
+    ingress: Transport,
+    desktop: Transport,
     watch: Watch,
-    maker: Maker,
+    generator: ContactGenerator,
     /// Scheduled start times of unfinished contacts.
     contacts: HashMap<String, Instant>,
     /// Commands in flight, by tag.
-    under_way: HashMap<u64, InFlightContact>,
+    in_flight: HashMap<u64, InFlightContact>,
     tags: u64,
-    counts: Counts,
+    counts: LoadStats,
 }
 
 struct InFlightContact {
@@ -46,35 +46,35 @@ enum Step {
     Complete,
 }
 
-enum Heard {
+enum LoadEvent {
     Answers(Vec<Outcome>),
     Entry(Entry),
 }
 
-impl Routed {
+impl RoutedLoad {
     /// Creates the load and opens a watch on `channel`.
     pub(super) async fn new(
-        edge: Transport,
-        desk: Transport,
+        ingress: Transport,
+        desktop: Transport,
         channel: Channel,
-        maker: Maker,
+        generator: ContactGenerator,
     ) -> Result<Self, Failure> {
         let watch = Watch::open(channel, None, &[Kind::Contact]).await;
-        let mut watch = watch.map_err(|error| broken(&error))?;
+        let mut watch = watch.map_err(|error| call_failed(&error))?;
         watch.started().await.map_err(|error| watch_failure(&error))?;
         Ok(Self {
-            edge,
-            desk,
+            ingress,
+            desktop,
             watch,
-            maker,
+            generator,
             contacts: HashMap::new(),
-            under_way: HashMap::new(),
+            in_flight: HashMap::new(),
             tags: 0,
-            counts: Counts::new(),
+            counts: LoadStats::new(),
         })
     }
 
-    fn work(&mut self, contact: String, token: u64, step: Step) {
+    fn send_step(&mut self, contact: String, token: u64, step: Step) {
         self.tags += 1;
         let command = match step {
             Step::Accept => Work::Accept(Accept { contact: contact.clone(), token }),
@@ -84,9 +84,9 @@ impl Routed {
             }
         };
         let command = Command::Work(stored::WorkCommand { command: Some(command) });
-        self.desk.put(self.tags, DESKTOP_PRINCIPAL, command);
-        let under_way = InFlightContact { since: Instant::now(), contact, token, step };
-        self.under_way.insert(self.tags, under_way);
+        self.desktop.queue(self.tags, DESKTOP_PRINCIPAL, command);
+        let in_flight = InFlightContact { since: Instant::now(), contact, token, step };
+        self.in_flight.insert(self.tags, in_flight);
     }
 
     fn on_entry(&mut self, entry: Entry) {
@@ -95,7 +95,7 @@ impl Routed {
                 && let Some(Happened::Offered(offered)) = event.event
                 && self.contacts.contains_key(&event.contact)
             {
-                self.work(event.contact, offered.token, Step::Accept);
+                self.send_step(event.contact, offered.token, Step::Accept);
             }
         }
     }
@@ -105,15 +105,15 @@ impl Routed {
         let now = Instant::now();
         let mut over = 0;
         for (tag, answer) in outcomes {
-            let Some(InFlightContact { since, contact, token, step }) = self.under_way.remove(&tag)
+            let Some(InFlightContact { since, contact, token, step }) = self.in_flight.remove(&tag)
             else {
                 continue;
             };
             let latency = now.saturating_duration_since(since);
-            let committed = self.counts.outcome(answer.answer, latency);
+            let committed = self.counts.record_answer(answer.answer, latency);
             match (step, committed) {
                 (Step::Enqueue, true) => {}
-                (Step::Accept, true) => self.work(contact, token, Step::Complete),
+                (Step::Accept, true) => self.send_step(contact, token, Step::Complete),
                 // Rejected: the contact will be offered again or is gone, for example after a
                 // duplicate.
                 (Step::Accept, false) => {}
@@ -121,7 +121,7 @@ impl Routed {
                     if let Some(due) = self.contacts.remove(&contact) {
                         over += 1;
                         if committed {
-                            self.counts.routed.add(now.saturating_duration_since(due));
+                            self.counts.routed.record(now.saturating_duration_since(due));
                         }
                     }
                 }
@@ -131,40 +131,40 @@ impl Routed {
     }
 }
 
-impl Load for Routed {
-    fn begin(&mut self, due: Instant) {
-        let enqueue = self.maker.contact();
+impl Load for RoutedLoad {
+    fn start_unit(&mut self, due: Instant) {
+        let enqueue = self.generator.contact();
         let contact = enqueue.contact.clone();
         self.counts.contacts += 1;
         self.tags += 1;
         let command = stored::ContactCommand { command: Some(Contact::Enqueue(enqueue)) };
-        self.edge.put(self.tags, INGRESS_PRINCIPAL, Command::Contact(command));
+        self.ingress.queue(self.tags, INGRESS_PRINCIPAL, Command::Contact(command));
         self.contacts.insert(contact.clone(), due);
-        let under_way = InFlightContact { since: due, contact, token: 0, step: Step::Enqueue };
-        self.under_way.insert(self.tags, under_way);
+        let in_flight = InFlightContact { since: due, contact, token: 0, step: Step::Enqueue };
+        self.in_flight.insert(self.tags, in_flight);
     }
 
     async fn flush(&mut self) -> Result<(), Failure> {
-        self.edge.flush().await?;
-        self.desk.flush().await
+        self.ingress.flush().await?;
+        self.desktop.flush().await
     }
 
     async fn next(&mut self) -> Result<u64, Failure> {
-        let heard = tokio::select! {
-            answers = self.edge.next() => Heard::Answers(answers?),
-            answers = self.desk.next() => Heard::Answers(answers?),
-            entry = self.watch.next() => Heard::Entry(entry.map_err(|error| watch_failure(&error))?),
+        let received = tokio::select! {
+            answers = self.ingress.next() => LoadEvent::Answers(answers?),
+            answers = self.desktop.next() => LoadEvent::Answers(answers?),
+            entry = self.watch.next() => LoadEvent::Entry(entry.map_err(|error| watch_failure(&error))?),
         };
-        match heard {
-            Heard::Answers(answers) => Ok(self.on_outcomes(answers)),
-            Heard::Entry(entry) => {
+        match received {
+            LoadEvent::Answers(answers) => Ok(self.on_outcomes(answers)),
+            LoadEvent::Entry(entry) => {
                 self.on_entry(entry);
                 Ok(0)
             }
         }
     }
 
-    fn counts(&mut self) -> &mut Counts {
+    fn counts(&mut self) -> &mut LoadStats {
         &mut self.counts
     }
 }

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use acd::ids::{NodeId, SiteId};
 use admin_tui::Failure;
-use client::{Client, ClientError, Desktop, DesktopNews, Endpoint, Ingress, IngressNews};
+use client::{Client, ClientError, Desktop, DesktopUpdate, Endpoint, Ingress, IngressUpdate};
 use language::{received, tr};
 use proto::api::v1::desktop_event::Stage;
 use proto::api::v1::desktop_request::{NotReady, Ready, Request};
@@ -25,15 +25,15 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 
 use super::args::Mode;
-use super::centre::{DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, Maker, agent_id, node_of};
-use super::drive::{Counts, Load};
+use super::centre::{ContactGenerator, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, agent_id, node_of};
+use super::drive::{Load, LoadStats};
 use super::failures::{no_result, refused};
 use crate::testbed::{Progress, Testbed, cluster_failure};
 
 /// Sessions per connection. A node accepts 256 streams.
 const SESSIONS_PER_CONNECTION: u64 = 200;
 /// Request timeout.
-const PATIENCE: Duration = Duration::from_secs(15);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 /// Time without any login after which the run is aborted. Nodes rate-limit logins.
 const LOG_IN_STALL_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -42,15 +42,19 @@ enum SessionUpdate {
     /// The agent is ready in a newly opened session.
     Ready,
     /// One of the agent's commands was answered.
-    Answered { result: Result<(), ClientError>, latency: Duration, over: Option<String> },
+    Answered {
+        result: Result<(), ClientError>,
+        latency: Duration,
+        finished_contact: Option<String>,
+    },
     /// The session broke and is being reopened.
     Broken(String),
 }
 
-pub(super) struct Sessions {
-    edge: Ingress,
+pub(super) struct SessionLoad {
+    ingress: Ingress,
     mode: Mode,
-    maker: Maker,
+    generator: ContactGenerator,
     reports: mpsc::UnboundedReceiver<(usize, SessionUpdate)>,
     /// A channel to each agent's task. Each order carries its unit's scheduled start time.
     orders: Vec<mpsc::UnboundedSender<Instant>>,
@@ -62,16 +66,16 @@ pub(super) struct Sessions {
     contacts: HashMap<String, Instant>,
     /// Scheduled start times of in-flight enqueues, by tag.
     arrivals: HashMap<u64, Instant>,
-    counts: Counts,
+    counts: LoadStats,
     /// Testbed index of the node that hosts all sessions. `None` if they are spread.
-    pub(super) home: Option<usize>,
+    pub(super) host_node: Option<usize>,
     /// Time until all agents were logged in.
-    pub(super) log_in: Duration,
+    pub(super) login_time: Duration,
     /// Number of sessions that broke after login.
     pub(super) broken: u64,
 }
 
-impl Sessions {
+impl SessionLoad {
     /// Logs all agents in and waits until they are ready.
     ///
     /// Each agent uses its own site's node or, if `but` is set, all use one node other than that
@@ -79,24 +83,26 @@ impl Sessions {
     pub(super) async fn open(
         testbed: &Testbed,
         agents: u64,
-        but: Option<usize>,
+        excluded_node: Option<usize>,
         mode: Mode,
-        maker: Maker,
+        generator: ContactGenerator,
         progress: &mut Progress<'_>,
     ) -> Result<Self, Failure> {
         let nodes = endpoints(testbed).await?;
-        let home = but.and_then(|but| nodes.iter().position(|(_, at)| *at != but));
+        let host_node = excluded_node
+            .and_then(|excluded_node| nodes.iter().position(|(_, at)| *at != excluded_node));
         let desk = testbed.identity(&principal(DESKTOP_PRINCIPAL)?)?;
-        let edge = testbed.identity(&principal(INGRESS_PRINCIPAL)?)?;
-        let client = testbed.connect(&edge)?;
-        let edge = Ingress::new(INGRESS_PRINCIPAL, by_preference(&client, &nodes, 0), 1, PATIENCE);
+        let ingress = testbed.identity(&principal(INGRESS_PRINCIPAL)?)?;
+        let client = testbed.connect(&ingress)?;
+        let ingress =
+            Ingress::new(INGRESS_PRINCIPAL, by_preference(&client, &nodes, 0), 1, REQUEST_TIMEOUT);
         let (to, reports) = mpsc::unbounded_channel();
         let mut orders = Vec::new();
         let mut connections: HashMap<(usize, u64), Client> = HashMap::new();
         let mut at_node = vec![0_u64; nodes.len()];
-        let began = Instant::now();
+        let started = Instant::now();
         for number in 0..agents {
-            let node = home.unwrap_or_else(|| node_of(number, agents, nodes.len()));
+            let node = host_node.unwrap_or_else(|| node_of(number, agents, nodes.len()));
             let group = at_node[node] / SESSIONS_PER_CONNECTION;
             at_node[node] += 1;
             let client = match connections.get(&(node, group)) {
@@ -109,28 +115,28 @@ impl Sessions {
             };
             let agent = agent_id(number).map_err(refused)?;
             let desktop =
-                Desktop::new(agent.as_str(), by_preference(&client, &nodes, node), PATIENCE);
-            let (order, told) = mpsc::unbounded_channel();
+                Desktop::new(agent.as_str(), by_preference(&client, &nodes, node), REQUEST_TIMEOUT);
+            let (order, order_receiver) = mpsc::unbounded_channel();
             orders.push(order);
-            tokio::spawn(work(number as usize, desktop, told, to.clone()));
+            tokio::spawn(run_agent(number as usize, desktop, order_receiver, to.clone()));
         }
         let mut load = Self {
-            edge,
+            ingress,
             mode,
-            maker,
+            generator,
             reports,
             orders,
             idle: (0..agents as usize).collect(),
             due: VecDeque::new(),
             contacts: HashMap::new(),
             arrivals: HashMap::new(),
-            counts: Counts::new(),
-            home,
-            log_in: Duration::ZERO,
+            counts: LoadStats::new(),
+            host_node,
+            login_time: Duration::ZERO,
             broken: 0,
         };
         load.wait_ready(agents, progress).await?;
-        load.log_in = began.elapsed();
+        load.login_time = started.elapsed();
         Ok(load)
     }
 
@@ -183,9 +189,9 @@ impl Sessions {
                 self.broken += 1;
                 0
             }
-            SessionUpdate::Answered { result, latency, over } => {
+            SessionUpdate::Answered { result, latency, finished_contact } => {
                 let committed = result.is_ok();
-                self.counts.result(result, latency);
+                self.counts.record_result(result, latency);
                 match self.mode {
                     Mode::Commands => {
                         match self.due.pop_front() {
@@ -195,12 +201,13 @@ impl Sessions {
                         1
                     }
                     Mode::Routed => {
-                        let Some(due) = over.and_then(|contact| self.contacts.remove(&contact))
+                        let Some(due) =
+                            finished_contact.and_then(|contact| self.contacts.remove(&contact))
                         else {
                             return 0;
                         };
                         if committed {
-                            self.counts.routed.add(due.elapsed());
+                            self.counts.routed.record(due.elapsed());
                         }
                         1
                     }
@@ -214,15 +221,15 @@ impl Sessions {
         let _ = self.orders[agent].send(due);
     }
 
-    fn on_ingress_event(&mut self, news: IngressNews) -> u64 {
-        let IngressNews::Answered { tag, command, result } = news else { return 0 };
+    fn on_ingress_event(&mut self, news: IngressUpdate) -> u64 {
+        let IngressUpdate::Answered { tag, command, result } = news else { return 0 };
         let Some(due) = self.arrivals.remove(&tag) else { return 0 };
         let failed = result.is_err();
-        self.counts.result(result.map(drop), due.elapsed());
+        self.counts.record_result(result.map(drop), due.elapsed());
         match command {
             // The contact was not enqueued.
             Contact::Enqueue(enqueue) if failed => {
-                self.edge.forget(&enqueue.contact);
+                self.ingress.forget(&enqueue.contact);
                 u64::from(self.contacts.remove(&enqueue.contact).is_some())
             }
             _ => 0,
@@ -230,19 +237,19 @@ impl Sessions {
     }
 }
 
-impl Load for Sessions {
-    fn begin(&mut self, due: Instant) {
+impl Load for SessionLoad {
+    fn start_unit(&mut self, due: Instant) {
         match self.mode {
             Mode::Commands => match self.idle.pop_front() {
                 Some(agent) => self.order(agent, due),
                 None => self.due.push_back(due),
             },
             Mode::Routed => {
-                let enqueue = self.maker.contact();
+                let enqueue = self.generator.contact();
                 let contact = enqueue.contact.clone();
                 self.counts.contacts += 1;
                 self.contacts.insert(contact, due);
-                if let Some(tag) = self.edge.ask(Contact::Enqueue(enqueue)) {
+                if let Some(tag) = self.ingress.ask(Contact::Enqueue(enqueue)) {
                     self.arrivals.insert(tag, due);
                 }
             }
@@ -255,7 +262,7 @@ impl Load for Sessions {
 
     async fn next(&mut self) -> Result<u64, Failure> {
         tokio::select! {
-            news = self.edge.next() => Ok(self.on_ingress_event(news)),
+            news = self.ingress.next() => Ok(self.on_ingress_event(news)),
             report = self.reports.recv() => match report {
                 Some((agent, report)) => {
                     let mut done = self.on_session_update(agent, report);
@@ -269,21 +276,21 @@ impl Load for Sessions {
         }
     }
 
-    fn counts(&mut self) -> &mut Counts {
+    fn counts(&mut self) -> &mut LoadStats {
         &mut self.counts
     }
 }
 
-impl Counts {
-    fn result(&mut self, result: Result<(), ClientError>, latency: Duration) {
+impl LoadStats {
+    fn record_result(&mut self, result: Result<(), ClientError>, latency: Duration) {
         match result {
             Ok(()) => {
                 self.committed += 1;
-                self.commands.add(latency);
+                self.commands.record(latency);
             }
-            Err(ClientError::Refused { code, .. }) => *self.refused.entry(code).or_default() += 1,
+            Err(ClientError::Refused { code, .. }) => *self.rejected.entry(code).or_default() += 1,
             Err(ClientError::NotPermitted { .. }) => {
-                *self.refused.entry("not-permitted".to_owned()).or_default() += 1;
+                *self.rejected.entry("not-permitted".to_owned()).or_default() += 1;
             }
             Err(ClientError::Unavailable { .. }) => self.unavailable += 1,
             Err(_) => self.unknown += 1,
@@ -293,14 +300,14 @@ impl Counts {
 
 /// Runs one agent: goes ready, accepts and completes every offer, and toggles readiness on each
 /// order.
-async fn work(
+async fn run_agent(
     number: usize,
     mut desktop: Desktop,
     mut orders: mpsc::UnboundedReceiver<Instant>,
     to: mpsc::UnboundedSender<(usize, SessionUpdate)>,
 ) {
     // In-flight requests, each with its send time and the contact it completes.
-    let mut asked: HashMap<u64, (Instant, Option<String>)> = HashMap::new();
+    let mut pending: HashMap<u64, (Instant, Option<String>)> = HashMap::new();
     let mut is_ready = false;
     loop {
         let news = tokio::select! {
@@ -313,26 +320,26 @@ async fn work(
                 };
                 is_ready = !is_ready;
                 if let Some(tag) = desktop.ask(request) {
-                    asked.insert(tag, (due, None));
+                    pending.insert(tag, (due, None));
                 }
                 continue;
             }
         };
         let report = match news {
-            DesktopNews::Opened { all, .. } => {
+            DesktopUpdate::Opened { all, .. } => {
                 is_ready = true;
                 desktop.ask(Request::Ready(Ready {}));
                 for item in all.items {
-                    on_offer(&mut desktop, &mut asked, item);
+                    on_offer(&mut desktop, &mut pending, item);
                 }
                 continue;
             }
-            DesktopNews::Changed { item, .. } => {
-                on_offer(&mut desktop, &mut asked, item);
+            DesktopUpdate::Changed { item, .. } => {
+                on_offer(&mut desktop, &mut pending, item);
                 continue;
             }
-            DesktopNews::Answered { tag, request, result } => match asked.remove(&tag) {
-                Some((since, over)) => {
+            DesktopUpdate::Answered { tag, request, result } => match pending.remove(&tag) {
+                Some((since, finished_contact)) => {
                     if let (
                         Ok(_),
                         Request::Work(stored::WorkCommand {
@@ -343,24 +350,24 @@ async fn work(
                         let Accept { contact, token } = accepted;
                         let complete =
                             Complete { contact: contact.clone(), token, ..Default::default() };
-                        ask(&mut desktop, &mut asked, Work::Complete(complete), Some(contact));
+                        submit(&mut desktop, &mut pending, Work::Complete(complete), Some(contact));
                     }
                     let latency = since.elapsed();
-                    SessionUpdate::Answered { result: result.map(drop), latency, over }
+                    SessionUpdate::Answered { result: result.map(drop), latency, finished_contact }
                 }
                 None => match result {
                     Ok(_) => SessionUpdate::Ready,
                     Err(error) => SessionUpdate::Broken(error.to_string()),
                 },
             },
-            DesktopNews::Broken { endpoint, why } => {
+            DesktopUpdate::Broken { endpoint, why } => {
                 SessionUpdate::Broken(format!("{endpoint}: {why}"))
             }
-            DesktopNews::Over { why, .. } => {
+            DesktopUpdate::Over { why, .. } => {
                 desktop.reopen();
                 SessionUpdate::Broken(why.as_str_name().to_owned())
             }
-            DesktopNews::Gone { .. } | DesktopNews::Standing { .. } => continue,
+            DesktopUpdate::Gone { .. } | DesktopUpdate::Standing { .. } => continue,
         };
         if to.send((number, report)).is_err() {
             return;
@@ -370,24 +377,24 @@ async fn work(
 
 fn on_offer(
     desktop: &mut Desktop,
-    asked: &mut HashMap<u64, (Instant, Option<String>)>,
+    pending: &mut HashMap<u64, (Instant, Option<String>)>,
     item: proto::api::v1::desktop_event::Item,
 ) {
     if item.stage() == Stage::Offered {
         let accept = Accept { contact: item.contact, token: item.token };
-        ask(desktop, asked, Work::Accept(accept), None);
+        submit(desktop, pending, Work::Accept(accept), None);
     }
 }
 
-fn ask(
+fn submit(
     desktop: &mut Desktop,
-    asked: &mut HashMap<u64, (Instant, Option<String>)>,
+    pending: &mut HashMap<u64, (Instant, Option<String>)>,
     command: Work,
     over: Option<String>,
 ) {
     let request = Request::Work(stored::WorkCommand { command: Some(command) });
     if let Some(tag) = desktop.ask(request) {
-        asked.insert(tag, (Instant::now(), over));
+        pending.insert(tag, (Instant::now(), over));
     }
 }
 
@@ -404,7 +411,7 @@ async fn endpoints(testbed: &Testbed) -> Result<Vec<(SiteId, usize)>, Failure> {
             let Some(channel) = operator.node(at) else { continue };
             let answer =
                 Client::cluster_at(channel).await.map_err(|error| cluster_failure(&error))?;
-            if answer.freshness.is_some_and(|says| NodeId(says.node) == *node) {
+            if answer.freshness.is_some_and(|freshness| NodeId(freshness.node) == *node) {
                 found.push((site.clone(), at));
             }
         }
@@ -414,13 +421,13 @@ async fn endpoints(testbed: &Testbed) -> Result<Vec<(SiteId, usize)>, Failure> {
 
 /// Returns all node endpoints, starting at `first`.
 fn by_preference(client: &Client, nodes: &[(SiteId, usize)], first: usize) -> Vec<Endpoint> {
-    let known: Vec<_> = client.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
+    let all_endpoints: Vec<_> = client.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
     let mut order: Vec<_> = nodes.iter().collect();
     order.rotate_left(first % nodes.len().max(1));
     let endpoint = |(site, at): &(SiteId, usize)| {
         Some(Endpoint {
             site: site.to_string(),
-            address: known.get(*at)?.clone(),
+            address: all_endpoints.get(*at)?.clone(),
             channel: client.node(*at)?,
         })
     };

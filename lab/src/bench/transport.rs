@@ -20,7 +20,7 @@ use tokio::sync::mpsc;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-use super::failures::broken;
+use super::failures::call_failed;
 use crate::testbed::{Testbed, cluster_failure};
 
 /// Calls in flight per connection. A node accepts 256.
@@ -41,7 +41,7 @@ pub(super) enum Transport {
     /// One call per command, round-robin over the connections.
     Calls {
         connections: Vec<Channel>,
-        under_way: FuturesUnordered<BoxFuture<'static, Result<Outcome, Status>>>,
+        in_flight: FuturesUnordered<BoxFuture<'static, Result<Outcome, Status>>>,
     },
 }
 
@@ -58,7 +58,7 @@ impl Transport {
         for _ in 0..in_flight.div_ceil(IN_FLIGHT_MAX as u64).max(1) {
             let channel =
                 client.node(node).ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))?;
-            let stream = CommandStream::open(channel).await.map_err(|error| broken(&error))?;
+            let stream = CommandStream::open(channel).await.map_err(|error| call_failed(&error))?;
             let (sink, mut answers) = stream.split();
             let to = to.clone();
             tokio::spawn(async move {
@@ -88,11 +88,11 @@ impl Transport {
             channel.ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))
         };
         let connections: Result<_, _> = (0..count).map(connection).collect();
-        Ok(Self::Calls { connections: connections?, under_way: FuturesUnordered::new() })
+        Ok(Self::Calls { connections: connections?, in_flight: FuturesUnordered::new() })
     }
 
     /// Queues a command for the next flush.
-    pub(super) fn put(&mut self, tag: u64, principal: &str, command: Command) {
+    pub(super) fn queue(&mut self, tag: u64, principal: &str, command: Command) {
         match self {
             Self::Streams { streams, .. } => {
                 let submission = stored::Submission {
@@ -103,9 +103,9 @@ impl Transport {
                 let at = (tag % streams.len() as u64) as usize;
                 streams[at].1.push((tag, submission.encode_to_vec().into()));
             }
-            Self::Calls { connections, under_way } => {
+            Self::Calls { connections, in_flight } => {
                 let at = (tag % connections.len() as u64) as usize;
-                under_way.push(call(tag, connections[at].clone(), command));
+                in_flight.push(call(tag, connections[at].clone(), command));
             }
         }
     }
@@ -114,7 +114,7 @@ impl Transport {
     pub(super) async fn flush(&mut self) -> Result<(), Failure> {
         if let Self::Streams { streams, .. } = self {
             for (sink, waiting) in streams {
-                sink.send(waiting.drain(..)).await.map_err(|error| broken(&error))?;
+                sink.send(waiting.drain(..)).await.map_err(|error| call_failed(&error))?;
             }
         }
         Ok(())
@@ -124,14 +124,14 @@ impl Transport {
     pub(super) async fn next(&mut self) -> Result<Vec<Outcome>, Failure> {
         match self {
             Self::Streams { outcomes, .. } => match outcomes.recv().await {
-                Some(outcomes) => outcomes.map_err(|error| broken(&error)),
+                Some(outcomes) => outcomes.map_err(|error| call_failed(&error)),
                 None => std::future::pending().await,
             },
-            Self::Calls { under_way, .. } => match under_way.next().await {
+            Self::Calls { in_flight, .. } => match in_flight.next().await {
                 Some(Ok(outcome)) => Ok(vec![outcome]),
                 Some(Err(status)) => {
                     let last = format!("{:?}: {}", status.code(), status.message());
-                    Err(broken(&ClientError::Unknown { last }))
+                    Err(call_failed(&ClientError::Unknown { last }))
                 }
                 None => std::future::pending().await,
             },
@@ -147,17 +147,17 @@ fn call(
 ) -> BoxFuture<'static, Result<Outcome, Status>> {
     let answer = async move {
         match command {
-            Command::Contact(stored::ContactCommand { command: Some(Contact::Enqueue(asked)) }) => {
-                ContactsClient::new(channel).enqueue(asked).await
+            Command::Contact(stored::ContactCommand {
+                command: Some(Contact::Enqueue(payload)),
+            }) => ContactsClient::new(channel).enqueue(payload).await,
+            Command::Contact(stored::ContactCommand {
+                command: Some(Contact::HangUp(payload)),
+            }) => ContactsClient::new(channel).hang_up(payload).await,
+            Command::Work(stored::WorkCommand { command: Some(Work::Accept(payload)) }) => {
+                WorkClient::new(channel).accept(payload).await
             }
-            Command::Contact(stored::ContactCommand { command: Some(Contact::HangUp(asked)) }) => {
-                ContactsClient::new(channel).hang_up(asked).await
-            }
-            Command::Work(stored::WorkCommand { command: Some(Work::Accept(asked)) }) => {
-                WorkClient::new(channel).accept(asked).await
-            }
-            Command::Work(stored::WorkCommand { command: Some(Work::Complete(asked)) }) => {
-                WorkClient::new(channel).complete(asked).await
+            Command::Work(stored::WorkCommand { command: Some(Work::Complete(payload)) }) => {
+                WorkClient::new(channel).complete(payload).await
             }
             _ => Err(Status::unimplemented("no workload sends this command")),
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use client::{ClientError, Committed, Desktop, DesktopNews, Endpoint, Timeline};
+use client::{ClientError, Committed, Desktop, DesktopUpdate, Endpoint, Timeline};
 use futures::FutureExt;
 use language::{received, tr};
 use prost::Message;
@@ -18,14 +18,14 @@ use proto::stored::v1::work_command::{Accept, Command, Complete, Decline, End, H
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::board::Board;
-use super::dice::Dice;
-use super::edge::{CUSTOMER_ENDS, HOLD, TALK_MS, WRAP_UP_MS};
-use super::reach::Reachability;
+use super::cluster_view::ClusterView;
+use super::ingress::{CUSTOMER_ENDS, HOLD, TALK_MS, WRAP_UP_MS};
+use super::reachability::Reachability;
+use super::rng::Rng;
 use super::shared_state::{Phase, SharedState};
 
 /// Request timeout, long enough to span elections and node failures.
-const PATIENCE: Duration = Duration::from_secs(30);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// Range of the time to answer, in milliseconds.
 const ANSWER_MS: (u64, u64) = (400, 1_200);
 /// Fractions of offers that agents decline and miss (RONA).
@@ -44,8 +44,8 @@ const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// How often an agent logged in elsewhere checks whether the home site is back.
 const HOME_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Default talk and wrap-up times, for contacts that do not specify them.
-const TALK: Duration = Duration::from_secs(3);
-const WRAP_UP: Duration = Duration::from_secs(1);
+const DEFAULT_TALK: Duration = Duration::from_secs(3);
+const DEFAULT_WRAP_UP: Duration = Duration::from_secs(1);
 /// Timeout for finishing all work and logging out.
 const LOG_OUT_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -53,9 +53,9 @@ const LOG_OUT_TIMEOUT: Duration = Duration::from_secs(10);
 pub struct AgentPlan {
     pub agent: String,
     /// The reachable nodes, home site first.
-    pub reach: Reachability,
+    pub reachability: Reachability,
     /// The random number generator.
-    pub dice: Dice,
+    pub rng: Rng,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -79,7 +79,7 @@ enum ContactAction {
 
 /// A contact assigned to the agent.
 #[derive(Clone, Debug)]
-struct Work {
+struct AssignedContact {
     token: u64,
     stage: Stage,
     talk: Duration,
@@ -88,40 +88,40 @@ struct Work {
     customer_ends: bool,
 }
 
-pub struct Agent {
+pub struct SimulatedAgent {
     agent: String,
-    reach: Reachability,
+    reachability: Reachability,
     /// The site of each endpoint.
     sites: Vec<String>,
     desktop: Desktop,
-    work: BTreeMap<String, Work>,
+    work: BTreeMap<String, AssignedContact>,
     timeline: Timeline<AgentTimer>,
-    dice: Dice,
+    rng: Rng,
     shared: Arc<SharedState>,
-    board: watch::Receiver<Arc<Board>>,
+    cluster_view: watch::Receiver<Arc<ClusterView>>,
     is_present: bool,
     is_leaving: bool,
     is_gone: bool,
 }
 
-impl Agent {
+impl SimulatedAgent {
     pub fn new(
         plan: AgentPlan,
         shared: Arc<SharedState>,
-        board: watch::Receiver<Arc<Board>>,
+        cluster_view: watch::Receiver<Arc<ClusterView>>,
     ) -> Self {
-        let AgentPlan { agent, reach, dice } = plan;
-        let endpoints = reach.nodes();
+        let AgentPlan { agent, reachability, rng } = plan;
+        let endpoints = reachability.nodes();
         Self {
             sites: sites_of(&endpoints),
-            desktop: Desktop::new(&agent, endpoints, PATIENCE),
-            reach,
+            desktop: Desktop::new(&agent, endpoints, REQUEST_TIMEOUT),
+            reachability,
             agent,
             work: BTreeMap::new(),
             timeline: Timeline::default(),
-            dice,
+            rng,
             shared,
-            board,
+            cluster_view,
             is_present: false,
             is_leaving: false,
             is_gone: false,
@@ -141,10 +141,10 @@ impl Agent {
             }
             tokio::select! {
                 news = self.desktop.next() => self.on_desktop_event(news),
-                () = self.reach.changed() => self.go_over(),
+                () = self.reachability.changed() => self.switch_nodes(),
                 () = self.timeline.wait() => {
-                    if let Some(act) = self.timeline.due(Instant::now()) {
-                        self.act(act);
+                    if let Some(timer) = self.timeline.due(Instant::now()) {
+                        self.on_timer(timer);
                     }
                 }
                 changed = phase.changed(), if leave_by.is_none() => {
@@ -159,47 +159,47 @@ impl Agent {
     }
 
     /// Switches to a different set of nodes.
-    fn go_over(&mut self) {
+    fn switch_nodes(&mut self) {
         // Drain pending events from the old nodes, which belong to a different log.
         while let Some(news) = self.desktop.next().now_or_never() {
             self.on_desktop_event(news);
         }
-        let endpoints = self.reach.go_over();
+        let endpoints = self.reachability.switch_nodes();
         self.sites = sites_of(&endpoints);
-        self.desktop.go_over(endpoints);
+        self.desktop.switch_endpoints(endpoints);
     }
 
-    fn schedule_in(&mut self, after: Duration, act: AgentTimer) {
-        self.timeline.note(Instant::now() + after, act);
+    fn schedule_in(&mut self, after: Duration, timer: AgentTimer) {
+        self.timeline.schedule(Instant::now() + after, timer);
     }
 
-    fn schedule_between(&mut self, (low, high): (u64, u64), act: AgentTimer) {
-        let after = self.dice.between(low, high);
-        self.schedule_in(after, act);
+    fn schedule_between(&mut self, (low, high): (u64, u64), timer: AgentTimer) {
+        let after = self.rng.between(low, high);
+        self.schedule_in(after, timer);
     }
 
-    fn ask(&mut self, request: Request) {
+    fn submit(&mut self, request: Request) {
         if self.desktop.ask(request).is_none() {
-            self.shared.trouble(tr!("demo-desktop-overloaded", agent = self.agent));
+            self.shared.record_error(tr!("demo-desktop-overloaded", agent = self.agent));
         }
     }
 
     // -- Agent actions ----------------------------------------------------------------------------
 
-    fn act(&mut self, act: AgentTimer) {
-        match act {
-            AgentTimer::Ready => self.ask(Request::Ready(Ready {})),
-            AgentTimer::OpenMedium(medium) => self.ask(Request::OpenMedium(medium)),
+    fn on_timer(&mut self, timer: AgentTimer) {
+        match timer {
+            AgentTimer::Ready => self.submit(Request::Ready(Ready {})),
+            AgentTimer::OpenMedium(medium) => self.submit(Request::OpenMedium(medium)),
             AgentTimer::CheckHomeSite => self.check_home_site(),
             AgentTimer::LogOut => self.log_out_if_idle(),
-            AgentTimer::Do(contact, token, deed) => self.perform_action(contact, token, deed),
+            AgentTimer::Do(contact, token, action) => self.perform_action(contact, token, action),
         }
     }
 
-    fn perform_action(&mut self, contact: String, token: u64, deed: ContactAction) {
+    fn perform_action(&mut self, contact: String, token: u64, action: ContactAction) {
         let Some(work) = self.work.get(&contact).filter(|work| work.token == token) else { return };
         // The offer or conversation for which the action was scheduled may have ended.
-        let fits = match deed {
+        let fits = match action {
             ContactAction::Accept | ContactAction::Decline => work.stage == Stage::Offered,
             ContactAction::Hold => work.stage == Stage::Connected,
             ContactAction::Retrieve => work.stage == Stage::Held,
@@ -211,7 +211,7 @@ impl Agent {
         if !fits {
             return;
         }
-        let command = match deed {
+        let command = match action {
             ContactAction::Accept => Command::Accept(Accept { contact, token }),
             ContactAction::Decline => Command::Decline(Decline { contact, token }),
             ContactAction::Hold => Command::Hold(Hold { contact, token }),
@@ -222,36 +222,36 @@ impl Agent {
                 Command::Complete(Complete { contact, token, disposition, resolved: Some(true) })
             }
         };
-        self.ask(Request::Work(stored::WorkCommand { command: Some(command) }));
+        self.submit(Request::Work(stored::WorkCommand { command: Some(command) }));
     }
 
     /// Schedules the next action for a contact whose state has changed.
-    fn plan(&mut self, contact: &str) {
+    fn schedule_next(&mut self, contact: &str) {
         let Some(work) = self.work.get(contact).cloned() else { return };
         let token = work.token;
-        let act = |deed| AgentTimer::Do(contact.to_owned(), token, deed);
+        let timer = |action| AgentTimer::Do(contact.to_owned(), token, action);
         if self.is_leaving {
             return self.complete_contact(contact);
         }
         match work.stage {
             Stage::Offered => {
-                let chance = self.dice.unit();
+                let chance = self.rng.unit();
                 if chance < MISS_RATE {
                     return;
                 }
                 let declines = chance < MISS_RATE + DECLINE_RATE;
-                let deed = if declines { ContactAction::Decline } else { ContactAction::Accept };
-                self.schedule_between(ANSWER_MS, act(deed));
+                let action = if declines { ContactAction::Decline } else { ContactAction::Accept };
+                self.schedule_between(ANSWER_MS, timer(action));
             }
             Stage::Connected => {
                 let late = if work.customer_ends { HANG_UP_GRACE } else { Duration::ZERO };
-                self.schedule_in(work.talk + late, act(ContactAction::End));
+                self.schedule_in(work.talk + late, timer(ContactAction::End));
                 if work.hold {
-                    self.schedule_in(work.talk / 3, act(ContactAction::Hold));
-                    self.schedule_in(work.talk * 2 / 3, act(ContactAction::Retrieve));
+                    self.schedule_in(work.talk / 3, timer(ContactAction::Hold));
+                    self.schedule_in(work.talk * 2 / 3, timer(ContactAction::Retrieve));
                 }
             }
-            Stage::WrapUp => self.schedule_in(work.wrap_up, act(ContactAction::Complete)),
+            Stage::WrapUp => self.schedule_in(work.wrap_up, timer(ContactAction::Complete)),
             Stage::Unspecified | Stage::Accepted | Stage::Held => {}
         }
     }
@@ -274,9 +274,10 @@ impl Agent {
     }
 
     fn log_out_if_idle(&mut self) {
-        let is_free = |work: &Work| matches!(work.stage, Stage::Offered | Stage::Accepted);
+        let is_free =
+            |work: &AssignedContact| matches!(work.stage, Stage::Offered | Stage::Accepted);
         if self.is_leaving && self.work.values().all(is_free) && self.desktop.endpoint().is_some() {
-            self.ask(Request::LogOut(LogOut {}));
+            self.submit(Request::LogOut(LogOut {}));
         }
     }
 
@@ -293,9 +294,9 @@ impl Agent {
             return;
         }
         let home = self.sites.first().cloned().unwrap_or_default();
-        if self.work.is_empty() && self.board.borrow().is_in_service(&home) {
+        if self.work.is_empty() && self.cluster_view.borrow().is_in_service(&home) {
             let nodes = self.sites.iter().take_while(|site| **site == home).count();
-            let which = (self.dice.unit() * nodes as f64) as usize;
+            let which = (self.rng.unit() * nodes as f64) as usize;
             self.desktop.move_to(which.min(nodes.saturating_sub(1)));
         }
         self.schedule_in(HOME_CHECK_INTERVAL, AgentTimer::CheckHomeSite);
@@ -303,37 +304,39 @@ impl Agent {
 
     // -- Cluster events ---------------------------------------------------------------------------
 
-    fn on_desktop_event(&mut self, news: DesktopNews) {
+    fn on_desktop_event(&mut self, news: DesktopUpdate) {
         match news {
-            DesktopNews::Opened { index, all, .. } => {
-                self.on_session_opened(self.reach.index(index), all)
+            DesktopUpdate::Opened { index, all, .. } => {
+                self.on_session_opened(self.reachability.index(index), all)
             }
-            DesktopNews::Changed { index, item } => {
-                let index = self.reach.index(index);
+            DesktopUpdate::Changed { index, item } => {
+                let index = self.reachability.index(index);
                 self.record_held_contacts(index);
-                self.changed(index, item);
+                self.on_item_changed(index, item);
             }
-            DesktopNews::Gone { index, gone } => {
+            DesktopUpdate::Gone { index, gone } => {
                 // Other contacts may be reported gone next, so do not record them in the ledger
                 // here.
-                self.shared.failovers.record_index(self.reach.index(index));
+                self.shared.failovers.record_index(self.reachability.index(index));
                 if self.work.get(&gone.contact).is_some_and(|work| work.token == gone.token) {
                     self.work.remove(&gone.contact);
                 }
                 self.log_out_if_idle();
             }
-            DesktopNews::Standing { index, standing } => {
-                self.record_held_contacts(self.reach.index(index));
-                self.on_state_changed(&standing);
+            DesktopUpdate::Standing { index, standing: agent_state } => {
+                self.record_held_contacts(self.reachability.index(index));
+                self.on_state_changed(&agent_state);
             }
-            DesktopNews::Answered { request, result, .. } => self.answered(request, result),
-            DesktopNews::Broken { endpoint, why } => {
+            DesktopUpdate::Answered { request, result, .. } => self.on_response(request, result),
+            DesktopUpdate::Broken { endpoint, why } => {
                 let (who, why) = (&self.agent, received(&why));
-                self.shared.trouble(tr!("demo-client-error", who, endpoint, why));
+                self.shared.record_error(tr!("demo-client-error", who, endpoint, why));
             }
-            DesktopNews::Over { why: Why::LoggedOut, .. } if self.is_leaving => self.is_gone = true,
+            DesktopUpdate::Over { why: Why::LoggedOut, .. } if self.is_leaving => {
+                self.is_gone = true
+            }
             // Ended by a supervisor, or by an earlier login of this desktop that had timed out.
-            DesktopNews::Over { .. } => self.desktop.reopen(),
+            DesktopUpdate::Over { .. } => self.desktop.reopen(),
         }
     }
 
@@ -342,50 +345,50 @@ impl Agent {
     fn record_held_contacts(&self, index: u64) {
         self.shared.failovers.record_index(index);
         for (contact, work) in &self.work {
-            self.shared.ledger.had(contact, work.token, index);
+            self.shared.ledger.record_offer(contact, work.token, index);
         }
     }
 
     fn on_session_opened(&mut self, index: u64, all: Opened) {
         if !self.is_present {
             self.is_present = true;
-            self.shared.is_present();
+            self.shared.record_connection();
         }
         self.shared.failovers.record_index(index);
         let listed: BTreeMap<_, _> =
             all.items.iter().map(|item| (item.contact.clone(), item.token)).collect();
         self.work.retain(|contact, work| listed.get(contact) == Some(&work.token));
         for item in all.items {
-            self.changed(index, item);
+            self.on_item_changed(index, item);
         }
-        if let Some(standing) = all.standing {
-            self.on_state_changed(&standing);
+        if let Some(agent_state) = all.standing {
+            self.on_state_changed(&agent_state);
         }
-        if self.is_away() && !self.timeline.any(|act| *act == AgentTimer::CheckHomeSite) {
+        if self.is_away() && !self.timeline.any(|timer| *timer == AgentTimer::CheckHomeSite) {
             self.schedule_in(HOME_CHECK_INTERVAL, AgentTimer::CheckHomeSite);
         }
         self.log_out_if_idle();
     }
 
-    fn changed(&mut self, index: u64, item: Item) {
-        self.shared.ledger.had(&item.contact, item.token, index);
+    fn on_item_changed(&mut self, index: u64, item: Item) {
+        self.shared.ledger.record_offer(&item.contact, item.token, index);
         let stage = item.stage();
-        let known = self.work.get(&item.contact);
-        if known.is_some_and(|work| work.token == item.token && work.stage == stage) {
+        let existing = self.work.get(&item.contact);
+        if existing.is_some_and(|work| work.token == item.token && work.stage == stage) {
             return;
         }
-        let is_new = known.is_none_or(|work| work.token != item.token);
+        let is_new = existing.is_none_or(|work| work.token != item.token);
         let contact = item.contact.clone();
         if is_new && stage == Stage::Offered {
-            self.offered(&contact, index);
+            self.record_offer(&contact, index);
         }
         let auto_answer = item.auto_answer;
-        let work = match known {
-            Some(work) if !is_new => Work { stage, ..work.clone() },
+        let work = match existing {
+            Some(work) if !is_new => AssignedContact { stage, ..work.clone() },
             _ => work_of(item, stage),
         };
         let token = work.token;
-        let was_held = known.is_some_and(|work| work.stage == Stage::Held);
+        let was_held = existing.is_some_and(|work| work.stage == Stage::Held);
         self.work.insert(contact.clone(), work);
         if is_new && stage == Stage::Held {
             // The session that put the contact on hold is gone.
@@ -394,7 +397,7 @@ impl Agent {
                 AgentTimer::Do(contact.clone(), token, ContactAction::Retrieve),
             );
             self.schedule_in(
-                RETRY_DELAY + TALK,
+                RETRY_DELAY + DEFAULT_TALK,
                 AgentTimer::Do(contact.clone(), token, ContactAction::End),
             );
         }
@@ -402,26 +405,27 @@ impl Agent {
             (Stage::Offered, true) => self.perform_action(contact, token, ContactAction::Accept),
             // The next action was already scheduled on connection.
             (Stage::Connected, _) if was_held => {}
-            _ => self.plan(&contact),
+            _ => self.schedule_next(&contact),
         }
         self.log_out_if_idle();
     }
 
-    fn offered(&self, contact: &str, index: u64) {
+    fn record_offer(&self, contact: &str, index: u64) {
         let site = self.desktop.endpoint().and_then(|endpoint| self.sites.get(endpoint));
         let anchor = self.shared.ledger.site(contact);
         if let (Some(site), Some(anchor)) = (site, anchor) {
-            self.shared.failovers.offered(site, &anchor, index);
+            self.shared.failovers.record_offer(site, &anchor, index);
         }
     }
 
-    fn on_state_changed(&mut self, standing: &Standing) {
+    fn on_state_changed(&mut self, agent_state: &Standing) {
         if self.is_leaving {
             return;
         }
-        let presence = standing.presence.as_ref().and_then(|presence| presence.presence.as_ref());
+        let presence =
+            agent_state.presence.as_ref().and_then(|presence| presence.presence.as_ref());
         if let Some(Presence::NotReady(why)) = presence
-            && !self.timeline.any(|act| *act == AgentTimer::Ready)
+            && !self.timeline.any(|timer| *timer == AgentTimer::Ready)
         {
             match &why.reason {
                 Some(Reason::LoggedIn(_)) => self.schedule_between(READY_MS, AgentTimer::Ready),
@@ -433,17 +437,17 @@ impl Agent {
                 Some(Reason::Supervisor(_) | Reason::OtherCall(_)) | None => {}
             }
         }
-        for medium in &standing.closed_media {
-            let act = AgentTimer::OpenMedium(*medium);
-            if !self.timeline.any(|noted| *noted == act) {
-                self.schedule_between(READY_AFTER_MISS_MS, act);
+        for medium in &agent_state.closed_media {
+            let timer = AgentTimer::OpenMedium(*medium);
+            if !self.timeline.any(|scheduled| *scheduled == timer) {
+                self.schedule_between(READY_AFTER_MISS_MS, timer);
             }
         }
     }
 
-    fn answered(&mut self, request: Request, result: Result<Committed, ClientError>) {
+    fn on_response(&mut self, request: Request, result: Result<Committed, ClientError>) {
         let index = match &result {
-            Ok(done) => Some(self.reach.index(done.index)),
+            Ok(done) => Some(self.reachability.index(done.index)),
             Err(_) => None,
         };
         self.shared.failovers.record_index(index.unwrap_or(0));
@@ -471,13 +475,13 @@ impl Agent {
             _ => return,
         };
         match index {
-            Some(index) => self.shared.ledger.had(contact, token, index),
+            Some(index) => self.shared.ledger.record_offer(contact, token, index),
             None => {
                 // If the contact has moved on, an event will report it. Otherwise, retry the
                 // command.
                 let contact = contact.clone();
                 if self.work.get(&contact).is_some_and(|work| work.token == token) {
-                    let deed = match command {
+                    let action = match command {
                         Command::Accept(_) => ContactAction::Accept,
                         Command::Complete(_) => ContactAction::Complete,
                         Command::Retrieve(_) => ContactAction::Retrieve,
@@ -485,16 +489,16 @@ impl Agent {
                         // A failed hold is not retried; the conversation continues.
                         _ => return,
                     };
-                    self.schedule_in(RETRY_DELAY, AgentTimer::Do(contact, token, deed));
+                    self.schedule_in(RETRY_DELAY, AgentTimer::Do(contact, token, action));
                 }
                 return;
             }
         }
         if matches!(command, Command::Complete(_))
             && !self.is_leaving
-            && self.dice.happens(BREAK_RATE)
+            && self.rng.chance(BREAK_RATE)
         {
-            self.ask(Request::NotReady(NotReady { reason: "coffee".to_owned() }));
+            self.submit(Request::NotReady(NotReady { reason: "coffee".to_owned() }));
         }
     }
 }
@@ -503,7 +507,7 @@ fn sites_of(endpoints: &[Endpoint]) -> Vec<String> {
     endpoints.iter().map(|endpoint| endpoint.site.clone()).collect()
 }
 
-fn work_of(item: Item, stage: Stage) -> Work {
+fn work_of(item: Item, stage: Stage) -> AssignedContact {
     // Treat undecodable attributes as missing.
     let attributes = stored::Attributes::decode(item.attributes).unwrap_or_default().items;
     let value = |name: &str| {
@@ -514,11 +518,11 @@ fn work_of(item: Item, stage: Stage) -> Work {
         let ms = value(name).and_then(|value| value.parse().ok());
         ms.map_or(default, Duration::from_millis)
     };
-    Work {
+    AssignedContact {
         token: item.token,
         stage,
-        talk: ms(TALK_MS, TALK),
-        wrap_up: ms(WRAP_UP_MS, WRAP_UP),
+        talk: ms(TALK_MS, DEFAULT_TALK),
+        wrap_up: ms(WRAP_UP_MS, DEFAULT_WRAP_UP),
         hold: value(HOLD).is_some(),
         customer_ends: value(CUSTOMER_ENDS).is_some(),
     }
@@ -528,22 +532,22 @@ fn work_of(item: Item, stage: Stage) -> Work {
 mod tests {
     use super::*;
 
-    fn desk() -> Agent {
-        let reach = Reachability::new("kyiv", Vec::new(), watch::channel(None).1);
-        let plan = AgentPlan { agent: "olena".into(), reach, dice: Dice::new(1, 1) };
-        let (_, board) = watch::channel(Arc::default());
-        Agent::new(plan, Arc::default(), board)
+    fn test_agent() -> SimulatedAgent {
+        let reachability = Reachability::new("kyiv", Vec::new(), watch::channel(None).1);
+        let plan = AgentPlan { agent: "olena".into(), reachability, rng: Rng::new(1, 1) };
+        let (_, cluster_view) = watch::channel(Arc::default());
+        SimulatedAgent::new(plan, Arc::default(), cluster_view)
     }
 
-    fn in_conversation() -> Agent {
+    fn in_conversation() -> SimulatedAgent {
         let item = Item { contact: "c1".into(), token: 7, ..Default::default() };
-        let mut desk = desk();
+        let mut desk = test_agent();
         desk.work.insert("c1".into(), work_of(item, Stage::Connected));
         desk
     }
 
-    fn nothing_came_of(desk: &mut Agent, request: Request) {
-        desk.answered(request, Err(ClientError::Unknown { last: "no answer".into() }));
+    fn fail_request(desk: &mut SimulatedAgent, request: Request) {
+        desk.on_response(request, Err(ClientError::Unknown { last: "no answer".into() }));
     }
 
     fn work(command: Command) -> Request {
@@ -552,19 +556,19 @@ mod tests {
 
     #[test]
     fn failed_logout_is_retried_at_closing_time() {
-        let mut desk = desk();
-        nothing_came_of(&mut desk, Request::LogOut(LogOut {}));
+        let mut desk = test_agent();
+        fail_request(&mut desk, Request::LogOut(LogOut {}));
         assert!(!desk.timeline.any(|_| true), "it is not closing time");
         desk.leave();
-        nothing_came_of(&mut desk, Request::LogOut(LogOut {}));
-        assert!(desk.timeline.any(|act| *act == AgentTimer::LogOut));
+        fail_request(&mut desk, Request::LogOut(LogOut {}));
+        assert!(desk.timeline.any(|timer| *timer == AgentTimer::LogOut));
     }
 
     #[test]
     fn failed_hold_is_not_retried() {
         let mut desk = in_conversation();
         let hold = Command::Hold(Hold { contact: "c1".into(), token: 7 });
-        nothing_came_of(&mut desk, work(hold));
+        fail_request(&mut desk, work(hold));
         assert!(!desk.timeline.any(|_| true));
     }
 
@@ -572,9 +576,9 @@ mod tests {
     fn failed_end_is_retried() {
         let mut desk = in_conversation();
         let end = Command::End(End { contact: "c1".into(), token: 7 });
-        nothing_came_of(&mut desk, work(end));
+        fail_request(&mut desk, work(end));
         assert!(
-            desk.timeline.any(|act| *act == AgentTimer::Do("c1".into(), 7, ContactAction::End))
+            desk.timeline.any(|timer| *timer == AgentTimer::Do("c1".into(), 7, ContactAction::End))
         );
     }
 }

@@ -28,14 +28,14 @@ pub struct DemoArgs {
     /// Kill all processes of a site (or of the `leader`'s site) at the given time, such as
     /// `lviv@10s`; repeatable.
     #[arg(long, value_name = "CITY@TIME")]
-    pub kill: Vec<Moment>,
+    pub kill: Vec<SiteAtTime>,
     /// Restart a killed site at the given time, such as `lviv@20s`; repeatable.
     #[arg(long, value_name = "CITY@TIME")]
-    pub restore: Vec<Moment>,
+    pub restore: Vec<SiteAtTime>,
     /// Partition a site (or the `leader`'s site) for 40 seconds, such as `lviv@5s`. It serves its
     /// own callers in island mode, then merges back; repeatable.
     #[arg(long, value_name = "CITY@TIME")]
-    pub cut_off: Vec<Moment>,
+    pub cut_off: Vec<SiteAtTime>,
     /// Timing profile of the nodes: `city` fails over fastest, `wan` best tolerates a busy machine.
     /// Default: `metro`, or `wan` if this machine is busy.
     #[arg(long, value_name = "city|metro|wan", value_parser = profile)]
@@ -75,47 +75,47 @@ fn address(text: &str) -> Result<IpAddr, String> {
 
 /// A site and a time since the start of the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Moment {
-    pub city: Target,
+pub struct SiteAtTime {
+    pub site: SiteTarget,
     pub at: Duration,
 }
 
 /// Selects a site.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Target {
+pub enum SiteTarget {
     /// The named site.
-    City(String),
+    Site(String),
     /// The site that hosts the leader at that time.
     Leader,
 }
 
-impl fmt::Display for Target {
+impl fmt::Display for SiteTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::City(city) => f.write_str(city),
+            Self::Site(site) => f.write_str(site),
             Self::Leader => f.write_str("leader"),
         }
     }
 }
 
-impl fmt::Display for Moment {
+impl fmt::Display for SiteAtTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}@{}", self.city, self.at)
+        write!(f, "{}@{}", self.site, self.at)
     }
 }
 
-impl FromStr for Moment {
+impl FromStr for SiteAtTime {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (city, at) = text.split_once('@').ok_or_else(|| tr!("demo-moment-invalid"))?;
-        let city = match city {
+        let (site, at) = text.split_once('@').ok_or_else(|| tr!("demo-moment-invalid"))?;
+        let site = match site {
             "" => return Err(tr!("demo-moment-no-site").into()),
-            "leader" => Target::Leader,
-            city => Target::City(city.to_owned()),
+            "leader" => SiteTarget::Leader,
+            site => SiteTarget::Site(site.to_owned()),
         };
         let at = at.parse().map_err(|error| format!("{error}"))?;
-        Ok(Self { city, at })
+        Ok(Self { site, at })
     }
 }
 
@@ -134,10 +134,13 @@ mod tests {
     #[test]
     fn moment_parses_site_and_time() {
         for text in ["lviv@10s", "leader@90s", "kyiv@500ms"] {
-            assert_eq!(text.parse::<Moment>().map(|moment| moment.to_string()), Ok(text.into()));
+            assert_eq!(
+                text.parse::<SiteAtTime>().map(|moment| moment.to_string()),
+                Ok(text.into())
+            );
         }
         for text in ["lviv", "@10s", "lviv@", "lviv@soon", ""] {
-            assert!(text.parse::<Moment>().is_err(), "{text}");
+            assert!(text.parse::<SiteAtTime>().is_err(), "{text}");
         }
     }
 }

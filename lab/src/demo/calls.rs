@@ -16,34 +16,34 @@ pub(super) const PREFIX: &str = "phone";
 
 /// Real calls and their pending messages.
 #[derive(Default)]
-pub struct Calls(Mutex<CallsState>);
+pub struct RealCalls(Mutex<CallsState>);
 
 #[derive(Default)]
 struct CallsState {
     count: u64,
     /// Active calls by contact id.
     calls: BTreeMap<String, Call>,
-    news: Vec<(Instant, String)>,
+    messages: Vec<(Instant, String)>,
 }
 
 struct Call {
     number: u64,
     /// The site of the agent who received the latest offer.
-    city: String,
+    site: String,
 }
 
-impl Calls {
+impl RealCalls {
     /// Processes a contact event, ignoring simulated contacts.
-    pub fn happened(&self, ContactEvent { contact, event }: ContactEvent) {
+    pub fn on_contact_event(&self, ContactEvent { contact, event }: ContactEvent) {
         let is_call = contact.strip_prefix(PREFIX).is_some_and(|rest| rest.starts_with('-'));
         if let (true, Some(event)) = (is_call, event) {
-            self.lock_state().happened(contact, event);
+            self.lock_state().on_contact_event(contact, event);
         }
     }
 
     /// Drains the pending messages, with their times.
-    pub fn news(&self) -> Vec<(Instant, String)> {
-        mem::take(&mut self.lock_state().news)
+    pub fn drain_messages(&self) -> Vec<(Instant, String)> {
+        mem::take(&mut self.lock_state().messages)
     }
 
     fn lock_state(&self) -> MutexGuard<'_, CallsState> {
@@ -52,10 +52,10 @@ impl Calls {
 }
 
 impl CallsState {
-    fn happened(&mut self, contact: String, event: Event) {
+    fn on_contact_event(&mut self, contact: String, event: Event) {
         if let Event::Enqueued(_) = event {
             self.count += 1;
-            let call = Call { number: self.count, city: String::new() };
+            let call = Call { number: self.count, site: String::new() };
             self.calls.insert(contact.clone(), call);
         }
         let Some(call) = self.calls.get_mut(&contact) else { return };
@@ -63,13 +63,13 @@ impl CallsState {
         let what = match event {
             Event::Enqueued(enqueued) => tr!("demo-call-waiting", queue = enqueued.queue),
             Event::Offered(offered) => {
-                call.city = offered.site;
+                call.site = offered.site;
                 return;
             }
             Event::Connected(connected) => {
-                let (agent, city) = (capitalise(&connected.agent), capitalise(&call.city));
+                let (agent, site) = (capitalise(&connected.agent), capitalise(&call.site));
                 let time = seconds(connected.waited_ms);
-                tr!("demo-call-answered", agent, city, time)
+                tr!("demo-call-answered", agent, city = site, time)
             }
             Event::Closed(record) => {
                 self.calls.remove(&contact);
@@ -86,7 +86,7 @@ impl CallsState {
             }
             _ => return,
         };
-        self.news.push((Instant::now(), tr!("demo-call-event", number, what)));
+        self.messages.push((Instant::now(), tr!("demo-call-event", number, what)));
     }
 }
 
@@ -108,39 +108,39 @@ mod tests {
 
     use super::*;
 
-    fn tell(calls: &Calls, contact: &str, event: Event) {
-        calls.happened(ContactEvent { contact: contact.into(), event: Some(event) });
+    fn emit(calls: &RealCalls, contact: &str, event: Event) {
+        calls.on_contact_event(ContactEvent { contact: contact.into(), event: Some(event) });
     }
 
-    fn said(calls: &Calls) -> Vec<String> {
-        calls.news().into_iter().map(|(_, what)| what).collect()
+    fn messages_of(calls: &RealCalls) -> Vec<String> {
+        calls.drain_messages().into_iter().map(|(_, what)| what).collect()
     }
 
     #[test]
     fn call_is_reported_from_start_to_end() {
-        let calls = Calls::default();
+        let calls = RealCalls::default();
         let queue = || Enqueued { queue: "sales".into(), ..Default::default() };
         let offered = |agent: &str, site: &str| {
             Event::Offered(Offered { agent: agent.into(), site: site.into(), ..Default::default() })
         };
-        tell(&calls, "phone-17.0", Event::Enqueued(queue()));
+        emit(&calls, "phone-17.0", Event::Enqueued(queue()));
         // A simulated customer.
-        tell(&calls, "kyiv-1", Event::Enqueued(queue()));
-        tell(&calls, "phone-17.0", offered("ihor", "kyiv"));
-        tell(&calls, "phone-17.0", offered("olena", "lviv"));
+        emit(&calls, "kyiv-1", Event::Enqueued(queue()));
+        emit(&calls, "phone-17.0", offered("ihor", "kyiv"));
+        emit(&calls, "phone-17.0", offered("olena", "lviv"));
         let connected = Connected { agent: "olena".into(), waited_ms: 2_345, token: 7 };
-        tell(&calls, "phone-17.0", Event::Connected(connected));
+        emit(&calls, "phone-17.0", Event::Connected(connected));
         assert_eq!(
-            said(&calls),
+            messages_of(&calls),
             ["call 1: waiting in queue sales", "call 1: answered by Olena at Lviv after 2.3 s"]
         );
         let record = ContactRecord { answered_ms: Some(1), talk_ms: 61_000, ..Default::default() };
-        tell(&calls, "phone-17.0", Event::Closed(record));
-        tell(&calls, "phone-17.2", Event::Enqueued(queue()));
+        emit(&calls, "phone-17.0", Event::Closed(record));
+        emit(&calls, "phone-17.2", Event::Enqueued(queue()));
         let record = ContactRecord { arrived_ms: 500, closed_ms: 1_500, ..Default::default() };
-        tell(&calls, "phone-17.2", Event::Closed(record));
+        emit(&calls, "phone-17.2", Event::Closed(record));
         assert_eq!(
-            said(&calls),
+            messages_of(&calls),
             [
                 "call 1: ended after 61.0 s",
                 "call 2: waiting in queue sales",

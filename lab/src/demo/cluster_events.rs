@@ -14,14 +14,14 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 use tonic::transport::Channel;
 
-use super::shared_state::{Phase, SharedState, reached};
+use super::shared_state::{Phase, SharedState, wait_for_phase};
 
 /// Delay before trying the next node.
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// Records events until the run ends. If a node fails, the watch resumes on another without missing
 /// events.
-pub(super) async fn keep(
+pub(super) async fn record_events(
     channels: Vec<Channel>,
     shared: Arc<SharedState>,
     mut phase: watch::Receiver<Phase>,
@@ -31,14 +31,14 @@ pub(super) async fn keep(
         loop {
             for channel in &channels {
                 let why = follow(channel.clone(), &mut after, &shared).await;
-                shared.trouble(tr!("demo-watch-ended", why));
+                shared.record_error(tr!("demo-watch-ended", why));
                 sleep(RETRY_DELAY).await;
             }
         }
     };
     tokio::select! {
         () = follow => {}
-        () = reached(&mut phase, Phase::Over) => {}
+        () = wait_for_phase(&mut phase, Phase::Over) => {}
     }
 }
 
@@ -80,10 +80,10 @@ async fn follow(channel: Channel, after: &mut Option<api::Token>, shared: &Share
 fn record_event(shared: &SharedState, index: u64, event: stored::Event) {
     use stored::event::Event;
     match event.event {
-        Some(Event::Contact(event)) => shared.calls.happened(event),
-        Some(Event::TermStarted(_)) => shared.term_began(index),
+        Some(Event::Contact(event)) => shared.calls.on_contact_event(event),
+        Some(Event::TermStarted(_)) => shared.record_new_term(index),
         Some(Event::Diverged(diverged)) => {
-            shared.tell(tr!("demo-replica-diverged", index = diverged.index));
+            shared.push_message(tr!("demo-replica-diverged", index = diverged.index));
         }
         _ => {}
     }

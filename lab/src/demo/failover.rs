@@ -13,8 +13,8 @@ use admin_tui::{ErrorCode, Failure};
 use language::tr;
 use tokio::time::Instant;
 
-use super::args::{DemoArgs, Moment, Target};
-use super::plan::CITIES;
+use super::args::{DemoArgs, SiteAtTime, SiteTarget};
+use super::plan::SITES;
 
 /// Offers retained per failover until the cut-off index is known. This suffices, because the
 /// relevant offer is among the next leader's first.
@@ -22,7 +22,7 @@ const OFFERS_KEPT: usize = 1_024;
 
 /// A scheduled action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Deed {
+pub(super) enum ScheduledAction {
     Kill,
     Restore,
     CutOff,
@@ -32,15 +32,15 @@ pub(super) enum Deed {
 pub(super) fn schedule(
     args: &DemoArgs,
     duration: Option<Duration>,
-) -> Result<Vec<(Duration, Deed, Target)>, Failure> {
-    let moments = |of: &[Moment], deed| {
-        let moment = |m: &Moment| (Duration::from_millis(m.at.0.0), deed, m.city.clone());
+) -> Result<Vec<(Duration, ScheduledAction, SiteTarget)>, Failure> {
+    let moments = |of: &[SiteAtTime], action| {
+        let moment = |m: &SiteAtTime| (Duration::from_millis(m.at.0.0), action, m.site.clone());
         of.iter().map(moment).collect::<Vec<_>>()
     };
-    let mut all = moments(&args.kill, Deed::Kill);
-    all.extend(moments(&args.restore, Deed::Restore));
-    all.extend(moments(&args.cut_off, Deed::CutOff));
-    all.sort_by_key(|(at, deed, _)| (*at, *deed == Deed::Restore));
+    let mut all = moments(&args.kill, ScheduledAction::Kill);
+    all.extend(moments(&args.restore, ScheduledAction::Restore));
+    all.extend(moments(&args.cut_off, ScheduledAction::CutOff));
+    all.sort_by_key(|(at, action, _)| (*at, *action == ScheduledAction::Restore));
     let bad = |why: String| {
         Failure::new(
             ErrorCode::BadSchedule,
@@ -49,27 +49,29 @@ pub(super) fn schedule(
             tr!("demo-schedule-invalid-remedy"),
         )
     };
-    let mut down: Vec<&Target> = Vec::new();
-    for (at, deed, target) in &all {
-        if let Target::City(city) = target
-            && !CITIES.contains(&city.as_str())
+    let mut down: Vec<&SiteTarget> = Vec::new();
+    for (at, action, target) in &all {
+        if let SiteTarget::Site(site) = target
+            && !SITES.contains(&site.as_str())
         {
-            let cities = CITIES.join(", ");
-            return Err(bad(tr!("demo-schedule-unknown-site", city, cities)));
+            let sites = SITES.join(", ");
+            return Err(bad(tr!("demo-schedule-unknown-site", city = site, cities = sites)));
         }
         if duration.is_some_and(|duration| *at >= duration) {
             return Err(bad(tr!("demo-schedule-after-end", time = format!("{at:?}"))));
         }
         let at_down = down.iter().position(|other| *other == target);
-        match (deed, at_down) {
-            (Deed::Kill, None) => down.push(target),
-            (Deed::CutOff, _) if down.is_empty() => {}
-            (Deed::CutOff, _) => {
+        match (action, at_down) {
+            (ScheduledAction::Kill, None) => down.push(target),
+            (ScheduledAction::CutOff, _) if down.is_empty() => {}
+            (ScheduledAction::CutOff, _) => {
                 return Err(bad(tr!("demo-schedule-overlap", target)));
             }
-            (Deed::Kill, Some(_)) => return Err(bad(tr!("demo-schedule-killed-twice", target))),
-            (Deed::Restore, Some(at)) => drop(down.remove(at)),
-            (Deed::Restore, None) => {
+            (ScheduledAction::Kill, Some(_)) => {
+                return Err(bad(tr!("demo-schedule-killed-twice", target)));
+            }
+            (ScheduledAction::Restore, Some(at)) => drop(down.remove(at)),
+            (ScheduledAction::Restore, None) => {
                 return Err(bad(tr!("demo-schedule-restored-early", target)));
             }
         }
@@ -79,7 +81,7 @@ pub(super) fn schedule(
 
 /// The report of a failover.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Measured {
+pub struct FailoverReport {
     pub site: String,
     /// Time of the kill, relative to the start of the run.
     pub killed_at: Duration,
@@ -88,7 +90,7 @@ pub struct Measured {
     /// Whether the site hosted the leader.
     pub had_leader: bool,
     /// Time until routing resumed at other sites. `None` if it never did.
-    pub routed_again: Option<Duration>,
+    pub failover_time: Option<Duration>,
 }
 
 struct Failover {
@@ -97,7 +99,7 @@ struct Failover {
     restored: Option<Instant>,
     had_leader: bool,
     /// The highest log index that any client had seen before the kill.
-    seen: u64,
+    last_seen_index: u64,
     /// Index of the first entry of the next leader's term.
     next_term: Option<u64>,
     /// Offers at other sites, as log index and time since the kill.
@@ -105,24 +107,24 @@ struct Failover {
 }
 
 impl Failover {
-    fn routed_again(&self) -> Option<Duration> {
-        let after = if self.had_leader { self.next_term? } else { self.seen };
+    fn failover_time(&self) -> Option<Duration> {
+        let after = if self.had_leader { self.next_term? } else { self.last_seen_index };
         let counts = self.offers.iter().filter(|(index, _)| *index > after);
         counts.map(|(_, waited)| *waited).min()
     }
 }
 
 #[derive(Default)]
-pub struct Failovers {
-    began: OnceLock<Instant>,
-    seen: AtomicU64,
+pub struct FailoverTracker {
+    started: OnceLock<Instant>,
+    last_seen_index: AtomicU64,
     all: Mutex<Vec<Failover>>,
 }
 
-impl Failovers {
+impl FailoverTracker {
     /// Marks the start of the run.
     pub fn begin(&self) {
-        self.began.get_or_init(Instant::now);
+        self.started.get_or_init(Instant::now);
     }
 
     fn all(&self) -> MutexGuard<'_, Vec<Failover>> {
@@ -132,24 +134,24 @@ impl Failovers {
 
     /// Records that a client has seen this log index.
     pub fn record_index(&self, index: u64) {
-        self.seen.fetch_max(index, Ordering::Relaxed);
+        self.last_seen_index.fetch_max(index, Ordering::Relaxed);
     }
 
     /// Records that a site was killed.
-    pub fn killed(&self, site: &str, had_leader: bool) {
+    pub fn record_kill(&self, site: &str, had_leader: bool) {
         self.all().push(Failover {
             site: site.to_owned(),
             killed: Instant::now(),
             restored: None,
             had_leader,
-            seen: self.seen.load(Ordering::Relaxed),
+            last_seen_index: self.last_seen_index.load(Ordering::Relaxed),
             next_term: None,
             offers: Vec::new(),
         });
     }
 
     /// Records that a site was restarted.
-    pub fn restored(&self, site: &str) {
+    pub fn record_restart(&self, site: &str) {
         let mut all = self.all();
         let last = all.iter_mut().rev().find(|failover| failover.site == site);
         if let Some(failover) = last {
@@ -158,18 +160,19 @@ impl Failovers {
     }
 
     /// Records that a new term began at this log index.
-    pub fn term_began(&self, index: u64) {
-        for failover in self.all().iter_mut().filter(|failover| index > failover.seen) {
+    pub fn record_new_term(&self, index: u64) {
+        for failover in self.all().iter_mut().filter(|failover| index > failover.last_seen_index) {
             failover.next_term.get_or_insert(index);
         }
     }
 
     /// Records that a session at `site` received an offer at `index` for a contact whose media is
     /// at `anchor`.
-    pub fn offered(&self, site: &str, anchor: &str, index: u64) {
+    pub fn record_offer(&self, site: &str, anchor: &str, index: u64) {
         for failover in self.all().iter_mut() {
             let elsewhere = failover.site != site && failover.site != anchor;
-            if elsewhere && index > failover.seen && failover.offers.len() < OFFERS_KEPT {
+            if elsewhere && index > failover.last_seen_index && failover.offers.len() < OFFERS_KEPT
+            {
                 failover.offers.push((index, failover.killed.elapsed()));
             }
         }
@@ -177,8 +180,8 @@ impl Failovers {
 
     /// Returns the time from the site's latest kill until routing resumed, or `None` if it has not
     /// yet.
-    pub fn routed_again(&self, site: &str) -> Option<Duration> {
-        self.all().iter().rfind(|failover| failover.site == site)?.routed_again()
+    pub fn failover_time(&self, site: &str) -> Option<Duration> {
+        self.all().iter().rfind(|failover| failover.site == site)?.failover_time()
     }
 
     /// Returns whether the site was restarted after its latest kill.
@@ -189,18 +192,18 @@ impl Failovers {
 
     /// Returns the time from the start of the run to `at`.
     pub fn since_start(&self, at: Instant) -> Duration {
-        self.began.get().map_or(Duration::ZERO, |began| at - *began)
+        self.started.get().map_or(Duration::ZERO, |started| at - *started)
     }
 
-    pub fn measured(&self) -> Vec<Measured> {
+    pub fn reports(&self) -> Vec<FailoverReport> {
         let since = |at| self.since_start(at);
         let all = self.all();
-        let measured = all.iter().map(|failover| Measured {
+        let measured = all.iter().map(|failover| FailoverReport {
             site: failover.site.clone(),
             killed_at: since(failover.killed),
             restored_at: failover.restored.map(since),
             had_leader: failover.had_leader,
-            routed_again: failover.routed_again(),
+            failover_time: failover.failover_time(),
         });
         measured.collect()
     }
@@ -212,16 +215,16 @@ mod tests {
     use clap::Parser;
 
     #[derive(Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
         demo: DemoArgs,
     }
 
     fn try_schedule(line: &str) -> Result<Vec<String>, String> {
-        let line = Line::try_parse_from(["demo"].into_iter().chain(line.split(' ')));
+        let line = TestCli::try_parse_from(["demo"].into_iter().chain(line.split(' ')));
         let args = line.map_err(|error| error.to_string())?.demo;
         let deeds = schedule(&args, Some(Duration::from_secs(30))).map_err(|error| error.why)?;
-        Ok(deeds.iter().map(|(at, deed, city)| format!("{at:?} {deed:?} {city}")).collect())
+        Ok(deeds.iter().map(|(at, action, site)| format!("{at:?} {action:?} {site}")).collect())
     }
 
     #[test]
@@ -252,40 +255,40 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn failover_ends_at_next_leaders_first_offer_elsewhere() {
-        let failovers = Failovers::default();
+        let failovers = FailoverTracker::default();
         failovers.begin();
         failovers.record_index(100);
         tokio::time::advance(Duration::from_secs(10)).await;
-        failovers.killed("lviv", true);
+        failovers.record_kill("lviv", true);
         tokio::time::advance(Duration::from_millis(5)).await;
-        failovers.offered("kyiv", "dnipro", 101); // The old leader's last entry.
+        failovers.record_offer("kyiv", "dnipro", 101); // The old leader's last entry.
         tokio::time::advance(Duration::from_millis(400)).await;
-        failovers.offered("lviv", "kyiv", 103);
-        failovers.offered("kyiv", "lviv", 104);
-        failovers.offered("dnipro", "kyiv", 105);
-        assert_eq!(failovers.measured()[0].routed_again, None, "there is no leader yet");
-        failovers.term_began(102);
-        failovers.restored("lviv");
-        let measured = Measured {
+        failovers.record_offer("lviv", "kyiv", 103);
+        failovers.record_offer("kyiv", "lviv", 104);
+        failovers.record_offer("dnipro", "kyiv", 105);
+        assert_eq!(failovers.reports()[0].failover_time, None, "there is no leader yet");
+        failovers.record_new_term(102);
+        failovers.record_restart("lviv");
+        let measured = FailoverReport {
             site: "lviv".into(),
             killed_at: Duration::from_secs(10),
             restored_at: Some(Duration::from_millis(10_405)),
             had_leader: true,
-            routed_again: Some(Duration::from_millis(405)),
+            failover_time: Some(Duration::from_millis(405)),
         };
-        assert_eq!(failovers.measured(), [measured]);
+        assert_eq!(failovers.reports(), [measured]);
     }
 
     #[tokio::test(start_paused = true)]
     async fn next_offer_counts_if_leader_is_unchanged() {
-        let failovers = Failovers::default();
+        let failovers = FailoverTracker::default();
         failovers.begin();
         failovers.record_index(100);
-        failovers.killed("lviv", false);
+        failovers.record_kill("lviv", false);
         tokio::time::advance(Duration::from_millis(30)).await;
-        failovers.offered("kyiv", "kyiv", 100);
+        failovers.record_offer("kyiv", "kyiv", 100);
         tokio::time::advance(Duration::from_millis(30)).await;
-        failovers.offered("kyiv", "kyiv", 101);
-        assert_eq!(failovers.measured()[0].routed_again, Some(Duration::from_millis(60)));
+        failovers.record_offer("kyiv", "kyiv", 101);
+        assert_eq!(failovers.reports()[0].failover_time, Some(Duration::from_millis(60)));
     }
 }

@@ -4,12 +4,12 @@ use admin_tui::{ErrorCode, Failure};
 use client::ClientError;
 use language::tr;
 
+use super::dir::DemoDir;
 use super::floor::FloorError;
-use super::folder::Folder;
 use crate::local::LocalError;
 
 /// Returns the failure for a process, file or port error.
-pub(super) fn local(error: &LocalError) -> Failure {
+pub(super) fn local_failure(error: &LocalError) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
         tr!("demo-cluster-failed"),
@@ -18,9 +18,9 @@ pub(super) fn local(error: &LocalError) -> Failure {
     )
 }
 
-pub(super) fn floor(error: &FloorError) -> Failure {
+pub(super) fn floor_failure(error: &FloorError) -> Failure {
     match error {
-        FloorError::Local(error) => local(error),
+        FloorError::Local(error) => local_failure(error),
         FloorError::Client { error: ClientError::Refused { .. }, .. } | FloorError::Centre(_) => {
             Failure::new(
                 ErrorCode::CentreRefused,
@@ -39,8 +39,8 @@ pub(super) fn floor(error: &FloorError) -> Failure {
 }
 
 /// Returns the failure for a final query that the cluster did not answer.
-pub(super) fn silent(error: ClientError) -> Failure {
-    floor(&FloorError::Client { what: tr!("demo-final-query-failed"), error })
+pub(super) fn no_response(error: ClientError) -> Failure {
+    floor_failure(&FloorError::Client { what: tr!("demo-final-query-failed"), error })
 }
 
 /// Returns the failure for a run interrupted by the user.
@@ -54,8 +54,8 @@ pub(super) fn interrupted() -> Failure {
 }
 
 /// Adds the location of the logs to a failure.
-pub(super) fn with_logs(failure: Failure, folder: &Folder) -> Failure {
-    let logs = tr!("demo-logs-hint", folder = folder.path().display());
+pub(super) fn with_logs(failure: Failure, dir: &DemoDir) -> Failure {
+    let logs = tr!("demo-logs-hint", folder = dir.path().display());
     let remedy = format!("{} ({logs})", failure.remedy);
     Failure { remedy, ..failure }
 }

@@ -17,15 +17,15 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::agent::{Agent, AgentPlan};
-use super::board::{self, Board, Readers};
+use super::agent::{AgentPlan, SimulatedAgent};
 use super::cluster_events;
-use super::dice::Dice;
-use super::edge::{Edge, IngressPlan};
-use super::plan::{self, CITIES, DESKTOPS, edge};
-use super::reach::{CutOff, Reachability};
+use super::cluster_view::{self, ClusterView, Readers};
+use super::ingress::{IngressPlan, SimulatedIngress};
+use super::plan::{self, DESKTOPS, SITES, ingress_principal};
+use super::reachability::{Partition, Reachability};
+use super::rng::Rng;
 use super::shared_state::{Phase, SharedState};
-use super::telephone;
+use super::telephony;
 use super::traffic::Arrivals;
 use crate::local::{LocalCluster, LocalError};
 
@@ -41,7 +41,7 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(15);
 /// Number of desktop server connections to each node.
 const GATEWAYS: usize = 2;
 /// Number of agents configured concurrently.
-const AT_ONCE: usize = 16;
+const SETUP_CONCURRENCY: usize = 16;
 
 /// An error setting up the floor.
 #[derive(Debug, thiserror::Error)]
@@ -77,12 +77,12 @@ pub(super) enum FloorError {
 /// The identities of all clients, issued by the cluster's CA.
 pub(super) struct ClientIdentities {
     pub operator: Identity,
-    edges: Vec<Identity>,
+    ingresses: Vec<Identity>,
     desktops: Identity,
     /// The desktop identity's file, for the gateway that serves the web app.
-    pub pages: PathBuf,
+    pub gateway_file: PathBuf,
     /// The Asterisk connector's identity file, if there is one.
-    pub telephone: Option<PathBuf>,
+    pub connector_file: Option<PathBuf>,
 }
 
 impl ClientIdentities {
@@ -91,25 +91,28 @@ impl ClientIdentities {
         let principal =
             |name: &str| PrincipalId::new(name).map_err(|why| FloorError::Centre(why.to_string()));
         let issue = |name: &str| Ok::<_, FloorError>(cluster.identity(&principal(name)?)?);
-        let telephone = match has_telephone {
+        let connector_file = match has_telephone {
             true => {
-                issue(telephone::PRINCIPAL)?;
-                Some(cluster.identity_path(&principal(telephone::PRINCIPAL)?))
+                issue(telephony::PRINCIPAL)?;
+                Some(cluster.identity_path(&principal(telephony::PRINCIPAL)?))
             }
             false => None,
         };
         Ok(Self {
             operator: cluster.operator()?,
-            edges: CITIES.iter().map(|city| issue(&edge(city))).collect::<Result<_, _>>()?,
+            ingresses: SITES
+                .iter()
+                .map(|site| issue(&ingress_principal(site)))
+                .collect::<Result<_, _>>()?,
             desktops: issue(DESKTOPS)?,
-            pages: cluster.identity_path(&principal(DESKTOPS)?),
-            telephone,
+            gateway_file: cluster.identity_path(&principal(DESKTOPS)?),
+            connector_file,
         })
     }
 
     /// Returns the identity of a site's ingress.
-    pub fn edge(&self, city: &str) -> Option<&Identity> {
-        self.edges.get(CITIES.iter().position(|other| *other == city)?)
+    pub fn ingress(&self, site: &str) -> Option<&Identity> {
+        self.ingresses.get(SITES.iter().position(|other| *other == site)?)
     }
 }
 
@@ -122,16 +125,16 @@ pub(super) struct NodeAddress {
 /// All of the demo's clients.
 pub(super) struct Floor {
     pub shared: Arc<SharedState>,
-    pub board: watch::Receiver<Arc<Board>>,
+    pub cluster_view: watch::Receiver<Arc<ClusterView>>,
     pub readers: Readers,
     pub client: Client,
     pub addresses: Vec<NodeAddress>,
     /// The currently partitioned site.
-    pub cut_off: watch::Sender<Option<CutOff>>,
+    pub partition: watch::Sender<Option<Partition>>,
     phase: watch::Sender<Phase>,
-    board_writer: watch::Sender<Arc<Board>>,
-    edges: JoinSet<()>,
-    desks: JoinSet<()>,
+    view_sender: watch::Sender<Arc<ClusterView>>,
+    ingresses: JoinSet<()>,
+    desktops: JoinSet<()>,
     watchers: JoinSet<()>,
 }
 
@@ -140,18 +143,18 @@ impl Floor {
     pub fn new(badges: &ClientIdentities, addresses: Vec<NodeAddress>) -> Result<Self, FloorError> {
         let client = client(&badges.operator)?;
         let readers = Readers::new(client.nodes().map(|(_, channel)| channel.clone()));
-        let (board_writer, board) = watch::channel(Arc::default());
+        let (view_sender, cluster_view) = watch::channel(Arc::default());
         Ok(Self {
             shared: Arc::default(),
-            board,
+            cluster_view,
             readers,
             client,
             addresses,
-            cut_off: watch::Sender::new(None),
+            partition: watch::Sender::new(None),
             phase: watch::Sender::new(Phase::Opening),
-            board_writer,
-            edges: JoinSet::new(),
-            desks: JoinSet::new(),
+            view_sender,
+            ingresses: JoinSet::new(),
+            desktops: JoinSet::new(),
             watchers: JoinSet::new(),
         })
     }
@@ -164,17 +167,17 @@ impl Floor {
     pub async fn wait_for_cluster(&self) -> Result<(), FloorError> {
         let until = Instant::now() + STARTUP_TIMEOUT;
         loop {
-            let board = self.readers.look().await;
-            let is_founded = board.best().is_some_and(|said| {
-                !said.freshness.cluster.is_empty()
-                    && said.cluster.nodes.len() == self.addresses.len()
-                    && said.freshness.leader.is_some()
+            let cluster_view = self.readers.poll().await;
+            let is_bootstrapped = cluster_view.freshest().is_some_and(|response| {
+                !response.freshness.cluster.is_empty()
+                    && response.cluster.nodes.len() == self.addresses.len()
+                    && response.freshness.leader.is_some()
             });
-            if is_founded {
+            if is_bootstrapped {
                 return Ok(());
             }
             if Instant::now() >= until {
-                let (count, all) = (board.nodes.len(), self.addresses.len());
+                let (count, all) = (cluster_view.nodes.len(), self.addresses.len());
                 let last = tr!("demo-nodes-responded", count, all);
                 return Err(timeout_error(tr!("demo-step-bootstrap"), last));
             }
@@ -200,14 +203,14 @@ impl Floor {
             }
         }
         stream::iter(agents.into_iter().map(Ok))
-            .try_for_each_concurrent(AT_ONCE, |agent| async move {
+            .try_for_each_concurrent(SETUP_CONCURRENCY, |agent| async move {
                 let done = self.client.administer(&agent, Some("demonstration")).await;
                 done.map(drop).map_err(|error| FloorError::Client { what, error })
             })
             .await?;
         // Move leadership to the largest site, where agent `you` is, so that its loss is also
         // visible in the workspace. This may fail on a busy machine.
-        let home = SiteId::new(CITIES[0]).map_err(|why| FloorError::Centre(why.to_string()))?;
+        let home = SiteId::new(SITES[0]).map_err(|why| FloorError::Centre(why.to_string()))?;
         drop(self.client.transfer_leader(&LeaderChoice::Site(home), Some("demonstration")).await);
         Ok(())
     }
@@ -220,33 +223,38 @@ impl Floor {
         seed: u64,
     ) -> Result<(), FloorError> {
         let phase = || self.phase.subscribe();
-        let (readers, writer) = (self.readers.clone(), self.board_writer.clone());
-        self.watchers.spawn(board::watch_nodes(readers, writer, phase()));
+        let (readers, writer) = (self.readers.clone(), self.view_sender.clone());
+        self.watchers.spawn(cluster_view::watch_nodes(readers, writer, phase()));
         let channels = self.client.nodes().map(|(_, channel)| channel.clone()).collect();
-        self.watchers.spawn(cluster_events::keep(channels, self.shared.clone(), phase()));
+        self.watchers.spawn(cluster_events::record_events(channels, self.shared.clone(), phase()));
 
         let gateways =
             (0..GATEWAYS).map(|_| client(&badges.desktops)).collect::<Result<Vec<_>, _>>()?;
         for (at, agent) in plan::agents(count).into_iter().enumerate() {
-            let reach = self.reach(&gateways[at % GATEWAYS], CITIES[agent.city], at);
-            let dice = Dice::new(seed, 1_000 + at as u64);
-            let desk = AgentPlan { agent: agent.id, reach, dice };
-            let desk = Agent::new(desk, self.shared.clone(), self.board.clone());
-            self.desks.spawn(desk.run(phase()));
+            let reachability = self.reachability(&gateways[at % GATEWAYS], SITES[agent.site], at);
+            let rng = Rng::new(seed, 1_000 + at as u64);
+            let desk = AgentPlan { agent: agent.id, reachability, rng };
+            let desk = SimulatedAgent::new(desk, self.shared.clone(), self.cluster_view.clone());
+            self.desktops.spawn(desk.run(phase()));
         }
-        for (at, (city, badge)) in CITIES.iter().zip(&badges.edges).enumerate() {
-            let reach = self.reach(&client(badge)?, city, 0);
-            let dice = Dice::new(seed, 100 + at as u64);
-            let edge = IngressPlan { city: (*city).to_owned(), name: edge(city), reach, dice };
-            let edge = Edge::new(edge, Arrivals::new(seed, at), self.shared.clone());
-            self.edges.spawn(edge.run(phase()));
+        for (at, (site, badge)) in SITES.iter().zip(&badges.ingresses).enumerate() {
+            let reachability = self.reachability(&client(badge)?, site, 0);
+            let rng = Rng::new(seed, 100 + at as u64);
+            let edge = IngressPlan {
+                site: (*site).to_owned(),
+                name: ingress_principal(site),
+                reachability,
+                rng,
+            };
+            let edge = SimulatedIngress::new(edge, Arrivals::new(seed, at), self.shared.clone());
+            self.ingresses.spawn(edge.run(phase()));
         }
-        let all = self.desks.len() + self.edges.len();
+        let all = self.desktops.len() + self.ingresses.len();
         let until = Instant::now() + STARTUP_TIMEOUT;
-        while self.shared.present() < all {
+        while self.shared.connected() < all {
             if Instant::now() >= until {
-                let there = self.shared.present();
-                let mut last = tr!("demo-clients-connected", there, all);
+                let connected = self.shared.connected();
+                let mut last = tr!("demo-clients-connected", there = connected, all);
                 last += "; ";
                 last +=
                     self.shared.last_transient_error().as_deref().unwrap_or(tr!("value-nothing"));
@@ -259,7 +267,7 @@ impl Floor {
 
     /// Returns the nodes available to a client at `city`, local ones first. `turn` rotates equally
     /// preferred nodes.
-    fn reach(&self, client: &Client, city: &str, turn: usize) -> Reachability {
+    fn reachability(&self, client: &Client, site: &str, turn: usize) -> Reachability {
         let channels = client.nodes().map(|(_, channel)| channel.clone());
         let endpoint = |(node, channel): (&NodeAddress, _)| Endpoint {
             site: node.site.clone(),
@@ -268,7 +276,7 @@ impl Floor {
         };
         let endpoints: Vec<Endpoint> = self.addresses.iter().zip(channels).map(endpoint).collect();
         let (mut own, mut others): (Vec<_>, Vec<_>) =
-            endpoints.into_iter().partition(|endpoint| endpoint.site == city);
+            endpoints.into_iter().partition(|endpoint| endpoint.site == site);
         for some in [&mut own, &mut others] {
             if !some.is_empty() {
                 let by = turn % some.len();
@@ -276,14 +284,14 @@ impl Floor {
             }
         }
         own.extend(others);
-        Reachability::new(city, own, self.cut_off.subscribe())
+        Reachability::new(site, own, self.partition.subscribe())
     }
 
     /// Returns the total handling and available time of all agents so far, in milliseconds.
     pub async fn occupancy(&self) -> Result<(u64, u64), FloorError> {
         let what = tr!("demo-agent-list-failed");
-        let ask = api::ListAgentsRequest { page_size: 1_000, ..Default::default() };
-        let listed = self.client.ask(ask).await;
+        let request = api::ListAgentsRequest { page_size: 1_000, ..Default::default() };
+        let listed = self.client.ask(request).await;
         let listed = listed.map_err(|error| FloorError::Client { what, error })?;
         let counters = listed.agents.into_iter().filter_map(|agent| agent.metrics?.today);
         Ok(counters.fold((0, 0), |(handling, available), counters| {
@@ -298,27 +306,27 @@ impl Floor {
     }
 
     /// Returns whether a site is partitioned.
-    pub fn is_cut_off(&self) -> bool {
-        self.cut_off.borrow().is_some()
+    pub fn is_partitioned(&self) -> bool {
+        self.partition.borrow().is_some()
     }
 
     /// Heals any partition. Returns `false` on timeout.
-    pub async fn mend(&self) -> bool {
+    pub async fn heal_partition(&self) -> bool {
         self.phase.send_replace(Phase::Healing);
-        let mut cut_off = self.cut_off.subscribe();
-        timeout(MERGE_TIMEOUT, cut_off.wait_for(Option::is_none)).await.is_ok()
+        let mut partition = self.partition.subscribe();
+        timeout(MERGE_TIMEOUT, partition.wait_for(Option::is_none)).await.is_ok()
     }
 
     /// Stops arrivals and waits for agents to finish and log out. Returns `false` on timeout.
     pub async fn close(&mut self) -> bool {
         self.phase.send_replace(Phase::Closing);
-        join_or_abort(&mut self.desks).await
+        join_or_abort(&mut self.desktops).await
     }
 
     /// Lets ingresses drain their commands and stops all clients. Returns `false` on timeout.
-    pub async fn leave(&mut self) -> bool {
+    pub async fn shut_down(&mut self) -> bool {
         self.phase.send_replace(Phase::Over);
-        let edges = join_or_abort(&mut self.edges).await;
+        let edges = join_or_abort(&mut self.ingresses).await;
         join_or_abort(&mut self.watchers).await && edges
     }
 }

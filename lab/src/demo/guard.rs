@@ -69,28 +69,28 @@ mod tests {
 
     use super::*;
 
-    fn until(is_so: impl Fn() -> bool) {
-        while !is_so() {
+    fn wait_until(condition: impl Fn() -> bool) {
+        while !condition() {
             sleep(Duration::from_millis(10));
         }
     }
 
     #[test]
     fn drop_terminates_and_waits_for_child() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let log = folder.path().join("log");
+        let dir = tempfile::tempdir().expect("a folder");
+        let log = dir.path().join("log");
         let script = "trap 'echo asked; exit' TERM; echo began; while :; do sleep 0.05; done";
         let program = GuardedChild::start(Path::new("sh"), ["-c", script], &log).expect("a shell");
-        let said = || fs::read_to_string(&log).expect("the log is readable");
-        until(|| said() == "began\n");
+        let read_log = || fs::read_to_string(&log).expect("the log is readable");
+        wait_until(|| read_log() == "began\n");
         drop(program);
-        assert_eq!(said(), "began\nasked\n");
+        assert_eq!(read_log(), "began\nasked\n");
     }
 
     #[test]
     fn child_exit_is_detected() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let log = folder.path().join("log");
+        let dir = tempfile::tempdir().expect("a folder");
+        let log = dir.path().join("log");
         let mut program = GuardedChild::start(Path::new("true"), [""; 0], &log).expect("a shell");
         while !program.has_exited() {
             sleep(Duration::from_millis(10));

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use acd::ids::SiteId;
-use admin_tui::console::{DemoFault, Story};
+use admin_tui::console::{DemoFault, Narration};
 use client::Client;
 use language::tr;
 use proto::api::v1 as api;
@@ -13,19 +13,19 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, timeout};
 
-use super::args::Target;
-use super::board::Board;
-use super::failover::Deed;
+use super::args::SiteTarget;
+use super::cluster_view::ClusterView;
+use super::failover::ScheduledAction;
 use super::floor::{ClientIdentities, NodeAddress};
-use super::plan::CITIES;
-use super::reach::CutOff;
-use super::shared_state::{Phase, SharedState, reached};
-use super::story::{Callers, Facts};
+use super::narration::{Callers, LossSummary};
+use super::plan::SITES;
+use super::reachability::Partition;
+use super::shared_state::{Phase, SharedState, wait_for_phase};
 use crate::local::{LocalCluster, LocalError};
 
 /// Timeouts for finding the leader and listing callers before a scheduled kill. A key-triggered
 /// kill uses the client's timeout.
-pub(super) const LEADER_WITHIN: Duration = Duration::from_secs(10);
+pub(super) const LEADER_TIMEOUT: Duration = Duration::from_secs(10);
 const LIST_CALLERS_TIMEOUT: Duration = Duration::from_secs(10);
 /// Update interval of a loss narration.
 const NARRATION_INTERVAL: Duration = Duration::from_millis(500);
@@ -33,7 +33,7 @@ const NARRATION_INTERVAL: Duration = Duration::from_millis(500);
 pub(super) const RESTART_DELAY: Duration = Duration::from_secs(20);
 /// Maximum extra delay if no call has been routed without the site yet.
 const EXTRA_RESTART_DELAY_MAX: Duration = Duration::from_secs(60);
-pub(super) const LOOK_EVERY: Duration = Duration::from_millis(50);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The cluster's processes, and which of them were killed deliberately.
 #[derive(Clone)]
@@ -73,13 +73,13 @@ impl NodeProcesses {
     /// Returns the number of running nodes per site.
     pub fn running_by_site(&self) -> [usize; 3] {
         let running = self.running();
-        CITIES.map(|city| self.nodes_at(city).iter().filter(|node| running.contains(node)).count())
+        SITES.map(|site| self.nodes_at(site).iter().filter(|node| running.contains(node)).count())
     }
 
     /// Fails if a node exited without being killed.
     pub fn check_no_crash(&self) -> Result<(), LocalError> {
         match self.crashed_node() {
-            Some(node) => Err(self.cluster().stuck(node, tr!("demo-node-exited"))),
+            Some(node) => Err(self.cluster().stuck_error(node, tr!("demo-node-exited"))),
             None => Ok(()),
         }
     }
@@ -99,7 +99,7 @@ impl NodeProcesses {
     /// sites.
     pub fn take_manual_kills(&self) -> Vec<(u64, String)> {
         let mut down = lock(&self.down);
-        let nodes = CITIES
+        let nodes = SITES
             .into_iter()
             .flat_map(|site| self.nodes_at(site).into_iter().map(move |node| (node, site)));
         let stopped = nodes
@@ -107,8 +107,8 @@ impl NodeProcesses {
         stopped.map(|(node, site)| (node, site.to_owned())).collect()
     }
 
-    fn kill(&self, city: &str) {
-        let nodes = self.nodes_at(city);
+    fn kill(&self, site: &str) {
+        let nodes = self.nodes_at(site);
         // Mark first, so that the nodes do not count as crashed.
         lock(&self.down).extend(&nodes);
         for node in nodes {
@@ -116,8 +116,8 @@ impl NodeProcesses {
         }
     }
 
-    fn start(&self, city: &str) -> Result<(), LocalError> {
-        self.nodes_at(city).into_iter().try_for_each(|node| self.start_node(node))
+    fn start(&self, site: &str) -> Result<(), LocalError> {
+        self.nodes_at(site).into_iter().try_for_each(|node| self.start_node(node))
     }
 
     pub fn start_node(&self, node: u64) -> Result<(), LocalError> {
@@ -129,23 +129,23 @@ impl NodeProcesses {
 
 /// Kills and restarts sites, narrating each loss.
 #[derive(Clone)]
-pub(super) struct Killer {
-    pub machines: NodeProcesses,
+pub(super) struct FaultInjector {
+    pub processes: NodeProcesses,
     pub client: Client,
-    pub board: watch::Receiver<Arc<Board>>,
+    pub cluster_view: watch::Receiver<Arc<ClusterView>>,
     pub shared: Arc<SharedState>,
     pub phase: watch::Receiver<Phase>,
     /// The narration shown in the console.
-    pub story: watch::Sender<Option<Story>>,
-    pub badges: Arc<ClientIdentities>,
+    pub narration: watch::Sender<Option<Narration>>,
+    pub identities: Arc<ClientIdentities>,
     pub addresses: Vec<NodeAddress>,
     /// The currently partitioned site.
-    pub cut_off: watch::Sender<Option<CutOff>>,
+    pub partition: watch::Sender<Option<Partition>>,
 }
 
 /// Publishes a narration update to the console, unless a later loss is already being narrated.
-pub(super) fn publish_narration(story: &watch::Sender<Option<Story>>, now: Story) {
-    story.send_if_modified(|before| {
+pub(super) fn publish_narration(narration: &watch::Sender<Option<Narration>>, now: Narration) {
+    narration.send_if_modified(|before| {
         let is_later = before.as_ref().is_some_and(|before| before.number > now.number);
         let now = Some(now);
         let is_new = !is_later && *before != now;
@@ -156,43 +156,43 @@ pub(super) fn publish_narration(story: &watch::Sender<Option<Story>>, now: Story
     });
 }
 
-impl Killer {
+impl FaultInjector {
     /// Runs the schedule until the demo closes.
     pub async fn kill_on_schedule(
         mut self,
-        deeds: Vec<(Duration, Deed, Target)>,
+        deeds: Vec<(Duration, ScheduledAction, SiteTarget)>,
     ) -> Result<(), LocalError> {
-        let began = Instant::now();
+        let started = Instant::now();
         // The site of the most recently killed leader.
         let mut last_leader = None;
         let mut stories = JoinSet::new();
-        for (at, deed, target) in deeds {
+        for (at, action, target) in deeds {
             let due = tokio::select! {
-                () = sleep_until(began + at) => true,
-                () = reached(&mut self.phase, Phase::Closing) => false,
+                () = sleep_until(started + at) => true,
+                () = wait_for_phase(&mut self.phase, Phase::Closing) => false,
             };
             if !due {
                 break;
             }
-            match deed {
-                Deed::Kill => {
+            match action {
+                ScheduledAction::Kill => {
                     let Some(loss) = self.kill(&target, false).await else { continue };
-                    if target == Target::Leader {
-                        last_leader = Some(loss.city.clone());
+                    if target == SiteTarget::Leader {
+                        last_leader = Some(loss.site.clone());
                     }
-                    stories.spawn(loss.tell(self.clone()));
+                    stories.spawn(loss.narrate(self.clone()));
                 }
-                Deed::CutOff => {
+                ScheduledAction::CutOff => {
                     let killer = self.clone();
-                    stories.spawn(async move { killer.cut(&target).await });
+                    stories.spawn(async move { killer.partition(&target).await });
                 }
-                Deed::Restore => {
-                    let city = match target {
-                        Target::City(city) => Some(city),
-                        Target::Leader => last_leader.take(),
+                ScheduledAction::Restore => {
+                    let site = match target {
+                        SiteTarget::Site(site) => Some(site),
+                        SiteTarget::Leader => last_leader.take(),
                     };
-                    match city {
-                        Some(city) => self.restore(city).await?,
+                    match site {
+                        Some(site) => self.restore(site).await?,
                         None => self.report_no_leader(),
                     }
                 }
@@ -211,12 +211,12 @@ impl Killer {
         loop {
             let pressed = tokio::select! {
                 key = keys.recv() => key,
-                () = reached(&mut self.phase, Phase::Closing) => None,
+                () = wait_for_phase(&mut self.phase, Phase::Closing) => None,
             };
             match pressed {
                 None => return Ok(()),
                 Some(DemoFault::Killed) => self.kill_leader().await?,
-                Some(DemoFault::CutOff) => self.cut(&Target::Leader).await,
+                Some(DemoFault::Partitioned) => self.partition(&SiteTarget::Leader).await,
             }
             // Discard keys pressed meanwhile.
             while keys.try_recv().is_ok() {}
@@ -225,112 +225,113 @@ impl Killer {
 
     /// Kills and later restarts the leader's site, provided all nodes are running.
     async fn kill_leader(&self) -> Result<(), LocalError> {
-        while *self.phase.borrow() < Phase::Closing && self.machines.are_all_running() {
+        while *self.phase.borrow() < Phase::Closing && self.processes.are_all_running() {
             // A busy machine may be leaderless for a while.
-            let Some(loss) = self.kill(&Target::Leader, true).await else {
-                sleep(LOOK_EVERY).await;
+            let Some(loss) = self.kill(&SiteTarget::Leader, true).await else {
+                sleep(POLL_INTERVAL).await;
                 continue;
             };
-            let city = loss.city.clone();
-            let ((), back) = tokio::join!(loss.tell(self.clone()), self.restart_after_delay(city));
+            let site = loss.site.clone();
+            let ((), back) =
+                tokio::join!(loss.narrate(self.clone()), self.restart_after_delay(site));
             return back;
         }
         Ok(())
     }
 
     /// Restarts a site after a delay, once calls have been routed without it.
-    async fn restart_after_delay(&self, city: String) -> Result<(), LocalError> {
+    async fn restart_after_delay(&self, site: String) -> Result<(), LocalError> {
         let mut phase = self.phase.clone();
         let due = async {
             sleep(RESTART_DELAY).await;
             let until = Instant::now() + EXTRA_RESTART_DELAY_MAX;
-            while self.shared.failovers.routed_again(&city).is_none() && Instant::now() < until {
-                sleep(LOOK_EVERY).await;
+            while self.shared.failovers.failover_time(&site).is_none() && Instant::now() < until {
+                sleep(POLL_INTERVAL).await;
             }
         };
         tokio::select! {
-            () = due => self.restore(city).await,
-            () = reached(&mut phase, Phase::Closing) => Ok(()),
+            () = due => self.restore(site).await,
+            () = wait_for_phase(&mut phase, Phase::Closing) => Ok(()),
         }
     }
 
     /// Kills all nodes of a site. With `by_key`, does so only if the loss can be narrated. Returns
     /// `None` if nothing was killed.
-    async fn kill(&self, target: &Target, by_key: bool) -> Option<SiteLoss> {
-        let (machines, shared) = (&self.machines, &self.shared);
-        let leader = self.leader_site(*target == Target::Leader);
+    async fn kill(&self, target: &SiteTarget, by_key: bool) -> Option<SiteLoss> {
+        let (machines, shared) = (&self.processes, &self.shared);
+        let leader = self.leader_site(*target == SiteTarget::Leader);
         let leader = match by_key {
             true => leader.await,
-            false => timeout(LEADER_WITHIN, leader).await.ok().flatten(),
+            false => timeout(LEADER_TIMEOUT, leader).await.ok().flatten(),
         };
-        let city = match target {
-            Target::City(city) => city.clone(),
-            Target::Leader => match &leader {
-                Some(city) => city.clone(),
+        let site = match target {
+            SiteTarget::Site(site) => site.clone(),
+            SiteTarget::Leader => match &leader {
+                Some(site) => site.clone(),
                 None => {
                     self.report_no_leader();
                     return None;
                 }
             },
         };
-        if machines.nodes_at(&city).iter().all(|node| !machines.running().contains(node)) {
-            shared.tell(tr!("demo-site-already-down", city));
+        if machines.nodes_at(&site).iter().all(|node| !machines.running().contains(node)) {
+            shared.push_message(tr!("demo-site-already-down", city = site));
             return None;
         }
-        let look = Callers::look(&self.client);
+        let snapshot = Callers::snapshot(&self.client);
         let callers = match by_key {
-            true => Some(look.await.ok()?),
+            true => Some(snapshot.await.ok()?),
             // Without a quorum the callers cannot be listed, so there is no narration.
-            false => timeout(LIST_CALLERS_TIMEOUT, look).await.ok().and_then(Result::ok),
+            false => timeout(LIST_CALLERS_TIMEOUT, snapshot).await.ok().and_then(Result::ok),
         };
         if *self.phase.borrow() >= Phase::Closing {
             return None;
         }
-        let had_leader = leader.as_ref() == Some(&city);
+        let had_leader = leader.as_ref() == Some(&site);
         if let Some(callers) = &callers {
-            let Facts { waited, talked, .. } = callers.facts();
-            shared.tell(tr!("demo-contact-counts", waited, talked));
+            let LossSummary { waiting, talking, .. } = callers.summary();
+            shared.push_message(tr!("demo-contact-counts", waited = waiting, talked = talking));
         }
-        shared.tell(if had_leader {
-            tr!("demo-leader-site-killed", city)
+        shared.push_message(if had_leader {
+            tr!("demo-leader-site-killed", city = site)
         } else {
-            tr!("demo-site-killed", city)
+            tr!("demo-site-killed", city = site)
         });
-        shared.failovers.killed(&city, had_leader);
-        let (machines, name) = (machines.clone(), city.clone());
+        shared.failovers.record_kill(&site, had_leader);
+        let (machines, name) = (machines.clone(), site.clone());
         // After a panic the nodes keep running, which is detected later.
         let _ = spawn_blocking(move || machines.kill(&name)).await;
-        Some(SiteLoss { city, callers })
+        Some(SiteLoss { site, callers })
     }
 
-    async fn restore(&self, city: String) -> Result<(), LocalError> {
-        self.shared.tell(tr!("demo-site-restarting", city));
-        self.shared.failovers.restored(&city);
-        let machines = self.machines.clone();
+    async fn restore(&self, site: String) -> Result<(), LocalError> {
+        self.shared.push_message(tr!("demo-site-restarting", city = site));
+        self.shared.failovers.record_restart(&site);
+        let machines = self.processes.clone();
         // After a panic the nodes stay down, which is detected later.
-        spawn_blocking(move || machines.start(&city)).await.unwrap_or(Ok(()))
+        spawn_blocking(move || machines.start(&site)).await.unwrap_or(Ok(()))
     }
 
     fn report_no_leader(&self) {
         let none = tr!("demo-kill-no-leader");
-        self.shared.tell(none.to_owned());
+        self.shared.push_message(none.to_owned());
     }
 
     /// Returns the number of the next narration.
     pub(super) fn next_narration_id(&self) -> u64 {
-        self.story.borrow().as_ref().map_or(1, |story| story.number + 1)
+        self.narration.borrow().as_ref().map_or(1, |narration| narration.number + 1)
     }
 
     /// Returns the leader's site. If `needed`, allows a busy cluster time to respond or hold an
     /// election.
     pub(super) async fn leader_site(&self, needed: bool) -> Option<String> {
         if !needed {
-            let board = self.board.borrow();
-            return board.site(board.leader()?.0);
+            let cluster_view = self.cluster_view.borrow();
+            return cluster_view.site(cluster_view.leader()?.0);
         }
         // Bounded by the client's timeout.
-        let ask = api::GetClusterRequest { linearizable: true };
-        let api::GetClusterResponse { freshness, cluster } = self.client.ask(ask).await.ok()?;
+        let request = api::GetClusterRequest { linearizable: true };
+        let api::GetClusterResponse { freshness, cluster } = self.client.ask(request).await.ok()?;
         let leader = freshness?.leader?;
         let nodes = cluster?.nodes.into_iter();
         nodes.filter(|node| node.node == leader).map(|node| node.site).next()
@@ -339,61 +340,62 @@ impl Killer {
 
 /// A killed site and the callers present just before, if they could be listed.
 struct SiteLoss {
-    city: String,
+    site: String,
     callers: Option<Callers>,
 }
 
 impl SiteLoss {
     /// Narrates what happens to the callers until the site is back or the demo closes.
-    async fn tell(self, killer: Killer) {
+    async fn narrate(self, killer: FaultInjector) {
         let number = killer.next_narration_id();
-        let Killer { machines, client, board, shared, story, mut phase, .. } = killer;
-        let Self { city, callers: Some(mut callers) } = self else { return };
-        let tell = |words: String, is_over| {
-            publish_narration(&story, Story { number, site: city.clone(), words, is_over });
+        let FaultInjector { processes, client, cluster_view, shared, narration, mut phase, .. } =
+            killer;
+        let Self { site, callers: Some(mut callers) } = self else { return };
+        let publish = |text: String, is_over| {
+            publish_narration(&narration, Narration { number, site: site.clone(), text, is_over });
         };
-        let Facts { waited, talked, .. } = callers.facts();
-        tell(tr!("demo-site-lost", waited, talked, city), false);
+        let LossSummary { waiting, talking, .. } = callers.summary();
+        publish(tr!("demo-site-lost", waited = waiting, talked = talking, city = site), false);
         let follow = async {
             let (mut was_out, mut was_lost, mut is_routed) = (false, false, false);
-            let mut told = String::new();
+            let mut last_sentence = String::new();
             let mut ticks = interval(NARRATION_INTERVAL);
             ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
             loop {
                 ticks.tick().await;
-                if !is_routed && let Some(after) = shared.failovers.routed_again(&city) {
+                if !is_routed && let Some(after) = shared.failovers.failover_time(&site) {
                     is_routed = true;
                     let ms = after.as_millis();
-                    shared.tell(tr!("demo-routing-resumed", ms));
+                    shared.push_message(tr!("demo-routing-resumed", ms));
                 }
-                let board = board.borrow().clone();
-                let state = board.state(&city);
+                let cluster_view = cluster_view.borrow().clone();
+                let state = cluster_view.state(&site);
                 let is_back = was_out && state == Some("active");
                 was_out |= state.is_some_and(|state| state != "active");
                 // The cluster may not have noticed a brief loss.
-                let answers = |node: &u64| board.nodes.contains_key(node);
-                was_out |= shared.failovers.is_restored(&city)
-                    && machines.nodes_at(&city).iter().all(answers);
+                let answers = |node: &u64| cluster_view.nodes.contains_key(node);
+                was_out |= shared.failovers.is_restored(&site)
+                    && processes.nodes_at(&site).iter().all(answers);
                 was_lost |= state == Some("lost");
                 // No update is possible until a new leader is elected.
                 let Ok(facts) = callers.recheck_contacts(&client, &shared.ledger).await else {
                     continue;
                 };
-                let words = facts.words();
-                tell(words.clone(), is_back);
+                let text = facts.describe();
+                publish(text.clone(), is_back);
                 // Until the site is declared lost, phones may still be ringing there.
-                if (was_lost || is_back) && told != words {
-                    shared.tell(words.clone());
-                    told = words;
+                if (was_lost || is_back) && last_sentence != text {
+                    shared.push_message(text.clone());
+                    last_sentence = text;
                 }
                 if is_back {
-                    return shared.tell(tr!("event-site-in-service", site = city));
+                    return shared.push_message(tr!("event-site-in-service", site));
                 }
             }
         };
         tokio::select! {
             () = follow => {}
-            () = reached(&mut phase, Phase::Closing) => {}
+            () = wait_for_phase(&mut phase, Phase::Closing) => {}
         }
     }
 }

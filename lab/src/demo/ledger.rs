@@ -39,7 +39,7 @@ impl HeldOffer {
     /// count, since one offer may end before the other begins within a log entry.
     fn overlaps(&self, other: &Self) -> bool {
         let (from, to) = (self.first.max(other.first), self.last.min(other.last));
-        let is_within = |had: &Self| had.first < from && from < had.last;
+        let is_within = |held: &Self| held.first < from && from < held.last;
         from < to || (from == to && (is_within(self) || is_within(other)))
     }
 }
@@ -53,30 +53,30 @@ struct Closed {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Entry {
+struct LedgerEntry {
     /// The site of the contact's media.
     site: String,
     acknowledged: bool,
     answered: bool,
     /// Whether the contact is ringing at an agent.
-    rings: bool,
+    is_ringing: bool,
     closed: Option<Closed>,
-    had: Vec<HeldOffer>,
-    twice: bool,
+    held_offers: Vec<HeldOffer>,
+    double_offered: bool,
 }
 
 #[derive(Debug)]
 struct LedgerState {
-    contacts: BTreeMap<String, Entry>,
-    tidied: Instant,
+    contacts: BTreeMap<String, LedgerEntry>,
+    pruned_at: Instant,
     /// Counts for contacts that are no longer retained.
-    past: Counts,
-    twice: BTreeSet<String>,
+    pruned_counts: ContactCounts,
+    double_offered: BTreeSet<String>,
 }
 
 /// Contact counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
+pub struct ContactCounts {
     /// Acknowledged, whether enqueued or rejected.
     pub offered: u64,
     /// Offered and answered.
@@ -94,56 +94,63 @@ pub struct Counts {
 
 #[derive(Debug)]
 pub struct Ledger {
-    book: Mutex<LedgerState>,
+    state: Mutex<LedgerState>,
 }
 
 impl Default for Ledger {
     fn default() -> Self {
-        let (contacts, past) = (BTreeMap::new(), Counts::default());
-        let tidied = Instant::now();
-        Self { book: Mutex::new(LedgerState { contacts, tidied, past, twice: BTreeSet::new() }) }
+        let (contacts, pruned_counts) = (BTreeMap::new(), ContactCounts::default());
+        let pruned_at = Instant::now();
+        Self {
+            state: Mutex::new(LedgerState {
+                contacts,
+                pruned_at,
+                pruned_counts,
+                double_offered: BTreeSet::new(),
+            }),
+        }
     }
 }
 
 impl Ledger {
-    fn book(&self) -> MutexGuard<'_, LedgerState> {
+    fn state(&self) -> MutexGuard<'_, LedgerState> {
         // Ignore poisoning: the data is consistent after every statement.
-        self.book.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records a new customer with media at `site`, before the contact is enqueued.
-    pub fn comes(&self, contact: &str, site: &str) {
-        let mut book = self.book();
+    pub fn record_arrival(&self, contact: &str, site: &str) {
+        let mut book = self.state();
         book.prune();
         book.contacts.entry(contact.to_owned()).or_default().site = site.to_owned();
     }
 
     /// Records that the cluster acknowledged the contact.
-    pub fn acknowledged(&self, contact: &str) {
-        self.book().change(contact, |entry| entry.acknowledged = true);
+    pub fn record_ack(&self, contact: &str) {
+        self.state().update(contact, |entry| entry.acknowledged = true);
     }
 
     /// Records that the enqueue was rejected or its outcome is unknown, so no guarantee applies.
     pub fn mark_unacknowledged(&self, contact: &str) {
-        let mut book = self.book();
+        let mut book = self.state();
         if book.contacts.get(contact).is_some_and(|entry| !entry.acknowledged) {
             book.contacts.remove(contact);
         }
     }
 
     /// Records whether the contact is ringing at an agent.
-    pub fn rings(&self, contact: &str, rings: bool) {
-        self.book().change(contact, |entry| entry.rings = rings);
+    pub fn set_ringing(&self, contact: &str, rings: bool) {
+        self.state().update(contact, |entry| entry.is_ringing = rings);
     }
 
     /// Records that the ingress saw the contact answered.
-    pub fn answered(&self, contact: &str) {
-        self.book().change(contact, |entry| entry.answered = true);
+    pub fn record_answer(&self, contact: &str) {
+        self.state().update(contact, |entry| entry.answered = true);
     }
 
     /// Records that the ingress saw the contact close. `outcome` is `None` if it was missed.
-    pub fn closed(&self, contact: &str, outcome: Option<Outcome>) {
-        self.book().change(contact, |entry| {
+    pub fn record_close(&self, contact: &str, outcome: Option<Outcome>) {
+        self.state().update(contact, |entry| {
             // Closing implies that the contact was enqueued, even if the acknowledgement is late or
             // lost.
             entry.acknowledged = true;
@@ -154,98 +161,103 @@ impl Ledger {
 
     /// Records that an agent holds the contact under `token` at `index`. Index 0 denotes a
     /// different log and is ignored.
-    pub fn had(&self, contact: &str, token: u64, index: u64) {
+    pub fn record_offer(&self, contact: &str, token: u64, index: u64) {
         if index == 0 {
             return;
         }
-        let mut book = self.book();
+        let mut book = self.state();
         let Some(entry) = book.contacts.get_mut(contact) else { return };
-        if entry.have(token, index) {
-            entry.twice = true;
-            book.twice.insert(contact.to_owned());
+        if entry.record_offer(token, index) {
+            entry.double_offered = true;
+            book.double_offered.insert(contact.to_owned());
         }
     }
 
     /// Returns the site of a contact's media.
     pub fn site(&self, contact: &str) -> Option<String> {
-        self.book().contacts.get(contact).map(|entry| entry.site.clone())
+        self.state().contacts.get(contact).map(|entry| entry.site.clone())
     }
 
     /// Returns the current counts.
-    pub fn counts(&self) -> Counts {
-        let book = self.book();
-        let mut counts = Counts { double_offered: book.twice.len() as u64, ..book.past };
+    pub fn counts(&self) -> ContactCounts {
+        let book = self.state();
+        let mut counts = ContactCounts {
+            double_offered: book.double_offered.len() as u64,
+            ..book.pruned_counts
+        };
         book.contacts.values().for_each(|entry| counts.add(entry));
         counts
     }
 
     /// Returns the number of customers at matching sites who are not with an agent, including
     /// unacknowledged ones.
-    pub fn in_line(&self, is_of: impl Fn(&str) -> bool) -> usize {
-        let book = self.book();
-        let waits = |entry: &&Entry| {
-            !entry.answered && !entry.rings && entry.closed.is_none() && is_of(&entry.site)
+    pub fn waiting_count(&self, is_of: impl Fn(&str) -> bool) -> usize {
+        let book = self.state();
+        let waits = |entry: &&LedgerEntry| {
+            !entry.answered && !entry.is_ringing && entry.closed.is_none() && is_of(&entry.site)
         };
         book.contacts.values().filter(waits).count()
     }
 
     /// Returns the contacts that two agents held at once.
-    pub fn twice(&self) -> Vec<String> {
-        self.book().twice.iter().cloned().collect()
+    pub fn double_offered_contacts(&self) -> Vec<String> {
+        self.state().double_offered.iter().cloned().collect()
     }
 
     /// Returns the acknowledged, unclosed contacts, which the cluster must still know.
     pub fn open(&self) -> Vec<String> {
-        let book = self.book();
+        let book = self.state();
         let open = book.contacts.iter().filter(|(_, e)| e.acknowledged && e.closed.is_none());
         open.map(|(contact, _)| contact.clone()).collect()
     }
 }
 
 impl LedgerState {
-    fn change(&mut self, contact: &str, change: impl FnOnce(&mut Entry)) {
+    fn update(&mut self, contact: &str, change: impl FnOnce(&mut LedgerEntry)) {
         if let Some(entry) = self.contacts.get_mut(contact) {
             change(entry);
         }
     }
 
     fn prune(&mut self) {
-        if self.tidied.elapsed() < PRUNE_INTERVAL {
+        if self.pruned_at.elapsed() < PRUNE_INTERVAL {
             return;
         }
-        self.tidied = Instant::now();
-        let past = &mut self.past;
+        self.pruned_at = Instant::now();
+        let past = &mut self.pruned_counts;
         self.contacts.retain(|_, entry| {
-            let stays = entry.closed.is_none_or(|closed| closed.at.elapsed() < CLOSED_RETENTION);
-            if !stays {
+            let is_retained =
+                entry.closed.is_none_or(|closed| closed.at.elapsed() < CLOSED_RETENTION);
+            if !is_retained {
                 past.add(entry);
             }
-            stays
+            is_retained
         });
     }
 }
 
-impl Entry {
+impl LedgerEntry {
     /// Records an offer. Returns `true` if this is the contact's first double offer.
-    fn have(&mut self, token: u64, index: u64) -> bool {
-        let at = self.had.iter().position(|had| had.token == token).unwrap_or_else(|| {
-            if self.had.len() == OFFERS_KEPT {
-                self.had.remove(0);
-            }
-            self.had.push(HeldOffer { token, first: index, last: index });
-            self.had.len() - 1
-        });
-        let had = &mut self.had[at];
-        (had.first, had.last) = (had.first.min(index), had.last.max(index));
-        let had = *had;
-        let mut others = self.had.iter().filter(|other| other.token != token);
-        !self.twice && others.any(|other| other.overlaps(&had))
+    fn record_offer(&mut self, token: u64, index: u64) -> bool {
+        let at =
+            self.held_offers.iter().position(|held| held.token == token).unwrap_or_else(|| {
+                if self.held_offers.len() == OFFERS_KEPT {
+                    self.held_offers.remove(0);
+                }
+                self.held_offers.push(HeldOffer { token, first: index, last: index });
+                self.held_offers.len() - 1
+            });
+        let held = &mut self.held_offers[at];
+        (held.first, held.last) = (held.first.min(index), held.last.max(index));
+        let held = *held;
+        let mut others = self.held_offers.iter().filter(|other| other.token != token);
+        !self.double_offered && others.any(|other| other.overlaps(&held))
     }
 }
 
-impl Counts {
-    fn add(&mut self, entry: &Entry) {
-        let Entry { acknowledged: true, answered, closed, .. } = entry else { return };
+impl ContactCounts {
+    fn add(&mut self, entry: &LedgerEntry) {
+        let LedgerEntry { acknowledged: true, answered, closed, .. } = entry else { return };
         self.offered += 1;
         let count = match (answered, closed) {
             (true, Some(_)) => &mut self.answered,
@@ -265,102 +277,102 @@ impl Counts {
 mod tests {
     use super::*;
 
-    fn with(contacts: &[&str]) -> Ledger {
+    fn ledger_with(contacts: &[&str]) -> Ledger {
         let ledger = Ledger::default();
         for contact in contacts {
-            ledger.comes(contact, "kyiv");
-            ledger.acknowledged(contact);
+            ledger.record_arrival(contact, "kyiv");
+            ledger.record_ack(contact);
         }
         ledger
     }
 
     #[tokio::test]
     async fn consecutive_offers_are_not_double() {
-        let ledger = with(&["a"]);
-        ledger.had("a", 1, 10);
-        ledger.had("a", 1, 11);
-        ledger.had("a", 2, 12);
-        ledger.had("a", 2, 15);
+        let ledger = ledger_with(&["a"]);
+        ledger.record_offer("a", 1, 10);
+        ledger.record_offer("a", 1, 11);
+        ledger.record_offer("a", 2, 12);
+        ledger.record_offer("a", 2, 15);
         // A late message about the first offer.
-        ledger.had("a", 1, 11);
+        ledger.record_offer("a", 1, 11);
         // An offer made and withdrawn in the same entry that makes the next one.
-        ledger.had("a", 3, 16);
-        ledger.had("a", 4, 16);
-        ledger.had("a", 4, 17);
-        ledger.had("a", 5, 17);
+        ledger.record_offer("a", 3, 16);
+        ledger.record_offer("a", 4, 16);
+        ledger.record_offer("a", 4, 17);
+        ledger.record_offer("a", 5, 17);
         assert_eq!(ledger.counts().double_offered, 0);
     }
 
     #[tokio::test]
     async fn overlapping_offers_are_double() {
-        let ledger = with(&["a", "b"]);
-        ledger.had("a", 1, 10);
-        ledger.had("a", 2, 12);
+        let ledger = ledger_with(&["a", "b"]);
+        ledger.record_offer("a", 1, 10);
+        ledger.record_offer("a", 2, 12);
         assert_eq!(
             ledger.counts().double_offered,
             0,
             "the first offer was not reported as still held"
         );
-        ledger.had("a", 1, 13);
+        ledger.record_offer("a", 1, 13);
         assert_eq!(ledger.counts().double_offered, 1);
-        ledger.had("b", 3, 20);
-        ledger.had("b", 3, 25);
-        ledger.had("b", 4, 22);
-        assert_eq!(ledger.twice(), ["a", "b"]);
-        ledger.had("a", 1, 14);
+        ledger.record_offer("b", 3, 20);
+        ledger.record_offer("b", 3, 25);
+        ledger.record_offer("b", 4, 22);
+        assert_eq!(ledger.double_offered_contacts(), ["a", "b"]);
+        ledger.record_offer("a", 1, 14);
         assert_eq!(ledger.counts().double_offered, 2, "each double offer counts once");
     }
 
     #[tokio::test]
     async fn session_takeover_is_same_offer() {
-        let ledger = with(&["a"]);
-        ledger.had("a", 1, 10); // On one node …
-        ledger.had("a", 1, 30); // … then on another after a new login.
-        ledger.had("a", 1, 20); // The first session's message arrives late.
+        let ledger = ledger_with(&["a"]);
+        ledger.record_offer("a", 1, 10); // On one node …
+        ledger.record_offer("a", 1, 30); // … then on another after a new login.
+        ledger.record_offer("a", 1, 20); // The first session's message arrives late.
         assert_eq!(ledger.counts().double_offered, 0);
     }
 
     #[tokio::test]
     async fn offer_to_vanished_agent_is_not_double() {
-        let ledger = with(&["a"]);
-        ledger.had("a", 1, 10); // The site then dies without reporting.
-        ledger.had("a", 2, 90);
-        ledger.had("a", 2, 95);
+        let ledger = ledger_with(&["a"]);
+        ledger.record_offer("a", 1, 10); // The site then dies without reporting.
+        ledger.record_offer("a", 2, 90);
+        ledger.record_offer("a", 2, 95);
         assert_eq!(ledger.counts().double_offered, 0);
     }
 
     #[tokio::test]
     async fn partitioned_site_has_own_queue_and_log() {
-        let ledger = with(&["a", "b"]);
-        ledger.comes("c", "lviv");
-        let in_line = |city: &str| ledger.in_line(|site| site == city);
+        let ledger = ledger_with(&["a", "b"]);
+        ledger.record_arrival("c", "lviv");
+        let in_line = |city: &str| ledger.waiting_count(|site| site == city);
         assert_eq!((in_line("kyiv"), in_line("lviv")), (2, 1));
-        ledger.had("a", 1, 10);
-        ledger.had("a", 2, 0);
-        ledger.had("a", 1, 20);
-        ledger.had("a", 2, 30); // The site is back.
-        ledger.had("a", 2, 40);
+        ledger.record_offer("a", 1, 10);
+        ledger.record_offer("a", 2, 0);
+        ledger.record_offer("a", 1, 20);
+        ledger.record_offer("a", 2, 30); // The site is back.
+        ledger.record_offer("a", 2, 40);
         assert_eq!(ledger.counts().double_offered, 0);
     }
 
     #[tokio::test]
     async fn acknowledged_contact_is_open_until_closed() {
-        let ledger = with(&["waits", "talks", "served", "left", "turned-away", "left-too"]);
+        let ledger = ledger_with(&["waits", "talks", "served", "left", "turned-away", "left-too"]);
         // The close is seen before the outcome.
-        ledger.closed("left-too", None);
-        ledger.closed("left-too", Some(Outcome::Abandoned));
-        ledger.comes("on-its-way", "kyiv");
-        ledger.comes("refused", "kyiv");
+        ledger.record_close("left-too", None);
+        ledger.record_close("left-too", Some(Outcome::Abandoned));
+        ledger.record_arrival("on-its-way", "kyiv");
+        ledger.record_arrival("refused", "kyiv");
         ledger.mark_unacknowledged("refused");
         for contact in ["talks", "served"] {
-            ledger.answered(contact);
+            ledger.record_answer(contact);
         }
-        ledger.closed("served", Some(Outcome::Handled));
-        ledger.closed("served", Some(Outcome::Handled));
-        ledger.closed("left", Some(Outcome::Abandoned));
-        ledger.closed("turned-away", None);
+        ledger.record_close("served", Some(Outcome::Handled));
+        ledger.record_close("served", Some(Outcome::Handled));
+        ledger.record_close("left", Some(Outcome::Abandoned));
+        ledger.record_close("turned-away", None);
         assert_eq!(ledger.open(), ["talks", "waits"]);
-        let expected = Counts {
+        let expected = ContactCounts {
             offered: 6,
             answered: 2,
             abandoned: 2,
@@ -374,10 +386,10 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn closed_contacts_are_counted_and_expire() {
-        let ledger = with(&["a"]);
-        ledger.closed("a", Some(Outcome::Abandoned));
+        let ledger = ledger_with(&["a"]);
+        ledger.record_close("a", Some(Outcome::Abandoned));
         tokio::time::advance(CLOSED_RETENTION + PRUNE_INTERVAL).await;
-        ledger.comes("b", "kyiv");
+        ledger.record_arrival("b", "kyiv");
         assert_eq!(ledger.site("a"), None);
         assert_eq!(ledger.counts().abandoned, 1);
     }

@@ -20,34 +20,34 @@
 
 mod agent;
 mod args;
-mod board;
 mod calls;
 mod cluster_events;
-mod cuts;
-mod dice;
-mod edge;
+mod cluster_view;
+mod dir;
 mod failover;
 mod failures;
 mod floor;
-mod folder;
 mod guard;
+mod ingress;
 mod kills;
 mod ledger;
 mod manual_kills;
-mod pages;
+mod narration;
+mod partitions;
 mod plan;
 mod progress;
-mod reach;
+mod reachability;
 mod report;
+mod rng;
 mod run;
 mod setup;
 mod shared_state;
-mod story;
-mod table;
-mod telephone;
+mod status_line;
+mod telephony;
 mod timing;
 mod traffic;
 mod verify;
+mod web_app;
 
 use std::io::Write;
 use std::process::ExitCode;
@@ -57,20 +57,20 @@ use language::tr;
 use tokio::runtime;
 use tokio::task::spawn_blocking;
 
-pub use args::{DemoArgs, Moment, Target};
-pub use report::Report;
+pub use args::{DemoArgs, SiteAtTime, SiteTarget};
+pub use report::DemoReport;
 
 use admin_tui::Output;
-use admin_tui::stop::Stop;
+use admin_tui::stop::StopSignals;
 use admin_tui::{ErrorCode, Failure};
-use failures::{interrupted, local, with_logs};
-use folder::Folder;
+use dir::DemoDir;
+use failures::{interrupted, local_failure, with_logs};
 use progress::Progress;
-use run::Run;
-use telephone::Phones;
+use run::DemoRun;
+use telephony::Telephony;
 
 /// Default duration in headless mode.
-const DURATION: Duration = Duration::from_secs(30);
+const DEFAULT_DURATION: Duration = Duration::from_secs(30);
 const DURATION_MAX: Duration = Duration::from_secs(24 * 3_600);
 
 /// Runs the command. Exits with 0 on success, or 1 if a contact was lost or double-offered or the
@@ -116,7 +116,7 @@ async fn demo(
 ) -> Result<bool, Failure> {
     let is_headless = args.headless || args.output == Output::Json;
     let given = args.duration.map(|duration| Duration::from_millis(duration.0.0));
-    let duration = given.or(is_headless.then_some(DURATION));
+    let duration = given.or(is_headless.then_some(DEFAULT_DURATION));
     if duration.is_some_and(|duration| duration.is_zero() || duration > DURATION_MAX) {
         return Err(Failure::new(
             ErrorCode::BadSchedule,
@@ -126,22 +126,23 @@ async fn demo(
         ));
     }
     let deeds = failover::schedule(args, duration)?;
-    let folder = Folder::prepare(args.data.as_deref())?;
-    let stop = Stop::listen().map_err(|error| host_failure(tr!("demo-signals-failed", error)))?;
+    let dir = DemoDir::prepare(args.data.as_deref())?;
+    let stop =
+        StopSignals::listen().map_err(|error| host_failure(tr!("demo-signals-failed", error)))?;
     let phones = tokio::select! {
-        phones = phones(args, &folder, progress) => phones?,
-        () = stop.asked() => return Err(interrupted()),
+        phones = start_telephony(args, &dir, progress) => phones?,
+        () = stop.requested() => return Err(interrupted()),
     };
     let stage = tokio::select! {
-        stage = setup::set_up(&folder, args.profile, phones.telephone(), progress) => stage,
-        () = stop.asked() => Err(interrupted()),
+        stage = setup::set_up(&dir, args.profile, phones.pbx(), progress) => stage,
+        () = stop.requested() => Err(interrupted()),
     };
-    let (machines, badges, places) = stage.map_err(|failure| with_logs(failure, &folder))?;
-    let run = Run { args, duration, is_headless, folder: &folder, phones: &phones, stop: &stop };
+    let (machines, badges, places) = stage.map_err(|failure| with_logs(failure, &dir))?;
+    let run = DemoRun { args, duration, is_headless, dir: &dir, telephony: &phones, stop: &stop };
     let done = tokio::select! {
         done = run.run(&machines, &badges, places, deeds, out, progress) => done,
         // The first Ctrl-C stops the run gracefully; the second stops it immediately.
-        () = stop.told() => Err(interrupted()),
+        () = stop.forced() => Err(interrupted()),
     };
     // Dropping the last sender makes the console release the terminal.
     progress.console = None;
@@ -154,29 +155,29 @@ async fn demo(
     });
     let stopped = stopped.await;
     // If the task failed, no node was stopped; dropping the cluster kills them.
-    let stopped = stopped.unwrap_or(Ok(())).map_err(|error| local(&error));
+    let stopped = stopped.unwrap_or(Ok(())).map_err(|error| local_failure(&error));
     let report = done
         .and_then(|report| stopped.map(|()| report))
-        .map_err(|failure| with_logs(failure, &folder))?;
+        .map_err(|failure| with_logs(failure, &dir))?;
     let text = admin_tui::print(&report, args.output)?;
     admin_tui::write(&text, out)?;
-    folder.finish(report.is_good(), &machines.cluster(), |line| progress.say(line));
-    Ok(report.is_good())
+    dir.finish(report.passed(), &machines.cluster(), |line| progress.say(line));
+    Ok(report.passed())
 }
 
 /// Starts Asterisk if it was requested and is installed.
-async fn phones(
+async fn start_telephony(
     args: &DemoArgs,
-    folder: &Folder,
+    dir: &DemoDir,
     progress: &mut Progress<'_>,
-) -> Result<Phones, Failure> {
+) -> Result<Telephony, Failure> {
     if !args.asterisk {
-        return Ok(Phones::Disabled);
+        return Ok(Telephony::Disabled);
     }
     progress.say(tr!("demo-progress-asterisk"));
-    let phones = Phones::prepare(folder.path(), args.asterisk_listen).await?;
-    if let Some(words) = phones.words() {
-        progress.say(&words);
+    let phones = Telephony::prepare(dir.path(), args.asterisk_listen).await?;
+    if let Some(instructions) = phones.instructions() {
+        progress.say(&instructions);
     }
     Ok(phones)
 }

@@ -14,7 +14,7 @@ use admin_tui::centre_file::{
 };
 
 /// The sites, in the order used by the traffic generator.
-pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// Number of nodes per site. Each site has fewer than half.
 pub const NODES: [usize; 3] = [2, 2, 1];
 /// The gateway principal for all desktops.
@@ -108,14 +108,14 @@ const ENGLISH_LEVEL: u32 = 7;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Agent {
     pub id: String,
-    pub city: usize,
+    pub site: usize,
 }
 
 /// Returns up to `count` simulated agents.
 pub(super) fn agents(count: u8) -> Vec<Agent> {
     let agent = |(at, name): (usize, &&str)| Agent {
         id: name.to_ascii_lowercase(),
-        city: HOME_SITES[at % HOME_SITES.len()],
+        site: HOME_SITES[at % HOME_SITES.len()],
     };
     AGENTS.iter().take(count.into()).enumerate().map(agent).collect()
 }
@@ -128,14 +128,14 @@ pub(super) fn centre(count: u8, now: LogTime) -> Result<CentreFile, CentreFileEr
     let day_starts = vec![Instant(interval_start(now))];
     file.settings = Some(SettingsEntry { day_starts, ..settings });
     let entries = agents(count).into_iter().enumerate().map(|(at, agent)| entry(at, &agent));
-    let refused = |why| CentreFileError::Refused { entry: "an agent".into(), why };
+    let refused = |why| CentreFileError::Invalid { entry: "an agent".into(), why };
     file.agents.extend(entries.collect::<Result<Vec<_>, _>>().map_err(refused)?);
     Ok(file)
 }
 
 /// Returns the principal of a site's ingress.
-pub(super) fn edge(city: &str) -> String {
-    format!("edge-{city}")
+pub(super) fn ingress_principal(site: &str) -> String {
+    format!("edge-{site}")
 }
 
 /// Returns the commands that enable or disable island mode for a site and its ingress.
@@ -148,13 +148,13 @@ pub(super) fn island_mode_commands(
 ) -> Result<Vec<Command>, CentreFileError> {
     let CentreFile { mut sites, mut principals, .. } = CentreFile::parse(CENTRE)?;
     sites.retain(|site| site.id.0.as_str() == city);
-    principals.retain(|principal| principal.id.0.as_str() == edge(city));
+    principals.retain(|principal| principal.id.0.as_str() == ingress_principal(city));
     if serves {
         for site in &mut sites {
             site.island = Some(IslandAfter(Some(ISLAND_DELAY)));
         }
-        for front_end in &mut principals {
-            front_end.roles.push(Named(Role::Gateway));
+        for ingress in &mut principals {
+            ingress.roles.push(Named(Role::Gateway));
         }
     }
     // The file has no opening hours, so any time will do.
@@ -177,7 +177,7 @@ fn entry(at: usize, agent: &Agent) -> Result<AgentEntry, Rejection> {
         }
     }
     let (id, name) = (AgentId::new(&agent.id)?, Label::new(AGENTS[at])?);
-    let home_site = SiteId::new(CITIES[agent.city])?;
+    let home_site = SiteId::new(SITES[agent.site])?;
     Ok(AgentEntry { queues, skills, ..AgentEntry::new(Text(id), Text(name), Text(home_site)) })
 }
 
@@ -195,13 +195,13 @@ mod tests {
         let mut kinds: BTreeMap<&str, BTreeSet<Vec<&str>>> = BTreeMap::new();
         let mut skilled: BTreeSet<(&str, &str)> = BTreeSet::new();
         for agent in &file.agents {
-            let city = agent.home_site.0.as_str();
+            let site = agent.home_site.0.as_str();
             let queues = agent.queues.keys().map(|queue| queue.0.as_str()).collect();
-            kinds.entry(city).or_default().insert(queues);
-            skilled.extend(agent.skills.keys().map(|skill| (city, skill.0.as_str())));
+            kinds.entry(site).or_default().insert(queues);
+            skilled.extend(agent.skills.keys().map(|skill| (site, skill.0.as_str())));
         }
         assert!(kinds.values().all(|kinds| kinds.len() == QUEUES.len()), "{kinds:?}");
-        assert_eq!(skilled.len(), 2 * CITIES.len(), "{skilled:?}");
+        assert_eq!(skilled.len(), 2 * SITES.len(), "{skilled:?}");
         let ids: BTreeSet<_> = file.agents.iter().map(|agent| agent.id.0.as_str()).collect();
         assert_eq!(ids.len(), AGENTS.len() + 1);
         assert!(ids.contains(USER_AGENT_ID));
@@ -212,11 +212,14 @@ mod tests {
     fn disabling_island_mode_restores_original_configuration() {
         let now = LogTime(1_800_000_000_000);
         let all = centre(AGENTS_MAX, now).and_then(|file| file.to_commands(now)).expect("a centre");
-        for city in CITIES {
-            let alone = island_mode_commands(city, true).expect("commands");
-            assert_eq!(alone.len(), 2, "the site and its ingress");
-            assert!(alone.iter().all(|command| !all.contains(command)), "{alone:?}");
-            let as_before = island_mode_commands(city, false).expect("commands");
+        for site in SITES {
+            let island_commands = island_mode_commands(site, true).expect("commands");
+            assert_eq!(island_commands.len(), 2, "the site and its ingress");
+            assert!(
+                island_commands.iter().all(|command| !all.contains(command)),
+                "{island_commands:?}"
+            );
+            let as_before = island_mode_commands(site, false).expect("commands");
             assert!(as_before.iter().all(|command| all.contains(command)), "{as_before:?}");
         }
     }

@@ -9,17 +9,17 @@ use language::tr;
 use proto::stored::v1::QueueCounters;
 use serde::Serialize;
 
-use super::board::{Board, word};
-use super::cuts::Alone;
-use super::failover::Measured;
-use super::ledger::Counts;
-use super::table::today;
+use super::cluster_view::{ClusterView, state_label};
+use super::failover::FailoverReport;
+use super::ledger::ContactCounts;
+use super::partitions::PartitionReport;
+use super::status_line::today;
 use super::verify::VerificationResult;
 use crate::decimal::{decimal, percent, seconds};
 
 /// The summary. Its JSON fields are stable, though more may be added.
 #[derive(Clone, Debug, Serialize)]
-pub struct Report {
+pub struct DemoReport {
     pub seed: u64,
     /// How long customers kept arriving.
     pub duration_s: f64,
@@ -38,7 +38,7 @@ pub struct Report {
     /// Sites that were killed.
     pub failover: Vec<Failover>,
     /// Sites that were partitioned.
-    pub cut_off: Vec<CutOff>,
+    pub cut_off: Vec<PartitionRow>,
     /// Whether all running nodes had the same state at one log index.
     pub state_hash_equal: bool,
     /// The hash of that state. Null if the nodes had none in common.
@@ -131,7 +131,7 @@ pub struct Failover {
 
 /// A site that was partitioned.
 #[derive(Clone, Debug, Serialize)]
-pub struct CutOff {
+pub struct PartitionRow {
     pub site: String,
     /// Start of the partition, in seconds since arrivals began.
     pub cut_off_at_s: f64,
@@ -147,33 +147,33 @@ pub struct CutOff {
 pub(super) struct ReportInputs<'a> {
     pub seed: u64,
     pub duration: Duration,
-    pub board: &'a Board,
+    pub cluster_view: &'a ClusterView,
     /// Total handling and available time of all agents, in milliseconds.
     pub occupancy: (u64, u64),
-    pub counts: Counts,
+    pub counts: ContactCounts,
     pub running: &'a [usize],
     pub leader_changes: u64,
-    pub failovers: Vec<Measured>,
-    pub alone: Vec<Alone>,
+    pub failovers: Vec<FailoverReport>,
+    pub partitions: Vec<PartitionReport>,
     pub verified: &'a VerificationResult,
     /// Whether site losses were already reported live.
-    pub is_told: bool,
+    pub reported_live: bool,
 }
 
 /// Maximum number of contact ids listed in a report.
 const LISTED_MAX: usize = 20;
 
-impl Report {
+impl DemoReport {
     pub(super) fn new(material: ReportInputs<'_>) -> Self {
-        let ReportInputs { board, counts, verified, .. } = &material;
-        let sum = sum(board);
+        let ReportInputs { cluster_view, counts, verified, .. } = &material;
+        let sum = sum(cluster_view);
         let per_mille = |ratio: Ratio| ratio.per_mille().map(|per_mille| per_mille as f64 / 1e3);
         let ratio = |part: u32, of: u32| per_mille(Ratio::new(part.into(), of.into()));
         let seconds =
             |sum: u64, of: u32| Ratio::new(sum, of.into()).scaled(1).map(|ms| ms as f64 / 1e3);
-        let (target_s, target_pct) = target(board);
+        let (target_s, target_pct) = target(cluster_view);
         let (handling, available) = material.occupancy;
-        let (leader, term) = board.leader().unzip();
+        let (leader, term) = cluster_view.leader().unzip();
         Self {
             seed: material.seed,
             duration_s: round(material.duration),
@@ -185,7 +185,7 @@ impl Report {
                 talking: counts.talking,
                 ended_otherwise: counts.ended_otherwise,
                 lost: verified.lost.len() as u64,
-                double_offered: verified.twice.len() as u64,
+                double_offered: verified.double_offered.len() as u64,
             },
             service_level: ServiceLevel {
                 target_s,
@@ -201,7 +201,7 @@ impl Report {
             asa_s: seconds(sum.wait_ms, sum.answered),
             aht_s: seconds(sum.talk_ms + sum.hold_ms + sum.wrap_up_ms, sum.handled),
             occupancy: per_mille(Ratio::new(handling, handling + available)),
-            sites: sites(board, material.running),
+            sites: sites(cluster_view, material.running),
             raft: Raft {
                 leader,
                 term: term.unwrap_or(0),
@@ -209,17 +209,22 @@ impl Report {
                 last_applied: verified.last_applied,
             },
             failover: material.failovers.iter().map(failover).collect(),
-            cut_off: material.alone.iter().map(cut_off).collect(),
+            cut_off: material.partitions.iter().map(partition_row).collect(),
             state_hash_equal: verified.hash.is_some(),
             state_hash: verified.hash.clone(),
             lost_contacts: verified.lost.iter().take(LISTED_MAX).cloned().collect(),
-            double_offered_contacts: verified.twice.iter().take(LISTED_MAX).cloned().collect(),
-            is_told: material.is_told,
+            double_offered_contacts: verified
+                .double_offered
+                .iter()
+                .take(LISTED_MAX)
+                .cloned()
+                .collect(),
+            is_told: material.reported_live,
         }
     }
 
     /// Returns whether no contact was lost or double-offered and all nodes agree.
-    pub fn is_good(&self) -> bool {
+    pub fn passed(&self) -> bool {
         self.contacts.lost == 0 && self.contacts.double_offered == 0 && self.state_hash_equal
     }
 
@@ -268,14 +273,14 @@ impl Report {
             writeln!(text)?;
         }
         let untold = self.cut_off.iter().filter(|_| !self.is_told);
-        for CutOff { site, cut_off_at_s, served_after_ms, closed, live } in untold {
+        for PartitionRow { site, cut_off_at_s, served_after_ms, closed, live } in untold {
             let at = decimal(cut_off_at_s.to_string());
-            let cut_off = tr!("demo-summary-site-partitioned", site, at);
+            let heading = tr!("demo-summary-site-partitioned", site, at);
             let served = match served_after_ms {
                 Some(ms) => tr!("demo-summary-island", ms, closed, live),
                 None => tr!("demo-summary-no-island").to_owned(),
             };
-            writeln!(text, "{cut_off}: {served}")?;
+            writeln!(text, "{heading}: {served}")?;
         }
         let faults = [
             (tr!("state-lost"), contacts.lost),
@@ -289,7 +294,7 @@ impl Report {
     }
 }
 
-impl Printable for Report {
+impl Printable for DemoReport {
     fn table(&self) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.
@@ -299,9 +304,9 @@ impl Printable for Report {
 }
 
 /// Returns today's counters summed over all queues.
-fn sum(board: &Board) -> QueueCounters {
+fn sum(view: &ClusterView) -> QueueCounters {
     let mut sum = QueueCounters::default();
-    for queue in &board.queues {
+    for queue in &view.queues {
         let c = today(queue.metrics.as_ref());
         sum.offered += c.offered;
         sum.answered += c.answered;
@@ -317,45 +322,45 @@ fn sum(board: &Board) -> QueueCounters {
 }
 
 /// Returns the service level target in seconds and percent, which all queues share.
-fn target(board: &Board) -> (f64, u32) {
-    let target = board.queues.iter().find_map(|queue| queue.config.as_ref()?.target);
+fn target(view: &ClusterView) -> (f64, u32) {
+    let target = view.queues.iter().find_map(|queue| queue.config.as_ref()?.target);
     target.map_or((0.0, 0), |target| (target.within_ms as f64 / 1e3, target.percent))
 }
 
-fn sites(board: &Board, running: &[usize]) -> Vec<Site> {
-    let Some(best) = board.best() else { return Vec::new() };
+fn sites(view: &ClusterView, running: &[usize]) -> Vec<Site> {
+    let Some(best) = view.freshest() else { return Vec::new() };
     let site = |city: &&str| {
         let status = best.cluster.sites.iter().find(|site| site.id == **city)?;
-        let at = super::plan::CITIES.iter().position(|other| other == city)?;
+        let at = super::plan::SITES.iter().position(|other| other == city)?;
         let agents = status.agents.unwrap_or_default();
         Some(Site {
             id: status.id.clone(),
-            state: word(status).to_owned(),
+            state: state_label(status).to_owned(),
             agents: agents.free + agents.busy + agents.not_ready + agents.out_of_service,
             answered: today(status.metrics.as_ref()).answered,
             nodes: running.get(at).copied().unwrap_or(0),
         })
     };
-    super::plan::CITIES.iter().filter_map(site).collect()
+    super::plan::SITES.iter().filter_map(site).collect()
 }
 
-fn failover(measured: &Measured) -> Failover {
+fn failover(measured: &FailoverReport) -> Failover {
     Failover {
         site: measured.site.clone(),
         killed_at_s: round(measured.killed_at),
-        routed_again_ms: measured.routed_again.map(|again| again.as_millis() as u64),
+        routed_again_ms: measured.failover_time.map(|again| again.as_millis() as u64),
         had_leader: measured.had_leader,
         restored_at_s: measured.restored_at.map(round),
     }
 }
 
-fn cut_off(alone: &Alone) -> CutOff {
-    CutOff {
-        site: alone.site.clone(),
-        cut_off_at_s: round(alone.cut_off_at),
-        served_after_ms: alone.served_after.map(|after| after.as_millis() as u64),
-        closed: alone.closed,
-        live: alone.live,
+fn partition_row(partition: &PartitionReport) -> PartitionRow {
+    PartitionRow {
+        site: partition.site.clone(),
+        cut_off_at_s: round(partition.partitioned_at),
+        served_after_ms: partition.island_after.map(|after| after.as_millis() as u64),
+        closed: partition.closed,
+        live: partition.live,
     }
 }
 
@@ -367,7 +372,7 @@ fn round(duration: Duration) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::demo::board::NodeResponse;
+    use crate::demo::cluster_view::NodeResponse;
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
     use serde_json::{Value, json};
@@ -382,7 +387,7 @@ mod tests {
         api::QueueStatus { config: Some(config), metrics: metrics(today), ..Default::default() }
     }
 
-    fn board(queues: Vec<api::QueueStatus>) -> Board {
+    fn view_with(queues: Vec<api::QueueStatus>) -> ClusterView {
         let lost = stored::site_state::State::Lost(stored::site_state::Lost {});
         let agents = api::AgentCounts {
             free: 3,
@@ -402,37 +407,46 @@ mod tests {
         let freshness =
             api::Freshness { node: 2, term: 5, leader: Some(2), applied: 99, ..Default::default() };
         let cluster = api::ClusterStatus { sites: vec![site], ..Default::default() };
-        Board { nodes: [(2, NodeResponse { freshness, cluster })].into(), queues }
+        ClusterView { nodes: [(2, NodeResponse { freshness, cluster })].into(), queues }
     }
 
-    fn report(board: &Board, verified: &VerificationResult, failovers: Vec<Measured>) -> Report {
-        Report::new(ReportInputs {
+    fn report(
+        cluster_view: &ClusterView,
+        verified: &VerificationResult,
+        failovers: Vec<FailoverReport>,
+    ) -> DemoReport {
+        DemoReport::new(ReportInputs {
             seed: 7,
             duration: Duration::from_millis(30_004),
-            board,
+            cluster_view,
             occupancy: if failovers.is_empty() { (0, 0) } else { (3, 1) },
-            counts: Counts { offered: 20, answered: 12, waiting: 8, ..Counts::default() },
+            counts: ContactCounts {
+                offered: 20,
+                answered: 12,
+                waiting: 8,
+                ..ContactCounts::default()
+            },
             running: &[2, 0, 1],
             leader_changes: 1,
-            alone: failovers.iter().map(alone).collect(),
+            partitions: failovers.iter().map(partition_at).collect(),
             failovers,
             verified,
-            is_told: false,
+            reported_live: false,
         })
     }
 
     /// Returns a partition that began at the time of `failover`.
-    fn alone(failover: &Measured) -> Alone {
-        Alone {
+    fn partition_at(failover: &FailoverReport) -> PartitionReport {
+        PartitionReport {
             site: "kyiv".into(),
-            cut_off_at: failover.killed_at,
-            served_after: Some(Duration::from_secs(11)),
+            partitioned_at: failover.killed_at,
+            island_after: Some(Duration::from_secs(11)),
             closed: 31,
             live: 6,
         }
     }
 
-    fn equal() -> VerificationResult {
+    fn consistent_result() -> VerificationResult {
         VerificationResult {
             hash: Some("ab".into()),
             last_applied: 120,
@@ -441,7 +455,7 @@ mod tests {
     }
 
     #[test]
-    fn the_fields_that_scripts_rely_on_are_there() {
+    fn json_report_has_stable_fields() {
         let two = [
             QueueCounters {
                 offered: 10,
@@ -463,15 +477,16 @@ mod tests {
                 ..Default::default()
             },
         ];
-        let measured = Measured {
+        let measured = FailoverReport {
             site: "lviv".into(),
             killed_at: Duration::from_millis(10_001),
             restored_at: None,
             had_leader: true,
-            routed_again: Some(Duration::from_micros(412_900)),
+            failover_time: Some(Duration::from_micros(412_900)),
         };
-        let report = report(&board(two.map(queue).to_vec()), &equal(), vec![measured]);
-        assert!(report.is_good());
+        let report =
+            report(&view_with(two.map(queue).to_vec()), &consistent_result(), vec![measured]);
+        assert!(report.passed());
         let json = serde_json::to_value(&report).expect("JSON");
         let expected = json!({
             "seed": 7,
@@ -511,7 +526,7 @@ mod tests {
 
     #[test]
     fn missing_data_is_reported_as_null() {
-        let report = report(&board(Vec::new()), &equal(), Vec::new());
+        let report = report(&view_with(Vec::new()), &consistent_result(), Vec::new());
         let json = serde_json::to_value(&report).expect("JSON");
         for name in ["ignore", "negative", "positive", "answered"] {
             assert_eq!(json["service_level"][name], Value::Null);
@@ -522,14 +537,15 @@ mod tests {
 
     #[test]
     fn failed_checks_fail_report_and_name_contacts() {
-        let lost = VerificationResult { lost: vec!["kyiv-3".into()], ..equal() };
-        let twice = VerificationResult { twice: vec!["kyiv-4".into()], ..equal() };
-        let differ = VerificationResult { hash: None, ..equal() };
-        let board = board(Vec::new());
+        let lost = VerificationResult { lost: vec!["kyiv-3".into()], ..consistent_result() };
+        let twice =
+            VerificationResult { double_offered: vec!["kyiv-4".into()], ..consistent_result() };
+        let differ = VerificationResult { hash: None, ..consistent_result() };
+        let view = view_with(Vec::new());
         for verified in [&lost, &twice, &differ] {
-            assert!(!report(&board, verified, Vec::new()).is_good());
+            assert!(!report(&view, verified, Vec::new()).passed());
         }
-        let report = report(&board, &lost, Vec::new());
+        let report = report(&view, &lost, Vec::new());
         assert_eq!((report.contacts.lost, report.lost_contacts), (1, vec!["kyiv-3".to_owned()]));
     }
 }

@@ -8,25 +8,25 @@ use acd::time::LogTime;
 use admin_tui::Failure;
 use admin_tui::Options;
 use admin_tui::Output;
-use admin_tui::console::{self, ConsoleArgs, Demonstration};
-use admin_tui::stop::Stop;
+use admin_tui::console::{self, ConsoleArgs, DemoChannels};
+use admin_tui::stop::StopSignals;
 use language::tr;
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet, spawn_blocking};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
-use super::args::{DemoArgs, Target};
-use super::failover::Deed;
-use super::failures::{floor as not_open, interrupted, local, silent};
+use super::args::{DemoArgs, SiteTarget};
+use super::dir::DemoDir;
+use super::failover::ScheduledAction;
+use super::failures::{floor_failure as not_open, interrupted, local_failure, no_response};
 use super::floor::{ClientIdentities, Floor, NodeAddress};
-use super::folder::Folder;
-use super::kills::{Killer, NodeProcesses};
-use super::pages::Pages;
+use super::kills::{FaultInjector, NodeProcesses};
 use super::progress::{Progress, output_failure};
-use super::report::{Report, ReportInputs};
-use super::table::line;
-use super::telephone::Phones;
+use super::report::{DemoReport, ReportInputs};
+use super::status_line::status_text;
+use super::telephony::Telephony;
 use super::verify::{self, VerificationResult};
+use super::web_app::WebApp;
 use crate::decimal::decimal;
 use crate::local::LocalError;
 
@@ -47,9 +47,9 @@ struct AttachedConsole {
 
 impl AttachedConsole {
     fn console(machines: &NodeProcesses, args: ConsoleArgs) -> Self {
-        let (notes, noted) = mpsc::unbounded_channel();
+        let (notes, note_receiver) = mpsc::unbounded_channel();
         let options = Options::of(machines.cluster().operator_path());
-        let done = spawn_blocking(move || console::run(&options, &args, noted));
+        let done = spawn_blocking(move || console::run(&options, &args, note_receiver));
         Self { notes, done }
     }
 
@@ -60,51 +60,51 @@ impl AttachedConsole {
     }
 }
 
-pub(super) struct Run<'a> {
+pub(super) struct DemoRun<'a> {
     pub args: &'a DemoArgs,
     /// How long customers keep arriving. `None` runs until the user stops the demo.
     pub duration: Option<Duration>,
     pub is_headless: bool,
-    pub folder: &'a Folder,
-    pub phones: &'a Phones,
-    pub stop: &'a Stop,
+    pub dir: &'a DemoDir,
+    pub telephony: &'a Telephony,
+    pub stop: &'a StopSignals,
 }
 
-impl Run<'_> {
+impl DemoRun<'_> {
     pub async fn run(
         &self,
         machines: &NodeProcesses,
         badges: &Arc<ClientIdentities>,
         addresses: Vec<NodeAddress>,
-        deeds: Vec<(Duration, Deed, Target)>,
+        deeds: Vec<(Duration, ScheduledAction, SiteTarget)>,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
-    ) -> Result<Report, Failure> {
+    ) -> Result<DemoReport, Failure> {
         let mut floor = Floor::new(badges, addresses).map_err(|error| not_open(&error))?;
         // The web app and connector live until this function returns, outlasting all conversations.
         let pages = tokio::select! {
             opened = self.open(&mut floor, badges, progress) => opened?,
-            () = self.stop.asked() => return Err(interrupted()),
+            () = self.stop.requested() => return Err(interrupted()),
         };
-        let _connector = match (self.phones.telephone(), &badges.telephone) {
-            (Some(telephone), Some(identity)) => Some(telephone.connect(identity)?),
+        let _connector = match (self.telephony.pbx(), &badges.connector_file) {
+            (Some(telephone), Some(identity)) => Some(telephone.start_connector(identity)?),
             _ => None,
         };
         let terms = floor.shared.terms();
         floor.open();
-        let began = Instant::now();
-        let (lose, keys) = mpsc::unbounded_channel();
-        let (story_writer, story) = watch::channel(None);
-        let killer = Killer {
-            machines: machines.clone(),
+        let started = Instant::now();
+        let (faults, keys) = mpsc::unbounded_channel();
+        let (story_writer, narration) = watch::channel(None);
+        let killer = FaultInjector {
+            processes: machines.clone(),
             client: floor.client.clone(),
-            board: floor.board.clone(),
+            cluster_view: floor.cluster_view.clone(),
             shared: floor.shared.clone(),
             phase: floor.phase(),
-            story: story_writer,
-            badges: badges.clone(),
+            narration: story_writer,
+            identities: badges.clone(),
             addresses: floor.addresses.clone(),
-            cut_off: floor.cut_off.clone(),
+            partition: floor.partition.clone(),
         };
         let mut killing = JoinSet::new();
         killing.spawn(killer.clone().kill_on_schedule(deeds));
@@ -113,39 +113,39 @@ impl Run<'_> {
         watching.spawn(killer.clone().watch_manual_kills());
         killing.spawn(killer.inject_on_key(keys));
         match self.is_headless {
-            true => pages.words.iter().for_each(|words| progress.say(words)),
-            false => self.print_welcome(&pages.words, out)?,
+            true => pages.status_lines.iter().for_each(|message| progress.say(message)),
+            false => self.print_welcome(&pages.status_lines, out)?,
         }
         let console = ConsoleArgs {
-            welcome: pages.words.clone(),
-            demonstration: Some(Demonstration { lose, story }),
+            welcome: pages.status_lines.clone(),
+            demonstration: Some(DemoChannels { faults, narration }),
             ..ConsoleArgs::default()
         };
-        self.watch(&floor, machines, began, console, out, progress).await?;
-        let failovers = floor.shared.failovers.measured();
+        self.watch(&floor, machines, started, console, out, progress).await?;
+        let failovers = floor.shared.failovers.reports();
         let are_restored = failovers.iter().all(|failover| failover.restored_at.is_some());
         if self.is_headless && self.args.duration.is_none() && are_restored {
             // On a busy machine, restarted sites take longer to return to service.
             tokio::select! {
                 done = join_kill_tasks(&mut killing) => done?,
                 () = sleep(RECOVERY_TIMEOUT) => {}
-                () = self.stop.asked() => {}
+                () = self.stop.requested() => {}
             }
         }
-        if floor.is_cut_off() {
+        if floor.is_partitioned() {
             progress.say(tr!("demo-progress-awaiting-merge"));
         }
-        if !floor.mend().await {
+        if !floor.heal_partition().await {
             progress.say(tr!("demo-merge-timeout"));
         }
-        self.print_events(&floor, began, out, progress)?;
+        self.print_events(&floor, started, out, progress)?;
         // Take the measurements at the end of the arrival period.
-        let duration = began.elapsed();
-        let mut board = floor.readers.look().await;
+        let duration = started.elapsed();
+        let mut cluster_view = floor.readers.poll().await;
         for _ in 0..POLL_RETRIES_MAX {
             // The queue read may time out on a busy machine.
-            if board.queues.is_empty() {
-                board = floor.readers.look().await;
+            if cluster_view.queues.is_empty() {
+                cluster_view = floor.readers.poll().await;
             }
         }
         let counts = floor.shared.ledger.counts();
@@ -158,33 +158,33 @@ impl Run<'_> {
         // The kill tasks end with the phase; restarted nodes keep running.
         join_kill_tasks(&mut killing).await?;
         join_kill_tasks(&mut watching).await?;
-        if !floor.leave().await {
+        if !floor.shut_down().await {
             progress.say(tr!("demo-commands-pending"));
         }
-        self.print_events(&floor, began, out, progress)?;
-        machines.check_no_crash().map_err(|error| local(&error))?;
+        self.print_events(&floor, started, out, progress)?;
+        machines.check_no_crash().map_err(|error| local_failure(&error))?;
         progress.say(tr!("demo-progress-verifying"));
         let open = floor.shared.ledger.open();
-        let lost = verify::lost(&floor.client, open).await.map_err(silent)?;
+        let lost = verify::lost_contacts(&floor.client, open).await.map_err(no_response)?;
         let running = machines.running();
         let (hash, last_applied) =
-            verify::equal(&floor.readers, &running, CONVERGENCE_TIMEOUT).await;
+            verify::common_hash(&floor.readers, &running, CONVERGENCE_TIMEOUT).await;
         // A node that died meanwhile was not fully compared.
-        machines.check_no_crash().map_err(|error| local(&error))?;
-        let twice = floor.shared.ledger.twice();
-        let verified = VerificationResult { lost, twice, hash, last_applied };
-        Ok(Report::new(ReportInputs {
+        machines.check_no_crash().map_err(|error| local_failure(&error))?;
+        let double_offered = floor.shared.ledger.double_offered_contacts();
+        let verified = VerificationResult { lost, double_offered, hash, last_applied };
+        Ok(DemoReport::new(ReportInputs {
             seed: self.args.seed,
             duration,
-            board: &board,
+            cluster_view: &cluster_view,
             occupancy,
             counts,
             running: &machines.running_by_site(),
             leader_changes,
-            failovers: floor.shared.failovers.measured(),
-            alone: floor.shared.alone(),
+            failovers: floor.shared.failovers.reports(),
+            partitions: floor.shared.partitions(),
             verified: &verified,
-            is_told: self.prints_events_to_stdout(),
+            reported_live: self.prints_events_to_stdout(),
         }))
     }
 
@@ -194,7 +194,7 @@ impl Run<'_> {
         floor: &mut Floor,
         badges: &ClientIdentities,
         progress: &mut Progress<'_>,
-    ) -> Result<Pages, Failure> {
+    ) -> Result<WebApp, Failure> {
         floor.wait_for_cluster().await.map_err(|error| not_open(&error))?;
         progress.say(tr!("demo-progress-configuring"));
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -203,7 +203,7 @@ impl Run<'_> {
         floor.configure(agents, now).await.map_err(|error| not_open(&error))?;
         progress.say(tr!("demo-progress-logins"));
         let client = floor.client.clone();
-        let pages = Pages::open(self.folder.path(), &badges.pages, &client, now);
+        let pages = WebApp::open(self.dir.path(), &badges.gateway_file, &client, now);
         let (connected, pages) = tokio::join!(floor.connect(badges, agents, seed), pages);
         connected.map_err(|error| not_open(&error))?;
         Ok(pages)
@@ -223,8 +223,8 @@ impl Run<'_> {
             lines.push(format!("{key}."));
             lines.push(tr!("demo-partition-hint").to_owned());
         }
-        lines.extend(self.phones.words());
-        lines.push(tr!("demo-logs-line", folder = self.folder.path().display()));
+        lines.extend(self.telephony.instructions());
+        lines.push(tr!("demo-logs-line", folder = self.dir.path().display()));
         admin_tui::write(&format!("\n{}\n\n", lines.join("\n")), out)
     }
 
@@ -239,16 +239,16 @@ impl Run<'_> {
     fn print_events(
         &self,
         floor: &Floor,
-        began: Instant,
+        started: Instant,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
     ) -> Result<bool, Failure> {
         let line = |(at, what): (Instant, String)| {
-            let since = at.saturating_duration_since(began).as_secs_f64();
+            let since = at.saturating_duration_since(started).as_secs_f64();
             format!("{} {}  {what}", decimal(format!("{since:>7.1}")), tr!("unit-seconds-short"))
         };
-        floor.shared.calls.news().into_iter().for_each(|call| progress.say(&line(call)));
-        let news = if self.is_headless { floor.shared.news() } else { Vec::new() };
+        floor.shared.calls.drain_messages().into_iter().for_each(|call| progress.say(&line(call)));
+        let news = if self.is_headless { floor.shared.drain_messages() } else { Vec::new() };
         for event in news {
             if !self.prints_events_to_stdout() {
                 progress.say(&line(event));
@@ -264,23 +264,23 @@ impl Run<'_> {
         &self,
         floor: &Floor,
         machines: &NodeProcesses,
-        began: Instant,
+        started: Instant,
         console: ConsoleArgs,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
     ) -> Result<(), Failure> {
         if !is_interactive() || self.is_headless {
-            return self.print_status_lines(floor, machines, began, out, progress).await;
+            return self.print_status_lines(floor, machines, started, out, progress).await;
         }
         let mut console = AttachedConsole::console(machines, console);
         progress.console = Some(console.notes.clone());
-        if let Some(words) = self.phones.words() {
-            progress.say(&words);
+        if let Some(message) = self.telephony.instructions() {
+            progress.say(&message);
         }
-        let mut nowhere = io::sink();
+        let mut sink = io::sink();
         let (over, is_open) = tokio::select! {
             left = &mut console.done => (left.unwrap_or(Ok(())), false),
-            over = self.print_status_lines(floor, machines, began, &mut nowhere, progress) => (over, true),
+            over = self.print_status_lines(floor, machines, started, &mut sink, progress) => (over, true),
         };
         progress.console = None;
         if is_open {
@@ -295,28 +295,28 @@ impl Run<'_> {
         &self,
         floor: &Floor,
         machines: &NodeProcesses,
-        began: Instant,
+        started: Instant,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
     ) -> Result<(), Failure> {
-        let end = self.duration.map(|duration| began + duration);
+        let end = self.duration.map(|duration| started + duration);
         let mut ticks = interval(CHECK_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 _ = ticks.tick() => {}
-                () = sleep_until(end.unwrap_or(began)), if end.is_some() => return Ok(()),
-                () = self.stop.asked() => return Ok(()),
+                () = sleep_until(end.unwrap_or(started)), if end.is_some() => return Ok(()),
+                () = self.stop.requested() => return Ok(()),
             }
-            if !self.print_events(floor, began, out, progress)? {
+            if !self.print_events(floor, started, out, progress)? {
                 return Ok(());
             }
-            machines.check_no_crash().map_err(|error| local(&error))?;
+            machines.check_no_crash().map_err(|error| local_failure(&error))?;
             if self.is_headless {
                 continue;
             }
-            let board = floor.board.borrow().clone();
-            if !write_line(&line(&board, &floor.shared, began), out)? {
+            let cluster_view = floor.cluster_view.borrow().clone();
+            if !write_line(&status_text(&cluster_view, &floor.shared, started), out)? {
                 return Ok(());
             }
         }
@@ -331,7 +331,7 @@ fn is_interactive() -> bool {
 /// Waits for all kill tasks and their narrations.
 async fn join_kill_tasks(killing: &mut JoinSet<Result<(), LocalError>>) -> Result<(), Failure> {
     while let Some(killed) = killing.join_next().await {
-        killed.unwrap_or(Ok(())).map_err(|error| local(&error))?;
+        killed.unwrap_or(Ok(())).map_err(|error| local_failure(&error))?;
     }
     Ok(())
 }

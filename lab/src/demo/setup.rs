@@ -10,13 +10,13 @@ use language::tr;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 
-use super::failures::{floor as not_open, local};
+use super::dir::DemoDir;
+use super::failures::{floor_failure as not_open, local_failure};
 use super::floor::{ClientIdentities, FloorError, NodeAddress};
-use super::folder::Folder;
 use super::kills::NodeProcesses;
-use super::plan::{CITIES, NODES};
+use super::plan::{NODES, SITES};
 use super::progress::Progress;
-use super::telephone::Telephone;
+use super::telephony::Pbx;
 use super::timing;
 use crate::local::{LocalCluster, LocalError, LocalPlan};
 
@@ -27,19 +27,19 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Bootstraps the cluster and starts its nodes. The cluster's name includes the SIP address to
 /// call, if any.
 pub(super) async fn set_up(
-    folder: &Folder,
+    dir: &DemoDir,
     profile: Option<&'static str>,
-    telephone: Option<&Telephone>,
+    telephone: Option<&Pbx>,
     progress: &mut Progress<'_>,
 ) -> Result<(NodeProcesses, Arc<ClientIdentities>, Vec<NodeAddress>), Failure> {
     let daemon =
-        Daemon::for_current_exe().map_err(|error| local(&LocalError::CurrentExe(error)))?;
+        Daemon::for_current_exe().map_err(|error| local_failure(&LocalError::CurrentExe(error)))?;
     progress.say(tr!("demo-progress-bootstrap"));
-    let path = folder.path().to_owned();
-    let call = telephone.map(Telephone::uri);
-    let founded = blocking(move || {
+    let path = dir.path().to_owned();
+    let call = telephone.map(Pbx::uri);
+    let bootstrapped = blocking(move || {
         let mut sites = Vec::new();
-        for (city, nodes) in CITIES.iter().zip(NODES) {
+        for (city, nodes) in SITES.iter().zip(NODES) {
             let site = SiteId::new(city).map_err(|why| FloorError::Centre(why.to_string()))?;
             sites.extend(std::iter::repeat_n(site, nodes));
         }
@@ -50,23 +50,23 @@ pub(super) async fn set_up(
             replay: false,
             settings: String::new(),
         };
-        let mut cluster = LocalCluster::found(daemon, &path, &plan)?;
+        let mut cluster = LocalCluster::bootstrap(daemon, &path, &plan)?;
         let badges = ClientIdentities::issue(&cluster, call.is_some())?;
         for node in cluster.nodes() {
             cluster.start(node)?;
         }
         Ok::<_, FloorError>((cluster, badges))
     });
-    let (cluster, badges) = founded.await?.map_err(|error| not_open(&error))?;
+    let (cluster, badges) = bootstrapped.await?.map_err(|error| not_open(&error))?;
     let machines = NodeProcesses::new(cluster);
     let mut addresses = Vec::new();
     let nodes = machines.cluster().nodes();
     let until = Instant::now() + LISTEN_TIMEOUT;
     for node in nodes {
-        while !machines.cluster().is_up(node).map_err(|error| local(&error))? {
+        while !machines.cluster().is_up(node).map_err(|error| local_failure(&error))? {
             if Instant::now() >= until {
-                let late = machines.cluster().stuck(node, tr!("demo-node-not-listening"));
-                return Err(local(&late));
+                let late = machines.cluster().stuck_error(node, tr!("demo-node-not-listening"));
+                return Err(local_failure(&late));
             }
             sleep(POLL_INTERVAL).await;
         }

@@ -8,10 +8,10 @@ use std::sync::{Mutex, PoisonError};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::calls::Calls;
-use super::cuts::Alone;
-use super::failover::Failovers;
+use super::calls::RealCalls;
+use super::failover::FailoverTracker;
 use super::ledger::Ledger;
+use super::partitions::PartitionReport;
 
 /// Maximum number of unread messages, more than a second's worth.
 const LINES_KEPT: usize = 64;
@@ -22,21 +22,21 @@ pub struct SharedState {
     /// Contacts and their offers.
     pub ledger: Ledger,
     /// Killed sites and their failover times.
-    pub failovers: Failovers,
+    pub failovers: FailoverTracker,
     /// Real calls from the user's phone.
-    pub calls: Calls,
-    alone: Mutex<Vec<Alone>>,
-    news: Mutex<VecDeque<(Instant, String)>>,
-    present: AtomicUsize,
+    pub calls: RealCalls,
+    partitions: Mutex<Vec<PartitionReport>>,
+    messages: Mutex<VecDeque<(Instant, String)>>,
+    connected: AtomicUsize,
     terms: AtomicU64,
     last_term: AtomicU64,
-    trouble: Mutex<Option<String>>,
+    last_error: Mutex<Option<String>>,
 }
 
 impl SharedState {
     /// Queues a message for the user.
-    pub fn tell(&self, line: String) {
-        let mut news = self.news.lock().unwrap_or_else(PoisonError::into_inner);
+    pub fn push_message(&self, line: String) {
+        let mut news = self.messages.lock().unwrap_or_else(PoisonError::into_inner);
         if news.len() == LINES_KEPT {
             news.pop_front();
         }
@@ -44,30 +44,30 @@ impl SharedState {
     }
 
     /// Records a finished partition.
-    pub fn was_alone(&self, city: Alone) {
-        self.alone.lock().unwrap_or_else(PoisonError::into_inner).push(city);
+    pub fn record_partition(&self, site: PartitionReport) {
+        self.partitions.lock().unwrap_or_else(PoisonError::into_inner).push(site);
     }
 
     /// Returns the finished partitions.
-    pub fn alone(&self) -> Vec<Alone> {
-        self.alone.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn partitions(&self) -> Vec<PartitionReport> {
+        self.partitions.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Records the first connection of an ingress or desktop.
-    pub fn is_present(&self) {
-        self.present.fetch_add(1, Ordering::Relaxed);
+    pub fn record_connection(&self) {
+        self.connected.fetch_add(1, Ordering::Relaxed);
     }
 
     /// Returns the number of ingresses and desktops that have connected.
-    pub fn present(&self) -> usize {
-        self.present.load(Ordering::Relaxed)
+    pub fn connected(&self) -> usize {
+        self.connected.load(Ordering::Relaxed)
     }
 
     /// Records that a new term began at this log index. Duplicate reports are ignored.
-    pub fn term_began(&self, index: u64) {
+    pub fn record_new_term(&self, index: u64) {
         if self.last_term.fetch_max(index, Ordering::Relaxed) < index {
             self.terms.fetch_add(1, Ordering::Relaxed);
-            self.failovers.term_began(index);
+            self.failovers.record_new_term(index);
         }
     }
 
@@ -77,18 +77,18 @@ impl SharedState {
     }
 
     /// Records a transient client error.
-    pub fn trouble(&self, what: String) {
-        *self.trouble.lock().unwrap_or_else(PoisonError::into_inner) = Some(what);
+    pub fn record_error(&self, what: String) {
+        *self.last_error.lock().unwrap_or_else(PoisonError::into_inner) = Some(what);
     }
 
     /// Returns the latest transient error.
     pub fn last_transient_error(&self) -> Option<String> {
-        self.trouble.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.last_error.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Drains the queued messages, with their times.
-    pub fn news(&self) -> Vec<(Instant, String)> {
-        mem::take(&mut *self.news.lock().unwrap_or_else(PoisonError::into_inner)).into()
+    pub fn drain_messages(&self) -> Vec<(Instant, String)> {
+        mem::take(&mut *self.messages.lock().unwrap_or_else(PoisonError::into_inner)).into()
     }
 }
 
@@ -107,7 +107,7 @@ pub enum Phase {
 }
 
 /// Waits until the run reaches `wanted` or the sender is dropped.
-pub(super) async fn reached(phase: &mut watch::Receiver<Phase>, wanted: Phase) {
+pub(super) async fn wait_for_phase(phase: &mut watch::Receiver<Phase>, wanted: Phase) {
     drop(phase.wait_for(|phase| *phase >= wanted).await);
 }
 
@@ -115,29 +115,29 @@ pub(super) async fn reached(phase: &mut watch::Receiver<Phase>, wanted: Phase) {
 mod tests {
     use super::*;
 
-    fn words(lines: Vec<(Instant, String)>) -> Vec<String> {
+    fn texts(lines: Vec<(Instant, String)>) -> Vec<String> {
         lines.into_iter().map(|(_, what)| what).collect()
     }
 
     #[test]
     fn each_message_is_drained_once() {
         let shared = SharedState::default();
-        assert!(shared.news().is_empty());
+        assert!(shared.drain_messages().is_empty());
         // More messages than a site kill produces.
-        let told: Vec<_> = (0..20).map(|line| format!("line {line}")).collect();
-        told.iter().for_each(|line| shared.tell(line.clone()));
-        assert_eq!(words(shared.news()), told);
-        assert!(shared.news().is_empty());
+        let messages: Vec<_> = (0..20).map(|line| format!("line {line}")).collect();
+        messages.iter().for_each(|line| shared.push_message(line.clone()));
+        assert_eq!(texts(shared.drain_messages()), messages);
+        assert!(shared.drain_messages().is_empty());
         // A repeated text counts as new.
-        shared.tell("line 19".to_owned());
-        assert_eq!(words(shared.news()), ["line 19"]);
+        shared.push_message("line 19".to_owned());
+        assert_eq!(texts(shared.drain_messages()), ["line 19"]);
     }
 
     #[test]
     fn overflow_keeps_newest_messages() {
         let shared = SharedState::default();
-        (0..LINES_KEPT + 3).for_each(|line| shared.tell(line.to_string()));
+        (0..LINES_KEPT + 3).for_each(|line| shared.push_message(line.to_string()));
         let kept: Vec<_> = (3..LINES_KEPT + 3).map(|line| line.to_string()).collect();
-        assert_eq!(words(shared.news()), kept);
+        assert_eq!(texts(shared.drain_messages()), kept);
     }
 }

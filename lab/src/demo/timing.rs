@@ -17,7 +17,7 @@ const RUN_QUEUE_WAIT_MAX: Duration = Duration::from_millis(50);
 pub(super) fn profile() -> &'static str {
     let threads = available_parallelism().map_or(1, NonZero::get);
     let waited = thread::scope(|scope| {
-        let all: Vec<_> = (0..threads).map(|_| scope.spawn(waits)).collect();
+        let all: Vec<_> = (0..threads).map(|_| scope.spawn(measure_cpu_wait)).collect();
         all.into_iter().map(|one| one.join().unwrap_or_default()).max()
     });
     match waited > Some(RUN_QUEUE_WAIT_MAX) {
@@ -27,9 +27,9 @@ pub(super) fn profile() -> &'static str {
 }
 
 /// Spins for the probe's duration and returns the time spent waiting for a CPU.
-fn waits() -> Duration {
-    let (begun, before) = (Instant::now(), run_queue_wait());
-    while begun.elapsed() < PROBE_DURATION {
+fn measure_cpu_wait() -> Duration {
+    let (started, before) = (Instant::now(), run_queue_wait());
+    while started.elapsed() < PROBE_DURATION {
         std::hint::spin_loop();
     }
     run_queue_wait().saturating_sub(before)
@@ -38,8 +38,8 @@ fn waits() -> Duration {
 /// Returns this thread's cumulative run-queue wait, or zero if unavailable. This is the second
 /// field of `schedstat` (Linux, `Documentation/scheduler/sched-stats.rst`).
 fn run_queue_wait() -> Duration {
-    let told = fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
-    let ns = told.split_whitespace().nth(1).and_then(|ns| ns.parse().ok());
+    let schedstat = fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
+    let ns = schedstat.split_whitespace().nth(1).and_then(|ns| ns.parse().ok());
     Duration::from_nanos(ns.unwrap_or_default())
 }
 

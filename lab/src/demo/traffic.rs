@@ -5,11 +5,11 @@
 //! centres (Brown et al. 2005). Time is compressed so that a call takes seconds.
 //!
 //! Demand exceeds agent capacity, so there is a queue from the first seconds. The ingresses
-//! throttle arrivals; see [`LINE`](super::edge::LINE).
+//! throttle arrivals; see [`MONITOR_CHANNEL`](super::edge::MONITOR_CHANNEL).
 
 use std::time::Duration;
 
-use super::dice::Dice;
+use super::rng::Rng;
 
 /// Arrivals per second across all sites. Sixty agents can serve about 6.
 pub(super) const ARRIVALS_PER_S: f64 = 20.0;
@@ -30,50 +30,50 @@ const CALLBACK_SHARE: f64 = 0.4;
 
 /// A contact type and its traffic parameters.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Kind {
+pub struct ContactKind {
     pub queue: &'static str,
     /// Whether the contact is a chat rather than a call.
     pub chat: bool,
     /// Whether the queue offers callbacks.
-    pub calls_back: bool,
+    pub offers_callback: bool,
     share: f64,
     talk_s: f64,
     wrap_up_s: f64,
     patience_s: f64,
 }
 
-const KINDS: [Kind; 4] = [
-    Kind {
+const KINDS: [ContactKind; 4] = [
+    ContactKind {
         queue: "sales",
         chat: false,
-        calls_back: false,
+        offers_callback: false,
         share: 0.30,
         talk_s: 6.0,
         wrap_up_s: 1.2,
         patience_s: 40.0,
     },
-    Kind {
+    ContactKind {
         queue: "support",
         chat: false,
-        calls_back: false,
+        offers_callback: false,
         share: 0.33,
         talk_s: 7.5,
         wrap_up_s: 1.5,
         patience_s: 50.0,
     },
-    Kind {
+    ContactKind {
         queue: "billing",
         chat: false,
-        calls_back: true,
+        offers_callback: true,
         share: 0.20,
         talk_s: 5.0,
         wrap_up_s: 1.0,
         patience_s: 30.0,
     },
-    Kind {
+    ContactKind {
         queue: "web",
         chat: true,
-        calls_back: false,
+        offers_callback: false,
         share: 0.17,
         talk_s: 9.0,
         wrap_up_s: 0.8,
@@ -88,13 +88,13 @@ pub struct Customer {
     /// Serial number within the site.
     pub number: u64,
     /// The contact type.
-    pub kind: Kind,
+    pub kind: ContactKind,
     pub gold: bool,
     pub english: bool,
     /// How long the customer is willing to wait.
     pub patience: Duration,
     /// Whether the customer then requests a callback instead of abandoning.
-    pub called_back: bool,
+    pub wants_callback: bool,
     /// Talk time.
     pub talk: Duration,
     /// Whether the agent puts the customer on hold midway.
@@ -108,7 +108,7 @@ pub struct Customer {
 /// One site's customers, in arrival order.
 #[derive(Clone, Debug)]
 pub struct Arrivals {
-    dice: Dice,
+    rng: Rng,
     rate: f64,
     at_s: f64,
     number: u64,
@@ -116,10 +116,10 @@ pub struct Arrivals {
 
 impl Arrivals {
     /// Creates the arrivals for the site with zero-based index `city`.
-    pub fn new(seed: u64, city: usize) -> Self {
-        let share = SHARES.get(city).copied().unwrap_or(0.0);
+    pub fn new(seed: u64, site: usize) -> Self {
+        let share = SHARES.get(site).copied().unwrap_or(0.0);
         Self {
-            dice: Dice::new(seed, city as u64),
+            rng: Rng::new(seed, site as u64),
             rate: ARRIVALS_PER_S * share,
             at_s: 0.0,
             number: 0,
@@ -134,28 +134,28 @@ impl Iterator for Arrivals {
         if self.rate <= 0.0 {
             return None;
         }
-        self.at_s += self.dice.exponential(1.0 / self.rate);
+        self.at_s += self.rng.exponential(1.0 / self.rate);
         self.number += 1;
-        let dice = &mut self.dice;
-        let kind = pick(dice.unit());
+        let rng = &mut self.rng;
+        let kind = pick(rng.unit());
         let seconds = |s: f64| Duration::from_millis((s * 1_000.0) as u64);
         Some(Customer {
             at: Duration::from_secs_f64(self.at_s),
             number: self.number,
             kind,
-            gold: dice.happens(GOLD_SHARE),
-            english: dice.happens(ENGLISH_SHARE),
-            patience: seconds(dice.exponential(kind.patience_s)),
-            called_back: kind.calls_back && dice.happens(CALLBACK_SHARE),
-            talk: seconds(dice.lognormal(kind.talk_s, SIGMA)),
-            hold: !kind.chat && dice.happens(HOLD_SHARE),
-            customer_ends: dice.happens(CUSTOMER_HANG_UP_SHARE),
-            wrap_up: seconds(dice.lognormal(kind.wrap_up_s, SIGMA)),
+            gold: rng.chance(GOLD_SHARE),
+            english: rng.chance(ENGLISH_SHARE),
+            patience: seconds(rng.exponential(kind.patience_s)),
+            wants_callback: kind.offers_callback && rng.chance(CALLBACK_SHARE),
+            talk: seconds(rng.lognormal(kind.talk_s, SIGMA)),
+            hold: !kind.chat && rng.chance(HOLD_SHARE),
+            customer_ends: rng.chance(CUSTOMER_HANG_UP_SHARE),
+            wrap_up: seconds(rng.lognormal(kind.wrap_up_s, SIGMA)),
         })
     }
 }
 
-fn pick(mut at: f64) -> Kind {
+fn pick(mut at: f64) -> ContactKind {
     for kind in KINDS {
         if at < kind.share {
             return kind;
@@ -171,20 +171,20 @@ mod tests {
 
     const TIME: Duration = Duration::from_secs(600);
 
-    fn come(seed: u64, city: usize) -> Vec<Customer> {
-        Arrivals::new(seed, city).take_while(|customer| customer.at < TIME).collect()
+    fn arrivals(seed: u64, site: usize) -> Vec<Customer> {
+        Arrivals::new(seed, site).take_while(|customer| customer.at < TIME).collect()
     }
 
     #[test]
     fn arrivals_are_determined_by_seed_and_site() {
-        assert_eq!(come(7, 0), come(7, 0));
-        assert_ne!(come(7, 0)[..50], come(8, 0)[..50]);
-        assert_ne!(come(7, 0)[..50], come(7, 1)[..50]);
+        assert_eq!(arrivals(7, 0), arrivals(7, 0));
+        assert_ne!(arrivals(7, 0)[..50], arrivals(8, 0)[..50]);
+        assert_ne!(arrivals(7, 0)[..50], arrivals(7, 1)[..50]);
     }
 
     #[test]
     fn arrival_rate_matches_mean_every_minute() {
-        let all: Vec<_> = (0..3).flat_map(|city| come(7, city)).collect();
+        let all: Vec<_> = (0..3).flat_map(|site| arrivals(7, site)).collect();
         let expected = ARRIVALS_PER_S * 60.0;
         for minute in 0..10 {
             let count = all.iter().filter(|customer| customer.at.as_secs() / 60 == minute).count();
@@ -196,12 +196,12 @@ mod tests {
 
     #[test]
     fn sites_and_queues_get_configured_shares() {
-        let counts = [0, 1, 2].map(|city| come(7, city).len() as f64);
+        let counts = [0, 1, 2].map(|site| arrivals(7, site).len() as f64);
         let all: f64 = counts.iter().sum();
         for (count, share) in counts.iter().zip(SHARES) {
             assert!((count / all - share).abs() < 0.03, "{counts:?}");
         }
-        let customers: Vec<_> = (0..3).flat_map(|city| come(7, city)).collect();
+        let customers: Vec<_> = (0..3).flat_map(|site| arrivals(7, site)).collect();
         for kind in KINDS {
             let of = customers.iter().filter(|c| c.kind.queue == kind.queue).count() as f64;
             assert!((of / all - kind.share).abs() < 0.03, "{}", kind.queue);

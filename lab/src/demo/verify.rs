@@ -9,10 +9,10 @@ use futures::{StreamExt, stream};
 use proto::api::v1 as api;
 use tokio::time::{Instant, sleep};
 
-use super::board::Readers;
+use super::cluster_view::Readers;
 
 /// Queries in flight.
-const AT_ONCE: usize = 8;
+const QUERIES_IN_FLIGHT: usize = 8;
 /// Interval at which the nodes are compared.
 const COMPARE_INTERVAL: Duration = Duration::from_millis(50);
 /// Number of log indices whose hashes are retained.
@@ -23,7 +23,7 @@ pub(super) struct VerificationResult {
     /// Contacts that were acknowledged but are unknown to the cluster.
     pub lost: Vec<String>,
     /// Contacts that two agents held at once.
-    pub twice: Vec<String>,
+    pub double_offered: Vec<String>,
     /// The state hash common to all nodes, if any.
     pub hash: Option<String>,
     /// The log index of that state, or else the last index seen.
@@ -31,7 +31,7 @@ pub(super) struct VerificationResult {
 }
 
 /// Returns the `contacts` that the cluster knows neither as live nor as closed.
-pub(super) async fn lost(
+pub(super) async fn lost_contacts(
     client: &Client,
     contacts: Vec<String>,
 ) -> Result<Vec<String>, ClientError> {
@@ -44,8 +44,8 @@ pub(super) async fn find(
     client: &Client,
     contacts: Vec<String>,
 ) -> Result<Vec<(String, Option<api::GetContactResponse>)>, ClientError> {
-    let asked = contacts.into_iter().map(|contact| look_up_contact(client.clone(), contact));
-    let mut answers = stream::iter(asked).buffered(AT_ONCE);
+    let lookups = contacts.into_iter().map(|contact| look_up_contact(client.clone(), contact));
+    let mut answers = stream::iter(lookups).buffered(QUERIES_IN_FLIGHT);
     let mut found = Vec::new();
     while let Some(answer) = answers.next().await {
         found.push(answer?);
@@ -57,8 +57,8 @@ async fn look_up_contact(
     client: Client,
     contact: String,
 ) -> Result<(String, Option<api::GetContactResponse>), ClientError> {
-    let ask = api::GetContactRequest { linearizable: true, contact: contact.clone() };
-    match client.ask(ask).await {
+    let request = api::GetContactRequest { linearizable: true, contact: contact.clone() };
+    match client.ask(request).await {
         Ok(answer) => {
             let api::GetContactResponse { live, records, closed, .. } = &answer;
             let is_known = live.is_some() || closed.is_some() || !records.is_empty();
@@ -73,7 +73,7 @@ async fn look_up_contact(
 /// and that index.
 ///
 /// The hash is `None` if the nodes differ or no common index is seen within the timeout.
-pub(super) async fn equal(
+pub(super) async fn common_hash(
     readers: &Readers,
     nodes: &[u64],
     within: Duration,
@@ -81,13 +81,13 @@ pub(super) async fn equal(
     let until = Instant::now() + within;
     let mut seen = ObservedHashes::default();
     loop {
-        let board = readers.look().await;
-        for (node, said) in &board.nodes {
-            if let Some((index, hash)) = said.state() {
-                seen.note(*node, index, hash);
+        let cluster_view = readers.poll().await;
+        for (node, response) in &cluster_view.nodes {
+            if let Some((index, hash)) = response.state() {
+                seen.record(*node, index, hash);
             }
         }
-        if let Some((index, hash)) = seen.judge(nodes) {
+        if let Some((index, hash)) = seen.compare(nodes) {
             return (hash, index);
         }
         if Instant::now() >= until {
@@ -102,7 +102,7 @@ pub(super) async fn equal(
 struct ObservedHashes(BTreeMap<u64, BTreeMap<u64, String>>);
 
 impl ObservedHashes {
-    fn note(&mut self, node: u64, index: u64, hash: &str) {
+    fn record(&mut self, node: u64, index: u64, hash: &str) {
         self.0.entry(index).or_default().insert(node, hash.to_owned());
         if self.0.len() > INDEXES_KEPT {
             self.0.pop_first();
@@ -114,7 +114,7 @@ impl ObservedHashes {
     }
 
     /// Returns the last index observed on all nodes, with their hash if they agree.
-    fn judge(&self, nodes: &[u64]) -> Option<(u64, Option<String>)> {
+    fn compare(&self, nodes: &[u64]) -> Option<(u64, Option<String>)> {
         let all = |hashes: &BTreeMap<u64, String>| nodes.iter().all(|n| hashes.contains_key(n));
         let (index, hashes) = self.0.iter().rev().find(|(_, hashes)| all(hashes))?;
         let mut of_these = nodes.iter().filter_map(|node| hashes.get(node));
@@ -130,14 +130,18 @@ mod tests {
     #[test]
     fn nodes_are_compared_at_common_index() {
         let mut seen = ObservedHashes::default();
-        seen.note(1, 10, "a");
-        seen.note(2, 11, "b");
-        assert_eq!(seen.judge(&[1, 2]), None);
-        seen.note(2, 10, "a");
-        assert_eq!(seen.judge(&[1, 2]), Some((10, Some("a".into()))));
-        seen.note(1, 11, "c");
-        assert_eq!(seen.judge(&[1, 2]), Some((11, None)), "the values differ");
-        assert_eq!(seen.judge(&[2]), Some((11, Some("b".into()))), "the other node is not running");
-        assert_eq!(seen.judge(&[]), None);
+        seen.record(1, 10, "a");
+        seen.record(2, 11, "b");
+        assert_eq!(seen.compare(&[1, 2]), None);
+        seen.record(2, 10, "a");
+        assert_eq!(seen.compare(&[1, 2]), Some((10, Some("a".into()))));
+        seen.record(1, 11, "c");
+        assert_eq!(seen.compare(&[1, 2]), Some((11, None)), "the values differ");
+        assert_eq!(
+            seen.compare(&[2]),
+            Some((11, Some("b".into()))),
+            "the other node is not running"
+        );
+        assert_eq!(seen.compare(&[]), None);
     }
 }

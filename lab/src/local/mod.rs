@@ -24,9 +24,9 @@ pub(crate) use ports::{Port, bind_any};
 /// The initial operator principal of a local cluster.
 pub const OPERATOR: &str = "operator";
 /// Timeout for a node to start listening or to stop, generous for busy machines.
-const PATIENCE: Duration = Duration::from_secs(60);
+const NODE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling interval.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Number of log lines shown when a node fails to start.
 const LOG_LINES_SHOWN: usize = 10;
 
@@ -44,7 +44,7 @@ pub enum LocalError {
     },
     /// A daemon subcommand failed.
     #[error("{what}: {said}")]
-    Refused {
+    CommandFailed {
         /// The failed operation.
         what: String,
         said: String,
@@ -81,7 +81,7 @@ pub struct LocalPlan {
 /// A cluster of real processes. Dropping it kills them; [`stop`](Self::stop) stops them gracefully.
 pub struct LocalCluster {
     daemon: Daemon,
-    folder: PathBuf,
+    dir: PathBuf,
     sites: Vec<SiteId>,
     endpoints: Vec<String>,
     _ports: Vec<Port>,
@@ -92,33 +92,33 @@ pub struct LocalCluster {
 
 impl LocalCluster {
     /// Bootstraps a cluster in `folder`, which must be empty or absent. Does not start any node.
-    pub fn found(daemon: Daemon, folder: &Path, plan: &LocalPlan) -> Result<Self, LocalError> {
-        let failed = |path: &Path, error| LocalError::File { path: shown(path), error };
+    pub fn bootstrap(daemon: Daemon, dir: &Path, plan: &LocalPlan) -> Result<Self, LocalError> {
+        let failed = |path: &Path, error| LocalError::File { path: display_path(path), error };
         fs::DirBuilder::new()
             .recursive(true)
             .mode(0o700)
-            .create(folder)
-            .map_err(|error| failed(folder, error))?;
+            .create(dir)
+            .map_err(|error| failed(dir, error))?;
         let mut text = format!(
             "cluster = {:?}\nadmin = {OPERATOR:?}\nprofile = {:?}\nreplay = {}\n",
             plan.name, plan.profile, plan.replay
         );
         let (mut ports, mut endpoints) = (Vec::new(), Vec::new());
         for site in &plan.nodes {
-            let port = Port::take().map_err(|error| failed(Path::new("127.0.0.1"), error))?;
+            let port = Port::reserve().map_err(|error| failed(Path::new("127.0.0.1"), error))?;
             let address = port.address;
             text += &format!("[[nodes]]\nsite = \"{site}\"\naddress = \"{address}\"\n");
             endpoints.push(address.to_string());
             ports.push(port);
         }
-        let path = folder.join("plan.toml");
+        let path = dir.join("plan.toml");
         fs::write(&path, text).map_err(|error| failed(&path, error))?;
         let mut found = daemon.command("found");
-        found.arg("--plan").arg(&path).arg("--out").arg(folder.join("cluster"));
+        found.arg("--plan").arg(&path).arg("--out").arg(dir.join("cluster"));
         run(tr!("local-bootstrap-failed"), &mut found)?;
         let cluster = Self {
             daemon,
-            folder: folder.to_owned(),
+            dir: dir.to_owned(),
             sites: plan.nodes.clone(),
             processes: endpoints.iter().map(|_| None).collect(),
             exits: BTreeMap::new(),
@@ -126,7 +126,7 @@ impl LocalCluster {
             _ports: ports,
         };
         for node in cluster.nodes() {
-            let path = cluster.data(node).join("node.toml");
+            let path = cluster.data_dir(node).join("node.toml");
             let written = fs::read_to_string(&path);
             written
                 .and_then(|text| fs::write(&path, format!("{text}{}", plan.settings)))
@@ -153,22 +153,22 @@ impl LocalCluster {
         self.endpoints.get(index(node)?).map(String::as_str)
     }
 
-    pub fn folder(&self) -> &Path {
-        &self.folder
+    pub fn dir(&self) -> &Path {
+        &self.dir
     }
 
-    pub fn data(&self, node: u64) -> PathBuf {
-        self.folder.join(format!("cluster/node-{node}"))
+    pub fn data_dir(&self, node: u64) -> PathBuf {
+        self.dir.join(format!("cluster/node-{node}"))
     }
 
     /// Returns the path of a node's log file, which persists across restarts.
     pub fn log_path(&self, node: u64) -> PathBuf {
-        self.folder.join(format!("node-{node}.log"))
+        self.dir.join(format!("node-{node}.log"))
     }
 
     /// Returns the path of the operator's identity file.
     pub fn operator_path(&self) -> PathBuf {
-        self.folder.join("cluster/operator.identity")
+        self.dir.join("cluster/operator.identity")
     }
 
     pub fn operator(&self) -> Result<Identity, LocalError> {
@@ -177,7 +177,7 @@ impl LocalCluster {
 
     /// Returns the path of a principal's identity file, which may not exist yet.
     pub fn identity_path(&self, principal: &PrincipalId) -> PathBuf {
-        self.folder.join(format!("cluster/{principal}.identity"))
+        self.dir.join(format!("cluster/{principal}.identity"))
     }
 
     /// Returns a principal's identity, issuing it on first use.
@@ -185,7 +185,7 @@ impl LocalCluster {
         let path = self.identity_path(principal);
         if !path.exists() {
             let mut issue = self.daemon.command("issue");
-            issue.arg("--authority").arg(self.folder.join("cluster/ca.pem"));
+            issue.arg("--authority").arg(self.dir.join("cluster/ca.pem"));
             issue.arg("--principal").arg(principal.as_str()).arg("--out").arg(&path);
             for endpoint in &self.endpoints {
                 issue.arg("--endpoint").arg(endpoint);
@@ -201,15 +201,15 @@ impl LocalCluster {
             return Ok(());
         }
         let path = self.log_path(node);
-        let failed = |error| LocalError::File { path: shown(&path), error };
+        let failed = |error| LocalError::File { path: display_path(&path), error };
         let log: File = OpenOptions::new().create(true).append(true).open(&path).map_err(failed)?;
         let mut command = self.daemon.command("run");
-        command.arg("--data").arg(self.data(node)).arg("--stop-at-end-of-input");
+        command.arg("--data").arg(self.data_dir(node)).arg("--stop-at-end-of-input");
         command.args(["--log-format", "json"]);
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log).process_group(0);
         let child = command
             .spawn()
-            .map_err(|error| LocalError::File { path: shown(self.daemon.path()), error })?;
+            .map_err(|error| LocalError::File { path: display_path(self.daemon.path()), error })?;
         if let Some(place) = self.process(node) {
             *place = Some(child);
         }
@@ -222,13 +222,13 @@ impl LocalCluster {
         for node in self.nodes() {
             self.start(node)?;
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + NODE_TIMEOUT;
         for node in self.nodes() {
             while !self.is_up(node)? {
                 if Instant::now() > deadline {
-                    return Err(self.stuck(node, tr!("demo-node-not-listening")));
+                    return Err(self.stuck_error(node, tr!("demo-node-not-listening")));
                 }
-                std::thread::sleep(LOOK_EVERY);
+                std::thread::sleep(POLL_INTERVAL);
             }
         }
         Ok(())
@@ -242,7 +242,7 @@ impl LocalCluster {
         }
         match self.is_running(node) {
             true => Ok(false),
-            false => Err(self.stuck(node, tr!("local-node-start-failed"))),
+            false => Err(self.stuck_error(node, tr!("local-node-start-failed"))),
         }
     }
 
@@ -294,7 +294,7 @@ impl LocalCluster {
         for child in self.processes.iter_mut().flatten() {
             drop(child.stdin.take());
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + NODE_TIMEOUT;
         let mut late = None;
         for node in self.nodes() {
             while self.is_running(node) {
@@ -302,15 +302,15 @@ impl LocalCluster {
                     late = Some(node);
                     self.kill(node);
                 }
-                std::thread::sleep(LOOK_EVERY);
+                std::thread::sleep(POLL_INTERVAL);
             }
         }
-        late.map_or(Ok(()), |node| Err(self.stuck(node, tr!("local-node-stop-failed"))))
+        late.map_or(Ok(()), |node| Err(self.stuck_error(node, tr!("local-node-stop-failed"))))
     }
 
     /// Removes all files except the logs.
     pub fn remove_data(&self) -> io::Result<()> {
-        fs::remove_dir_all(self.folder.join("cluster"))
+        fs::remove_dir_all(self.dir.join("cluster"))
     }
 
     fn process(&mut self, node: u64) -> Option<&mut Option<Child>> {
@@ -318,12 +318,12 @@ impl LocalCluster {
     }
 
     /// Returns the error for a stuck node, including the tail of its log.
-    pub fn stuck(&self, node: u64, what: &'static str) -> LocalError {
+    pub fn stuck_error(&self, node: u64, what: &'static str) -> LocalError {
         let log = self.log_path(node);
         let text = fs::read_to_string(&log).unwrap_or_default();
         let lines: Vec<_> = text.lines().collect();
         let end = lines[lines.len().saturating_sub(LOG_LINES_SHOWN)..].join("\n");
-        LocalError::Node { node, what, log: shown(&log), end }
+        LocalError::Node { node, what, log: display_path(&log), end }
     }
 }
 
@@ -339,16 +339,16 @@ fn index(node: u64) -> Option<usize> {
     usize::try_from(node.checked_sub(1)?).ok()
 }
 
-fn shown(path: &Path) -> String {
+fn display_path(path: &Path) -> String {
     path.display().to_string()
 }
 
 fn load(path: &Path) -> Result<Identity, LocalError> {
-    Identity::load(path).map_err(|error| LocalError::Identity { path: shown(path), error })
+    Identity::load(path).map_err(|error| LocalError::Identity { path: display_path(path), error })
 }
 
 fn run(what: &str, command: &mut Command) -> Result<Output, LocalError> {
-    let refused = |said: String| LocalError::Refused { what: what.to_owned(), said };
+    let refused = |said: String| LocalError::CommandFailed { what: what.to_owned(), said };
     let output = command.output().map_err(|error| refused(error.to_string()))?;
     if output.status.success() {
         return Ok(output);

@@ -23,7 +23,7 @@ pub(crate) struct Port {
 }
 
 impl Port {
-    pub(crate) fn take() -> io::Result<Self> {
+    pub(crate) fn reserve() -> io::Result<Self> {
         let socket = bind_any(|port| {
             let socket = TcpSocket::new_v4()?;
             socket.bind((Ipv4Addr::LOCALHOST, port).into())?;
@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn port_stays_reserved_while_process_is_down() {
-        let port = Port::take().expect("a free port");
+        let port = Port::reserve().expect("a free port");
         for _ in 0..2 {
             let other = TcpSocket::new_v4().expect("a socket");
             assert_eq!(other.bind(port.address).is_err(), cfg!(target_os = "linux"));

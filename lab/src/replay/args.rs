@@ -37,7 +37,7 @@ pub struct ReplayArgs {
         value_name = "CITY,…",
         value_delimiter = ',',
         default_value = "kyiv,lviv,dnipro",
-        value_parser = parse_city
+        value_parser = parse_site
     )]
     pub cities: Vec<SiteId>,
     /// Speed-up factor relative to real time, or `max`.
@@ -57,7 +57,7 @@ pub struct ReplayArgs {
 
 impl ReplayArgs {
     /// Returns whether the replay targets an existing cluster.
-    pub fn loads_a_running_cluster(&self) -> bool {
+    pub fn targets_existing_cluster(&self) -> bool {
         !self.local && !self.print_centre && self.testbed.identity.is_some()
     }
 }
@@ -101,7 +101,7 @@ fn parse_encoding(text: &str) -> Result<&'static Encoding, String> {
     known.ok_or_else(|| tr!("replay-encoding-invalid").into())
 }
 
-fn parse_city(text: &str) -> Result<SiteId, String> {
+fn parse_site(text: &str) -> Result<SiteId, String> {
     let form = tr!("replay-site-name-invalid");
     SiteId::new(text).map_err(|why| format!("{why}: {form}"))
 }
@@ -112,21 +112,21 @@ mod tests {
     use clap::Parser;
 
     #[derive(Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
         args: ReplayArgs,
     }
 
     fn replay(args: &[&str]) -> Result<ReplayArgs, String> {
         let all = ["replay"].iter().chain(args);
-        Line::try_parse_from(all).map(|line| line.args).map_err(|error| error.to_string())
+        TestCli::try_parse_from(all).map(|line| line.args).map_err(|error| error.to_string())
     }
 
     #[test]
     fn defaults_to_three_sites_and_maximum_speed() {
         let args = replay(&["calls.tsv"]).expect("a file is the only required argument");
-        let cities: Vec<_> = args.cities.iter().map(SiteId::as_str).collect();
-        assert_eq!(cities, ["kyiv", "lviv", "dnipro"]);
+        let sites: Vec<_> = args.cities.iter().map(SiteId::as_str).collect();
+        assert_eq!(sites, ["kyiv", "lviv", "dnipro"]);
         assert_eq!((args.speed, args.output, args.local), (Speed::Max, Output::Table, false));
         let args = replay(&["f", "--cities", "a,b", "--speed", "60", "-o", "json", "--local"]);
         let args = args.expect("proper");
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_meant_is_a_wrong_use() {
+    fn invalid_arguments_are_usage_errors() {
         for (args, part) in [
             (&["f", "--speed", "0"][..], "a whole number of at least 1"),
             (&["f", "--speed", "fast"], "a whole number of at least 1"),

@@ -24,7 +24,7 @@ use admin_tui::centre_file::{
 };
 use language::{rejection, tr};
 
-use super::calls::{Call, CallLog, Ending};
+use super::calls::{Call, CallEnding, CallLog};
 use super::outcome::SERVICE_LEVEL_THRESHOLD;
 
 /// The gateway principal for all desktops.
@@ -48,28 +48,28 @@ pub enum CentreError {
     NoSites,
     /// A name is invalid.
     #[error("{}", rejection(.0))]
-    Refused(#[from] Rejection),
+    Rejected(#[from] Rejection),
 }
 
-pub fn derive_centre(log: &CallLog, cities: &[SiteId]) -> Result<CentreFile, CentreError> {
-    if cities.is_empty() {
+pub fn derive_centre(log: &CallLog, sites: &[SiteId]) -> Result<CentreFile, CentreError> {
+    if sites.is_empty() {
         return Err(CentreError::NoSites);
     }
     let agents = queues_by_agent(&log.calls, &log.queues)?;
     let mut file = CentreFile::default();
-    for city in cities {
+    for site in sites {
         file.sites.push(SiteEntry {
-            id: Text(city.clone()),
-            name: Text(display_name(city.as_str())?),
+            id: Text(site.clone()),
+            name: Text(display_name(site.as_str())?),
             return_after: None,
             leader_priority: None,
             island: None,
             numbers: None,
         });
         file.principals.push(PrincipalEntry {
-            id: Text(ingress(city)?),
+            id: Text(ingress(site)?),
             roles: vec![Named(Role::Ingress)],
-            site: Some(Text(city.clone())),
+            site: Some(Text(site.clone())),
             only: None,
         });
     }
@@ -82,21 +82,21 @@ pub fn derive_centre(log: &CallLog, cities: &[SiteId]) -> Result<CentreFile, Cen
     for (id, name) in &log.queues {
         file.queues.push(queue(id, name, log.has_priorities)?);
     }
-    for ((agent, queues), city) in agents.into_iter().zip(cities.iter().cycle()) {
+    for ((agent, queues), site) in agents.into_iter().zip(sites.iter().cycle()) {
         let name = match log.agents.get(agent) {
             Some(name) => name.clone(),
             None => Label::new(agent.as_str())?,
         };
         file.agents.push(AgentEntry {
             queues: queues.into_iter().map(|queue| (Text(queue.clone()), GRADE)).collect(),
-            ..AgentEntry::new(Text(agent.clone()), Text(name), Text(city.clone()))
+            ..AgentEntry::new(Text(agent.clone()), Text(name), Text(site.clone()))
         });
     }
     Ok(file)
 }
 
-pub fn ingress(city: &SiteId) -> Result<PrincipalId, Rejection> {
-    PrincipalId::new(&format!("edge-{city}"))
+pub fn ingress(site: &SiteId) -> Result<PrincipalId, Rejection> {
+    PrincipalId::new(&format!("edge-{site}"))
 }
 
 /// Returns the queues that each agent serves.
@@ -106,7 +106,7 @@ fn queues_by_agent<'a>(
 ) -> Result<BTreeMap<&'a AgentId, BTreeSet<&'a QueueId>>, CentreError> {
     let mut agents: BTreeMap<&AgentId, BTreeSet<&QueueId>> = BTreeMap::new();
     for call in calls {
-        if let Ending::Answered { server: Some(agent), .. } = &call.ending {
+        if let CallEnding::Answered { server: Some(agent), .. } = &call.ending {
             agents.entry(agent).or_default().insert(&call.queue);
         }
     }
@@ -156,25 +156,25 @@ mod tests {
     use crate::replay::calls::CallLog;
     use crate::replay::log_start;
 
-    fn cities(names: &[&str]) -> Vec<SiteId> {
+    fn sites(names: &[&str]) -> Vec<SiteId> {
         names.iter().map(|name| SiteId::new(name).expect("a slug")).collect()
     }
 
-    fn centre(log: &CallLog, cities: &[SiteId]) -> CentreFile {
-        derive_centre(log, cities).expect("a centre")
+    fn centre(log: &CallLog, sites: &[SiteId]) -> CentreFile {
+        derive_centre(log, sites).expect("a centre")
     }
 
     #[test]
     fn centre_requires_agents_and_sites() {
-        let nobody = CallLog::default();
-        assert_eq!(derive_centre(&nobody, &cities(&["kyiv"])), Err(CentreError::NoAgents));
-        assert_eq!(derive_centre(&nobody, &[]), Err(CentreError::NoSites));
+        let empty_log = CallLog::default();
+        assert_eq!(derive_centre(&empty_log, &sites(&["kyiv"])), Err(CentreError::NoAgents));
+        assert_eq!(derive_centre(&empty_log, &[]), Err(CentreError::NoSites));
     }
 
     #[test]
     fn agents_are_spread_over_sites_and_serve_answered_queues() {
         let log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
-        let file = centre(&log, &cities(&["kyiv", "lviv", "dnipro"]));
+        let file = centre(&log, &sites(&["kyiv", "lviv", "dnipro"]));
         assert_eq!((file.queues.len(), file.agents.len(), file.sites.len()), (6, 8, 3));
         let home =
             |at: usize| (file.agents[at].id.0.as_str(), file.agents[at].home_site.0.as_str());
@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn centre_is_deterministic_and_round_trips_through_toml() {
         let log = CallLog::read(any_call_log().as_slice()).expect("a call log");
-        let cities = cities(&["kyiv", "lviv", "dnipro"]);
+        let cities = sites(&["kyiv", "lviv", "dnipro"]);
         let file = centre(&log, &cities);
         let written = file.to_toml().expect("writable");
         assert_eq!(CentreFile::parse(&written).expect("readable"), file);
@@ -204,9 +204,9 @@ mod tests {
         let mut log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
         let trading = QueueId::new("ne").expect("a slug");
         for call in log.calls.iter_mut().filter(|call| call.queue == trading) {
-            call.ending = Ending::HungUp;
+            call.ending = CallEnding::Abandoned;
         }
-        let file = centre(&log, &cities(&["kyiv"]));
+        let file = centre(&log, &sites(&["kyiv"]));
         let trading = Text(trading);
         assert!(file.agents.iter().all(|agent| agent.queues.contains_key(&trading)));
     }

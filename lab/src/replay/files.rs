@@ -11,7 +11,7 @@ use encoding_rs::Encoding;
 use flate2::bufread::MultiGzDecoder;
 use language::tr;
 
-use super::calls::queue_log::{Form, QueueLog};
+use super::calls::queue_log::{LogFormat, QueueLog};
 use super::calls::{CallLog, CallLogError};
 
 /// Maximum files per log, enough for a year of daily files. All are open at once, within the usual
@@ -27,11 +27,11 @@ struct LogFile<'a> {
     head: Vec<u8>,
     rest: Box<dyn Read>,
     /// The format, if the file is a queue log.
-    form: Option<Form>,
+    format: Option<LogFormat>,
 }
 
 /// Lists file names for messages.
-pub(super) fn listed(paths: &[PathBuf]) -> String {
+pub(super) fn list_names(paths: &[PathBuf]) -> String {
     paths.iter().map(|path| path.display().to_string()).collect::<Vec<_>>().join(", ")
 }
 
@@ -50,7 +50,7 @@ pub(super) fn read_log(
     }
     let files: Result<Vec<_>, _> = paths.iter().map(|path| LogFile::open(path, encoding)).collect();
     let log = read(files?, encoding)?;
-    if log.calls.is_empty() { Err(no_calls(&listed(paths), &log)) } else { Ok(log) }
+    if log.calls.is_empty() { Err(no_calls(&list_names(paths), &log)) } else { Ok(log) }
 }
 
 impl<'a> LogFile<'a> {
@@ -66,8 +66,8 @@ impl<'a> LogFile<'a> {
             Ok((head, rest))
         };
         let (head, rest) = begin().map_err(|error| unreadable(path, &error))?;
-        let form = Form::of(&head, encoding).map_err(|error| not_a_log(path, &error))?;
-        Ok(Self { path, head, rest, form })
+        let format = LogFormat::of(&head, encoding).map_err(|error| not_a_log(path, &error))?;
+        Ok(Self { path, head, rest, format })
     }
 }
 
@@ -76,17 +76,17 @@ fn read(
     encoding: Option<&'static Encoding>,
 ) -> Result<CallLog, Failure> {
     // A freshly rotated file is empty.
-    if files.iter().any(|file| file.form.is_some()) {
+    if files.iter().any(|file| file.format.is_some()) {
         files.retain(|file| !file.head.is_empty());
     }
-    files.sort_by_key(|file| file.form.as_ref().map(Form::first_time));
+    files.sort_by_key(|file| file.format.as_ref().map(LogFormat::first_time));
     let count = files.len();
     let mut queue_log = QueueLog::default();
-    for LogFile { path, head, rest, form } in files {
+    for LogFile { path, head, rest, format } in files {
         let input = Cursor::new(head).chain(rest);
         let failed = |error: CallLogError| not_a_log(path, &error);
-        match form {
-            Some(form) => queue_log.read(input, form, encoding).map_err(failed)?,
+        match format {
+            Some(format) => queue_log.read(input, format, encoding).map_err(failed)?,
             None if count == 1 => return CallLog::read_encoded(input, encoding).map_err(failed),
             None => {
                 return Err(Failure::new(
@@ -177,8 +177,8 @@ mod tests {
 
     /// Writes these files to a temporary directory and reads them as one log.
     fn read(files: &[&[u8]]) -> Result<CallLog, Failure> {
-        let folder = TempDir::new().expect("a folder");
-        let paths: Vec<_> = (0..files.len()).map(|n| folder.path().join(n.to_string())).collect();
+        let dir = TempDir::new().expect("a folder");
+        let paths: Vec<_> = (0..files.len()).map(|n| dir.path().join(n.to_string())).collect();
         for (path, content) in paths.iter().zip(files) {
             fs::write(path, content).expect("written");
         }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use acd::ids::{AgentId, QueueId};
 use acd::time::LogTime;
 
-use super::calls::{Call, Ending};
+use super::calls::{Call, CallEnding};
 use super::shifts::Shift;
 
 /// A half-open time interval.
@@ -17,22 +17,23 @@ type Interval = (LogTime, LogTime);
 ///
 /// Each call examines about one day's shifts.
 pub fn idle_while_waiting(calls: &[Call], shifts: &[Shift]) -> Option<f64> {
-    let mut talks: BTreeMap<&AgentId, Vec<Interval>> = BTreeMap::new();
-    let mut takes: BTreeMap<&AgentId, BTreeSet<&QueueId>> = BTreeMap::new();
+    let mut conversations: BTreeMap<&AgentId, Vec<Interval>> = BTreeMap::new();
+    let mut served_queues: BTreeMap<&AgentId, BTreeSet<&QueueId>> = BTreeMap::new();
     for call in calls {
-        if let Ending::Answered { server: Some(agent), service } = &call.ending {
-            takes.entry(agent).or_default().insert(&call.queue);
-            talks.entry(agent).or_default().extend(service.map(|s| (s.start, s.end)));
+        if let CallEnding::Answered { server: Some(agent), service } = &call.ending {
+            served_queues.entry(agent).or_default().insert(&call.queue);
+            conversations.entry(agent).or_default().extend(service.map(|s| (s.start, s.end)));
         }
     }
-    for talks in talks.values_mut() {
-        talks.sort_unstable();
+    for conversations in conversations.values_mut() {
+        conversations.sort_unstable();
     }
     let idle: Vec<(&Shift, Vec<Interval>)> = shifts
         .iter()
         .map(|shift| {
-            let talks = talks.get(&shift.agent).map(Vec::as_slice).unwrap_or_default();
-            (shift, gaps((shift.from, shift.to), talks))
+            let conversations =
+                conversations.get(&shift.agent).map(Vec::as_slice).unwrap_or_default();
+            (shift, gaps((shift.from, shift.to), conversations))
         })
         .collect();
     let longest = shifts.iter().map(|shift| shift.to.since(shift.from)).max().unwrap_or_default();
@@ -42,10 +43,12 @@ pub fn idle_while_waiting(calls: &[Call], shifts: &[Shift]) -> Option<f64> {
         waited += span.length().0;
         let wait = (span.start, span.end);
         let first = idle.partition_point(|(shift, _)| shift.from.plus(longest) <= wait.0);
-        let here = idle[first..].iter().take_while(|(shift, _)| shift.from < wait.1).filter(
-            |(shift, _)| takes.get(&shift.agent).is_some_and(|queues| queues.contains(&call.queue)),
+        let on_shift = idle[first..].iter().take_while(|(shift, _)| shift.from < wait.1).filter(
+            |(shift, _)| {
+                served_queues.get(&shift.agent).is_some_and(|queues| queues.contains(&call.queue))
+            },
         );
-        let idle = here.flat_map(|(_, gaps)| {
+        let idle = on_shift.flat_map(|(_, gaps)| {
             let first = gaps.partition_point(|gap| gap.1 <= wait.0);
             let these = gaps[first..].iter().take_while(|gap| gap.0 < wait.1);
             these.filter_map(|gap| overlap(wait, *gap))
@@ -61,10 +64,12 @@ fn overlap(a: Interval, b: Interval) -> Option<Interval> {
 }
 
 /// Returns the parts of `whole` not covered by the sorted `talks`, in order.
-fn gaps(whole: Interval, talks: &[Interval]) -> Vec<Interval> {
+fn gaps(whole: Interval, conversations: &[Interval]) -> Vec<Interval> {
     let mut gaps = Vec::new();
     let mut from = whole.0;
-    for (start, end) in talks.iter().filter(|talk| overlap(whole, **talk).is_some()) {
+    for (start, end) in
+        conversations.iter().filter(|conversation| overlap(whole, **conversation).is_some())
+    {
         if *start > from {
             gaps.push((from, *start));
         }

@@ -8,27 +8,27 @@ use acd::ids::{AgentId, ContactId};
 use acd::record::Outcome as Ending;
 use acd::time::Millis;
 
-use super::outcome::{Outcome, Tally};
+use super::outcome::{CentreStats, StatsAccumulator};
 
 /// The last known state of a contact.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Entry {
+struct LedgerEntry {
     /// Whether the enqueue was acknowledged.
     acknowledged: bool,
     /// Whether the contact was last seen in a queue.
-    waits: bool,
+    is_waiting: bool,
     /// The agent to whom the contact is offered or assigned.
-    with: Option<AgentId>,
+    agent: Option<AgentId>,
     /// Whether the contact was reported closed.
     closed: bool,
 }
 
 #[derive(Default)]
 pub struct Ledger {
-    contacts: HashMap<ContactId, Entry>,
+    contacts: HashMap<ContactId, LedgerEntry>,
     /// Each agent's current number of calls.
     busy: HashMap<AgentId, u32>,
-    tally: Tally,
+    stats: StatsAccumulator,
     double_offered: u64,
     closed_twice: u64,
     /// The longest waits of answered calls, longest first.
@@ -44,30 +44,30 @@ impl Ledger {
         self.contacts.entry(contact.clone()).or_default().acknowledged = true;
     }
 
-    pub fn enter(&mut self, event: &Event) {
+    pub fn record(&mut self, event: &Event) {
         let Event::Contact { contact, what } = event else {
             return;
         };
         let entry = self.contacts.entry(contact.clone()).or_default();
         match what {
             ContactEvent::Enqueued { .. } => {
-                entry.waits = true;
-                self.tally.offer();
+                entry.is_waiting = true;
+                self.stats.record_offer();
             }
-            ContactEvent::Queued { .. } => entry.waits = true,
+            ContactEvent::Queued { .. } => entry.is_waiting = true,
             ContactEvent::Offered { agent, .. } => {
                 // Detect a contact offered to two agents, or an agent with two contacts.
                 let calls = self.busy.entry(agent.clone()).or_default();
                 *calls += 1;
-                if entry.with.is_some() || *calls > 1 || entry.closed {
+                if entry.agent.is_some() || *calls > 1 || entry.closed {
                     self.double_offered += 1;
                 }
-                entry.with = Some(agent.clone());
-                entry.waits = false;
+                entry.agent = Some(agent.clone());
+                entry.is_waiting = false;
             }
             ContactEvent::OfferEnded { .. } => release(&mut self.busy, entry),
             ContactEvent::Connected { waited, .. } => {
-                self.tally.answer(*waited);
+                self.stats.record_answer(*waited);
                 let at = self.longest.partition_point(|(longer, _)| longer >= waited);
                 if at < LONGEST_KEPT {
                     self.longest.insert(at, (*waited, contact.clone()));
@@ -77,9 +77,9 @@ impl Ledger {
             ContactEvent::Closed(record) => {
                 release(&mut self.busy, entry);
                 self.closed_twice += u64::from(entry.closed);
-                (entry.closed, entry.waits) = (true, false);
+                (entry.closed, entry.is_waiting) = (true, false);
                 if record.outcome == Ending::Abandoned {
-                    self.tally.abandon(record.closed.since(record.arrived));
+                    self.stats.record_abandon(record.closed.since(record.arrived));
                 }
             }
             _ => {}
@@ -87,8 +87,8 @@ impl Ledger {
     }
 
     /// Returns the centre's statistics.
-    pub fn outcome(&self) -> Outcome {
-        self.tally.outcome()
+    pub fn outcome(&self) -> CentreStats {
+        self.stats.outcome()
     }
 
     /// Returns the answered contacts that waited longest, longest first.
@@ -103,19 +103,20 @@ impl Ledger {
 
     /// Returns the number of contacts last seen in a queue.
     pub fn waiting(&self) -> u64 {
-        self.contacts.values().filter(|entry| entry.waits).count() as u64
+        self.contacts.values().filter(|entry| entry.is_waiting).count() as u64
     }
 
     /// Returns the number of acknowledged contacts that are neither closed nor waiting, plus those
     /// closed twice. Valid once all agents have logged out.
     pub fn lost(&self) -> u64 {
-        let nowhere = |entry: &&Entry| entry.acknowledged && !entry.closed && !entry.waits;
-        self.contacts.values().filter(nowhere).count() as u64 + self.closed_twice
+        let is_lost =
+            |entry: &&LedgerEntry| entry.acknowledged && !entry.closed && !entry.is_waiting;
+        self.contacts.values().filter(is_lost).count() as u64 + self.closed_twice
     }
 }
 
-fn release(busy: &mut HashMap<AgentId, u32>, entry: &mut Entry) {
-    if let Some(agent) = entry.with.take()
+fn release(busy: &mut HashMap<AgentId, u32>, entry: &mut LedgerEntry) {
+    if let Some(agent) = entry.agent.take()
         && let Some(calls) = busy.get_mut(&agent)
     {
         *calls -= 1;
@@ -138,7 +139,7 @@ mod tests {
         AgentId::new(name).expect("a slug")
     }
 
-    fn happened(contact: &str, what: ContactEvent) -> Event {
+    fn contact_event(contact: &str, what: ContactEvent) -> Event {
         Event::Contact { contact: id(contact), what }
     }
 
@@ -160,7 +161,7 @@ mod tests {
             auto_answer: false,
             reason,
         };
-        happened(contact, what)
+        contact_event(contact, what)
     }
 
     fn ended(contact: &str, of: &str) -> Event {
@@ -169,19 +170,19 @@ mod tests {
             agent: agent(of),
             end: OfferEnd::Declined,
         };
-        happened(contact, what)
+        contact_event(contact, what)
     }
 
     #[test]
     fn second_offer_is_double_unless_first_ended() {
         let mut ledger = Ledger::default();
-        ledger.enter(&offered("a", "anna"));
-        ledger.enter(&ended("a", "anna"));
-        ledger.enter(&offered("a", "boris"));
+        ledger.record(&offered("a", "anna"));
+        ledger.record(&ended("a", "anna"));
+        ledger.record(&offered("a", "boris"));
         assert_eq!(ledger.double_offered(), 0);
-        ledger.enter(&offered("a", "anna"));
+        ledger.record(&offered("a", "anna"));
         assert_eq!(ledger.double_offered(), 1, "one caller was offered to two agents");
-        ledger.enter(&offered("b", "boris"));
+        ledger.record(&offered("b", "boris"));
         assert_eq!(ledger.double_offered(), 2, "two callers were offered to one agent");
     }
 
@@ -192,8 +193,8 @@ mod tests {
             ledger.acknowledge(&id(contact));
         }
         let queue = QueueId::new("ps").expect("a slug");
-        ledger.enter(&happened("waits", ContactEvent::Queued { queue }));
-        ledger.enter(&offered("with-an-agent", "anna"));
+        ledger.record(&contact_event("waits", ContactEvent::Queued { queue }));
+        ledger.record(&offered("with-an-agent", "anna"));
         assert_eq!((ledger.waiting(), ledger.lost()), (1, 2), "no agent is logged in any longer");
     }
 }

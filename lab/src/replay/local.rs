@@ -12,7 +12,7 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::LogTime;
 
-use super::play::{Pace, ReplayTarget, Turn, play};
+use super::play::{CommandResponse, Pacer, ReplayTarget, play};
 use super::timeline::by_rule;
 use super::world::World;
 use super::{ReplayResults, Script};
@@ -26,15 +26,15 @@ pub(super) fn replay(
     explain: Option<&ContactId>,
 ) -> Result<ReplayResults, Rejection> {
     let mut process = InProcess { centre: Centre::new(), index: 0, now: script.start };
-    let nodes = process.configure(script.cities, commands)?;
-    let mut world = World::new(script.calls, &script.shifts, script.cities, &script.homes, &nodes)?;
-    let pace = Pace::new(speed, script.start);
+    let nodes = process.configure(script.sites, commands)?;
+    let mut world = World::new(script.calls, &script.shifts, script.sites, &script.homes, &nodes)?;
+    let pace = Pacer::new(speed, script.start);
     // The runtime is needed only for pacing.
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build();
     let runtime = runtime.map_err(|_| Rejection::LimitReached { what: "threads", max: 0 })?;
-    let played = runtime.block_on(play(&mut process, &mut world, pace, explain, |_, _| {}))?;
+    let playback = runtime.block_on(play(&mut process, &mut world, pace, explain, |_, _| {}))?;
     let state_hash = format!("{:032x}", process.centre.state_hash());
-    Ok(ReplayResults { played, state_hash, state_hash_equal: None })
+    Ok(ReplayResults { playback, state_hash, state_hash_equal: None })
 }
 
 struct InProcess {
@@ -55,14 +55,15 @@ impl InProcess {
     /// Configures the centre with `commands` and one node per site.
     fn configure(
         &mut self,
-        cities: &[SiteId],
+        sites: &[SiteId],
         commands: Vec<Command>,
     ) -> Result<BTreeMap<SiteId, NodeId>, Rejection> {
         let operator = PrincipalId::new("replay")?;
-        let Some((first, others)) = cities.split_first() else {
+        let Some((first, others)) = sites.split_first() else {
             return Err(Rejection::NoSite);
         };
-        let mut ask = |command: Command| self.apply(Submission::new(operator.clone(), command)).0;
+        let mut submit =
+            |command: Command| self.apply(Submission::new(operator.clone(), command)).0;
         let init = ClusterCommand::Init {
             cluster: Label::new("replay")?,
             site: first.clone(),
@@ -70,15 +71,15 @@ impl InProcess {
             replay: false,
             rules: Some(acd::limits::CLUSTER_VERSION_MAX),
         };
-        ask(init.into())?;
+        submit(init.into())?;
         let mut nodes = BTreeMap::from([(first.clone(), NodeId(1))]);
         for command in commands {
-            ask(command)?;
+            submit(command)?;
         }
-        for city in others {
-            let command = SiteCommand::AddNode { site: city.clone() };
-            if let Reply::NodeAdded { node } = ask(command.into())? {
-                nodes.insert(city.clone(), node);
+        for site in others {
+            let command = SiteCommand::AddNode { site: site.clone() };
+            if let Reply::NodeAdded { node } = submit(command.into())? {
+                nodes.insert(site.clone(), node);
             }
         }
         Ok(nodes)
@@ -92,20 +93,27 @@ impl ReplayTarget for InProcess {
         Ok(self.centre.next_deadline())
     }
 
-    async fn let_pass(&mut self, now: LogTime) -> Result<Vec<Event>, Rejection> {
+    async fn advance_to(&mut self, now: LogTime) -> Result<Vec<Event>, Rejection> {
         self.now = now;
         let leader = PrincipalId::new("node-1")?;
         let (outcome, events) = self.apply(Submission::new(leader, ClusterCommand::Tick.into()));
         outcome.map(|_| events)
     }
 
-    async fn ask(&mut self, now: LogTime, submission: Submission) -> Result<Turn, Rejection> {
+    async fn submit(
+        &mut self,
+        now: LogTime,
+        submission: Submission,
+    ) -> Result<CommandResponse, Rejection> {
         self.now = now;
         let (outcome, events) = self.apply(submission);
-        Ok(Turn { refused: outcome.err().map(|refusal| refusal.code().to_owned()), events })
+        Ok(CommandResponse {
+            rejection: outcome.err().map(|rejection| rejection.code().to_owned()),
+            events,
+        })
     }
 
-    async fn why_it_waits(
+    async fn wait_reasons(
         &mut self,
         contact: &ContactId,
     ) -> Result<BTreeMap<String, u32>, Rejection> {

@@ -31,12 +31,12 @@ use acd::ids::{AgentId, SiteId};
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
 use admin_tui::centre_file::{CentreFile, CentreFileError};
-use admin_tui::{Answer, ErrorCode, Failure, print};
+use admin_tui::{CommandOutput, ErrorCode, Failure, print};
 use calls::{Call, CallLog};
 use centre::{CentreError, derive_centre};
 use language::{rejection, tr};
-use play::Played;
-use report::Report;
+use play::Playback;
+use report::ReplayReport;
 use shifts::{Shift, shifts};
 
 pub use args::{ReplayArgs, Speed};
@@ -49,7 +49,7 @@ const SETUP_LEAD_TIME: Millis = Millis::seconds(1);
 /// The input to a replay: the calls, and the centre and shifts derived from them.
 struct Script<'a> {
     calls: &'a [Call],
-    cities: &'a [SiteId],
+    sites: &'a [SiteId],
     centre: &'a CentreFile,
     shifts: Vec<Shift>,
     /// Each agent's home site.
@@ -60,7 +60,7 @@ struct Script<'a> {
 
 /// The results of a replay.
 struct ReplayResults {
-    played: Played,
+    playback: Playback,
     /// The final state hash, in hexadecimal.
     state_hash: String,
     /// Whether all nodes had this hash. `None` without a cluster.
@@ -68,8 +68,8 @@ struct ReplayResults {
 }
 
 impl Verifiable for ReplayResults {
-    fn broken_promises(&self) -> Option<String> {
-        let ledger = &self.played.ledger;
+    fn violations(&self) -> Option<String> {
+        let ledger = &self.playback.ledger;
         let (lost, twice) = (ledger.lost(), ledger.double_offered());
         let mut broken = Vec::new();
         if lost > 0 {
@@ -86,9 +86,9 @@ impl Verifiable for ReplayResults {
 }
 
 /// Runs the command and returns its output. Progress goes to `err`.
-pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
-    check_cities(&args.cities)?;
-    let from = files::listed(&args.files);
+pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<CommandOutput, Failure> {
+    check_sites(&args.cities)?;
+    let from = files::list_names(&args.files);
     let log = files::read_log(&args.files, args.encoding)?;
     let centre =
         derive_centre(&log, &args.cities).map_err(|error| centre_failure(&from, &error))?;
@@ -97,12 +97,12 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
         let toml = centre.to_toml().map_err(|error| refused(&error))?;
         return Ok(format!("{}\n{toml}", centre_comment(&from)).into());
     }
-    if let Some(asked) = &args.explain
-        && !log.calls.iter().any(|call| call.id == *asked)
+    if let Some(requested) = &args.explain
+        && !log.calls.iter().any(|call| call.id == *requested)
     {
         return Err(Failure::new(
             ErrorCode::NoSuchCall,
-            tr!("replay-explain-unknown", asked),
+            tr!("replay-explain-unknown", asked = requested),
             tr!("replay-explain-unknown-cause"),
             match log.queue_log {
                 Some(_) => tr!("replay-explain-queue-log-remedy"),
@@ -114,18 +114,18 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
     let (replayed, failure) = if args.local {
         let explain = args.explain.as_ref();
         let replayed = local::replay(&script, commands, args.speed, explain);
-        let replayed = replayed.map_err(|rejection| stopped(&rejection))?;
-        let failure = replayed.broken_promises().map(Failure::unexpected_response);
+        let replayed = replayed.map_err(|rejection| rejection_failure(&rejection))?;
+        let failure = replayed.violations().map(Failure::unexpected_response);
         (replayed, failure)
     } else {
         cluster::replay(&script, args, err)?
     };
-    let text = print(&Report::new(args, &log, &replayed), args.output)?;
-    Ok(Answer { text, failure })
+    let text = print(&ReplayReport::new(args, &log, &replayed), args.output)?;
+    Ok(CommandOutput { text, failure })
 }
 
 /// Returns the failure for an unexpected rejection.
-fn stopped(why: &Rejection) -> Failure {
+fn rejection_failure(why: &Rejection) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
         tr!("replay-failed"),
@@ -135,14 +135,14 @@ fn stopped(why: &Rejection) -> Failure {
 }
 
 impl<'a> Script<'a> {
-    fn new(log: &'a CallLog, cities: &'a [SiteId], centre: &'a CentreFile) -> Self {
+    fn new(log: &'a CallLog, sites: &'a [SiteId], centre: &'a CentreFile) -> Self {
         let calls = &log.calls;
-        let shifts = shifts(calls, log.day_begins);
+        let shifts = shifts(calls, log.day_start);
         let first = calls.iter().map(Call::arrival).chain(shifts.iter().map(|s| s.from)).min();
         let start = LogTime(first.unwrap_or_default().0.saturating_sub(SETUP_LEAD_TIME.0));
         let agents = centre.agents.iter();
         let homes = agents.map(|agent| (agent.id.0.clone(), agent.home_site.0.clone())).collect();
-        Self { calls, cities, centre, shifts, homes, start }
+        Self { calls, sites, centre, shifts, homes, start }
     }
 }
 
@@ -151,11 +151,11 @@ fn log_start(calls: &[Call]) -> LogTime {
     calls.iter().map(Call::arrival).min().unwrap_or_default()
 }
 
-fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
+fn check_sites(sites: &[SiteId]) -> Result<(), Failure> {
     let mut seen = BTreeSet::new();
-    let why = if cities.len() > acd::limits::SITES_MAX {
-        tr!("replay-sites-over-limit", cities = cities.len(), max = acd::limits::SITES_MAX)
-    } else if let Some(twice) = cities.iter().find(|city| !seen.insert(*city)) {
+    let why = if sites.len() > acd::limits::SITES_MAX {
+        tr!("replay-sites-over-limit", cities = sites.len(), max = acd::limits::SITES_MAX)
+    } else if let Some(twice) = sites.iter().find(|site| !seen.insert(*site)) {
         tr!("replay-site-duplicate", twice)
     } else {
         return Ok(());
@@ -186,7 +186,7 @@ fn refused(error: &CentreFileError) -> Failure {
 fn centre_failure(from: &str, error: &CentreError) -> Failure {
     let (code, remedy) = match error {
         CentreError::NoAgents => (ErrorCode::NoAgents, tr!("replay-no-agents-remedy")),
-        CentreError::NoSites | CentreError::Refused { .. } => {
+        CentreError::NoSites | CentreError::Rejected { .. } => {
             (ErrorCode::BadCities, tr!("replay-site-names-too-long-remedy"))
         }
     };
@@ -203,7 +203,7 @@ mod tests {
     use super::*;
 
     #[derive(Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
         args: ReplayArgs,
     }
@@ -211,7 +211,7 @@ mod tests {
     fn replay(more: &[&str]) -> String {
         let examples = concat!(env!("CARGO_MANIFEST_DIR"), "/src/replay/calls/queue_log/examples");
         let log = format!("{examples}/queue_log");
-        let line = Line::parse_from(["replay", &log, "--local"].iter().chain(more));
+        let line = TestCli::parse_from(["replay", &log, "--local"].iter().chain(more));
         let answer = run(&line.args, &mut Vec::new()).expect("a queue log is replayed");
         assert!(answer.failure.is_none(), "{}", answer.text);
         answer.text

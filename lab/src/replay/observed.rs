@@ -1,20 +1,20 @@
 //! The outcome recorded in the log.
 
-use super::calls::{Call, Ending};
-use super::outcome::{Outcome, Tally};
+use super::calls::{Call, CallEnding};
+use super::outcome::{CentreStats, StatsAccumulator};
 
 /// Computes statistics from a log's calls. A call's wait is its time in the queue, or zero if it
 /// was never queued.
-pub fn observed_outcome(calls: &[Call]) -> Outcome {
-    let mut tally = Tally::default();
+pub fn observed_outcome(calls: &[Call]) -> CentreStats {
+    let mut stats = StatsAccumulator::default();
     for call in calls {
-        tally.offer();
+        stats.record_offer();
         match call.ending {
-            Ending::Answered { .. } => tally.answer(call.waited()),
-            Ending::HungUp => tally.abandon(call.waited()),
+            CallEnding::Answered { .. } => stats.record_answer(call.waited()),
+            CallEnding::Abandoned => stats.record_abandon(call.waited()),
         }
     }
-    tally.outcome()
+    stats.outcome()
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 /// The statistics. Ratios without data are `None`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub struct Outcome {
+pub struct CentreStats {
     /// Calls that requested an agent.
     pub offered: u64,
     /// Calls that an agent answered.
@@ -29,7 +29,7 @@ pub struct Outcome {
 pub const SERVICE_LEVEL_THRESHOLD: Millis = Millis::seconds(20);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct StatsAccumulator {
     offered: u64,
     answered: u64,
     answered_in_target: u64,
@@ -38,14 +38,14 @@ pub struct Tally {
     wait_max: Option<Millis>,
 }
 
-impl Tally {
+impl StatsAccumulator {
     /// Records an offered call.
-    pub fn offer(&mut self) {
+    pub fn record_offer(&mut self) {
         self.offered += 1;
     }
 
     /// Records a call answered after `waited`.
-    pub fn answer(&mut self, waited: Millis) {
+    pub fn record_answer(&mut self, waited: Millis) {
         self.answered += 1;
         self.answered_in_target += u64::from(waited <= SERVICE_LEVEL_THRESHOLD);
         self.answered_wait.0 += waited.0;
@@ -53,13 +53,13 @@ impl Tally {
     }
 
     /// Records a call abandoned after `waited`.
-    pub fn abandon(&mut self, waited: Millis) {
+    pub fn record_abandon(&mut self, waited: Millis) {
         self.abandoned += 1;
         self.wait_max = self.wait_max.max(Some(waited));
     }
 
-    pub fn outcome(&self) -> Outcome {
-        Outcome {
+    pub fn outcome(&self) -> CentreStats {
+        CentreStats {
             offered: self.offered,
             answered: self.answered,
             abandoned: self.abandoned,
@@ -89,15 +89,15 @@ mod tests {
 
     #[test]
     fn answer_exactly_at_threshold_meets_target() {
-        let mut tally = Tally::default();
+        let mut stats = StatsAccumulator::default();
         for waited in [Millis::ZERO, Millis::seconds(20), Millis(20_001)] {
-            tally.offer();
-            tally.answer(waited);
+            stats.record_offer();
+            stats.record_answer(waited);
         }
-        tally.offer();
-        tally.abandon(Millis::seconds(30));
-        tally.offer();
-        let expected = Outcome {
+        stats.record_offer();
+        stats.record_abandon(Millis::seconds(30));
+        stats.record_offer();
+        let expected = CentreStats {
             offered: 5,
             answered: 3,
             abandoned: 1,
@@ -106,12 +106,12 @@ mod tests {
             abandon_rate: Some(0.2),
             wait_max_s: Some(30.0),
         };
-        assert_eq!(tally.outcome(), expected);
+        assert_eq!(stats.outcome(), expected);
     }
 
     #[test]
     fn nothing_divides_by_zero() {
-        let outcome = Tally::default().outcome();
+        let outcome = StatsAccumulator::default().outcome();
         assert_eq!((outcome.asa_s, outcome.service_level_negative), (None, None));
         assert_eq!((outcome.abandon_rate, outcome.wait_max_s), (None, None));
     }

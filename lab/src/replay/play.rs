@@ -28,9 +28,9 @@ use crate::replay::Speed;
 const STALE_REJECTIONS: [&str; 3] = ["stale-token", "wrong-state", "stale-session"];
 
 /// The centre's response to a command.
-pub(super) struct Turn {
+pub(super) struct CommandResponse {
     /// The rejection code, or `None` if the command was applied.
-    pub(super) refused: Option<String>,
+    pub(super) rejection: Option<String>,
     /// The events, in order.
     pub(super) events: Vec<Event>,
 }
@@ -44,36 +44,40 @@ pub(super) trait ReplayTarget {
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Self::Error>;
 
     /// Advances time to `now` and fires the deadlines due by then.
-    async fn let_pass(&mut self, now: LogTime) -> Result<Vec<Event>, Self::Error>;
+    async fn advance_to(&mut self, now: LogTime) -> Result<Vec<Event>, Self::Error>;
 
     /// Advances time to `now` and applies a command.
-    async fn ask(&mut self, now: LogTime, submission: Submission) -> Result<Turn, Self::Error>;
+    async fn submit(
+        &mut self,
+        now: LogTime,
+        submission: Submission,
+    ) -> Result<CommandResponse, Self::Error>;
 
     /// Returns why a contact is waiting, as agent counts by the first rule that excludes them.
-    async fn why_it_waits(
+    async fn wait_reasons(
         &mut self,
         contact: &ContactId,
     ) -> Result<BTreeMap<String, u32>, Self::Error>;
 }
 
 /// The result of a replay.
-pub(super) struct Played {
+pub(super) struct Playback {
     /// The ledger of acknowledgements and events.
     pub(super) ledger: Ledger,
     /// Rejected commands by code, excluding those that came too late.
-    pub(super) refused: BTreeMap<String, u64>,
+    pub(super) rejected: BTreeMap<String, u64>,
     /// The timeline requested with `--explain`.
     pub(super) timeline: Option<Timeline>,
 }
 
 /// Paces log time against the wall clock.
-pub(super) struct Pace {
+pub(super) struct Pacer {
     speed: Speed,
     from: LogTime,
     since: Instant,
 }
 
-impl Pace {
+impl Pacer {
     /// Starts now, at log time `from`.
     pub(super) fn new(speed: Speed, from: LogTime) -> Self {
         Self { speed, from, since: Instant::now() }
@@ -94,15 +98,15 @@ impl Pace {
 pub(super) async fn play<V: ReplayTarget>(
     venue: &mut V,
     world: &mut World<'_>,
-    pace: Pace,
+    pace: Pacer,
     explain: Option<&ContactId>,
     mut progress: impl FnMut(LogTime, u64),
-) -> Result<Played, V::Error> {
+) -> Result<Playback, V::Error> {
     let mut now = pace.from;
     let mut calls = 0;
-    let mut played = Played {
+    let mut played = Playback {
         ledger: Ledger::default(),
-        refused: BTreeMap::new(),
+        rejected: BTreeMap::new(),
         timeline: explain.cloned().map(Timeline::new),
     };
     while let Some(next) = world.next_time() {
@@ -111,18 +115,18 @@ pub(super) async fn play<V: ReplayTarget>(
         pace.wait_for(now).await;
         progress(now, calls);
         if due.is_some() {
-            let events = venue.let_pass(now).await?;
-            learn(now, &events, world, &mut played, venue).await?;
+            let events = venue.advance_to(now).await?;
+            process_events(now, &events, world, &mut played, venue).await?;
         }
         while let Some(submission) = world.next_submission(now) {
             let enqueued = match &submission.command {
                 Command::Contact(ContactCommand::Enqueue(e)) => Some(e.contact.clone()),
                 _ => None,
             };
-            let Turn { refused, events } = venue.ask(now, submission).await?;
-            match refused {
+            let CommandResponse { rejection, events } = venue.submit(now, submission).await?;
+            match rejection {
                 Some(code) if STALE_REJECTIONS.contains(&code.as_str()) => {}
-                Some(code) => *played.refused.entry(code).or_default() += 1,
+                Some(code) => *played.rejected.entry(code).or_default() += 1,
                 None => {
                     if let Some(contact) = enqueued {
                         calls += 1;
@@ -130,28 +134,28 @@ pub(super) async fn play<V: ReplayTarget>(
                     }
                 }
             }
-            learn(now, &events, world, &mut played, venue).await?;
+            process_events(now, &events, world, &mut played, venue).await?;
         }
     }
     Ok(played)
 }
 
-async fn learn<V: ReplayTarget>(
+async fn process_events<V: ReplayTarget>(
     now: LogTime,
     events: &[Event],
     world: &mut World<'_>,
-    played: &mut Played,
+    played: &mut Playback,
     venue: &mut V,
 ) -> Result<(), V::Error> {
     for event in events {
-        world.learn(now, event);
-        played.ledger.enter(event);
+        world.on_event(now, event);
+        played.ledger.record(event);
         let Some(timeline) = &mut played.timeline else { continue };
-        let why = match timeline.asks_why(event) {
-            Some(contact) => venue.why_it_waits(contact).await?,
+        let why = match timeline.starts_wait(event) {
+            Some(contact) => venue.wait_reasons(contact).await?,
             None => BTreeMap::new(),
         };
-        timeline.hear(now, event, why);
+        timeline.record(now, event, why);
     }
     Ok(())
 }

@@ -11,19 +11,19 @@ use serde::Serialize;
 
 use super::calls::queue_log::Summary;
 use super::calls::{CallLog, SkipReason};
-use super::files::listed;
+use super::files::list_names;
 use super::idle::idle_while_waiting;
 use super::observed::observed_outcome;
-use super::outcome::{Outcome, round};
+use super::outcome::{CentreStats, round};
 use super::shifts::shifts;
 use super::timeline::Timeline;
-use super::{Played, ReplayResults};
+use super::{Playback, ReplayResults};
 use crate::decimal::{decimal, percent, seconds};
 use crate::replay::ReplayArgs;
 
 /// The result of a replay; its JSON fields are stable.
 #[derive(Debug, Serialize)]
-pub(super) struct Report {
+pub(super) struct ReplayReport {
     /// The log's file names, comma-separated.
     file: String,
     speed: String,
@@ -53,7 +53,7 @@ pub(super) struct Report {
 #[derive(Debug, Serialize)]
 struct RealOutcome {
     #[serde(flatten)]
-    outcome: Outcome,
+    outcome: CentreStats,
     /// Fraction of waiting time during which a suitable agent was on shift and idle, rounded to
     /// four decimals.
     idle_while_waiting: Option<f64>,
@@ -63,7 +63,7 @@ struct RealOutcome {
 #[derive(Debug, Serialize)]
 struct ReplayedOutcome {
     #[serde(flatten)]
-    outcome: Outcome,
+    outcome: CentreStats,
     /// Calls with unlimited patience that are still waiting after the last shift.
     waiting: u64,
     /// Acknowledged contacts that are neither closed nor waiting, or that closed twice.
@@ -88,12 +88,12 @@ struct LongWait {
     waited_s: f64,
 }
 
-impl Report {
+impl ReplayReport {
     pub(super) fn new(args: &ReplayArgs, log: &CallLog, replayed: &ReplayResults) -> Self {
-        let ReplayResults { played, state_hash, state_hash_equal } = replayed;
-        let Played { ledger, refused, timeline } = played;
+        let ReplayResults { playback, state_hash, state_hash_equal } = replayed;
+        let Playback { ledger, rejected, timeline } = playback;
         Self {
-            file: listed(&args.files),
+            file: list_names(&args.files),
             speed: args.speed.to_string(),
             data_lines: log.data_lines,
             parsed: log.calls.len() as u64,
@@ -104,7 +104,7 @@ impl Report {
                 outcome: observed_outcome(&log.calls),
                 idle_while_waiting: idle_while_waiting(
                     &log.calls,
-                    &shifts(&log.calls, log.day_begins),
+                    &shifts(&log.calls, log.day_start),
                 )
                 .map(|share| round(share, 4)),
             },
@@ -113,7 +113,7 @@ impl Report {
                 waiting: ledger.waiting(),
                 lost: ledger.lost(),
                 double_offered: ledger.double_offered(),
-                refused: refused.clone(),
+                refused: rejected.clone(),
                 longest_waits: ledger.longest_waits().iter().map(long_wait).collect(),
                 state_hash: state_hash.clone(),
                 state_hash_equal: *state_hash_equal,
@@ -175,7 +175,7 @@ impl Report {
     }
 }
 
-impl Printable for Report {
+impl Printable for ReplayReport {
     fn table(&self) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.
@@ -192,8 +192,8 @@ fn long_wait((waited, contact): &(Millis, ContactId)) -> LongWait {
 const NAME_WIDTH: usize = 24;
 
 /// Writes outcomes side by side, one per column.
-fn write_columns(text: &mut String, columns: &[(&str, &Outcome)]) -> std::fmt::Result {
-    type Cell = fn(&Outcome) -> String;
+fn write_columns(text: &mut String, columns: &[(&str, &CentreStats)]) -> std::fmt::Result {
+    type Cell = fn(&CentreStats) -> String;
     let rows: [(&str, Cell); 7] = [
         (tr!("replay-row-offered"), |o| o.offered.to_string()),
         (tr!("word-answered"), |o| o.answered.to_string()),

@@ -7,7 +7,7 @@ use acd::ids::AgentId;
 use acd::time::{LogTime, Millis};
 use jiff::civil::Date;
 
-use super::calls::{Call, Ending};
+use super::calls::{Call, CallEnding};
 
 /// A period during which an agent is logged in.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub struct Shift {
 pub fn shifts(calls: &[Call], day_begins: Millis) -> Vec<Shift> {
     let mut days: BTreeMap<(Date, &AgentId), (LogTime, LogTime)> = BTreeMap::new();
     for call in calls {
-        let Ending::Answered { server: Some(agent), service } = &call.ending else { continue };
+        let CallEnding::Answered { server: Some(agent), service } = &call.ending else { continue };
         let answered = call.wait_end();
         let from = service.map_or(answered, |span| span.start.min(answered));
         let to = service.map_or(answered, |span| span.end.max(answered));
@@ -63,9 +63,9 @@ mod tests {
     /// Returns calls answered immediately by a single agent at the given dates and times.
     fn calls(lines: &[(&str, &str, &str, &str, u32)]) -> Vec<Call> {
         let mut text = HEADER.to_owned();
-        for (at, (date, asked, start, exit, seconds)) in lines.iter().enumerate() {
+        for (at, (date, left_ivr, start, exit, seconds)) in lines.iter().enumerate() {
             text += &format!(
-                "\nL\t{at}\t0\t0\tPS\t{date}\t{asked}\t{asked}\t0:00:00\t0:00:00\t0\tAGENT\t\
+                "\nL\t{at}\t0\t0\tPS\t{date}\t{left_ivr}\t{left_ivr}\t0:00:00\t0:00:00\t0\tAGENT\t\
                  {start}\t{exit}\t{seconds}\tANAT"
             );
         }
@@ -85,7 +85,7 @@ mod tests {
         let [first, second] = shifts.as_slice() else { panic!("{shifts:?}") };
         assert_eq!(first.to.since(first.from), Millis::minutes(7 * 60 + 10));
         assert_eq!(first.date, jiff::civil::date(1999, 2, 1));
-        assert_eq!((second.from, second.to), (calls[2].asked, calls[2].asked));
+        assert_eq!((second.from, second.to), (calls[2].left_ivr, calls[2].left_ivr));
     }
 
     #[test]

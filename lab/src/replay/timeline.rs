@@ -50,7 +50,7 @@ impl Timeline {
 
     /// Returns the contact if this event starts a wait, in which case the caller must query the
     /// reason.
-    pub fn asks_why<'a>(&self, event: &'a Event) -> Option<&'a ContactId> {
+    pub fn starts_wait<'a>(&self, event: &'a Event) -> Option<&'a ContactId> {
         match event {
             Event::Contact {
                 contact,
@@ -61,7 +61,7 @@ impl Timeline {
     }
 
     /// Adds an event. `why_it_waits` holds agent counts by the first rule that excludes them.
-    pub fn hear(&mut self, now: LogTime, event: &Event, why_it_waits: BTreeMap<String, u32>) {
+    pub fn record(&mut self, now: LogTime, event: &Event, why_it_waits: BTreeMap<String, u32>) {
         let Event::Contact { contact, what } = event else {
             return;
         };
@@ -88,10 +88,10 @@ impl Timeline {
                 writeln!(text, "            {}", tr!("timeline-agent-reason", why))?;
             }
             if !why_it_waits.is_empty() {
-                let told = |(rule, agents): (&String, &u32)| {
+                let describe_rule = |(rule, agents): (&String, &u32)| {
                     tr!("timeline-excluded-agents", agents, rule = language::text(rule))
                 };
-                let rules = why_it_waits.iter().map(told).collect::<Vec<_>>().join(", ");
+                let rules = why_it_waits.iter().map(describe_rule).collect::<Vec<_>>().join(", ");
                 writeln!(text, "            {}", tr!("timeline-wait-reason", rules))?;
             }
         }
@@ -288,7 +288,7 @@ mod tests {
     use acd::ids::{AgentId, OfferToken};
 
     #[test]
-    fn the_keys_that_won_are_told_in_words() {
+    fn deciding_keys_are_described() {
         let grade = Grade::new(2).expect("in range");
         let reason = |preferred, site, strategy, key| {
             describe_reason(&OfferReason { preferred, step: 0, grade, site, strategy, key })

@@ -33,9 +33,9 @@ enum ScheduledAction {
     /// A conversation ends.
     Finish(usize, OfferToken),
     /// A caller runs out of patience.
-    GiveUp(usize),
+    Abandon(usize),
     /// A shift ends.
-    Leave(usize),
+    EndShift(usize),
 }
 
 /// The simulated callers and agents.
@@ -54,7 +54,7 @@ pub struct World<'a> {
     /// Scheduled actions, earliest first. Ties follow the order of [`ScheduledAction`].
     agenda: BinaryHeap<Reverse<(LogTime, ScheduledAction)>>,
     /// Actions that are due immediately.
-    now: VecDeque<Submission>,
+    due_now: VecDeque<Submission>,
 }
 
 impl<'a> World<'a> {
@@ -62,11 +62,11 @@ impl<'a> World<'a> {
     pub fn new(
         calls: &'a [Call],
         shifts: &'a [Shift],
-        cities: &[SiteId],
+        sites: &[SiteId],
         homes: &BTreeMap<AgentId, SiteId>,
         nodes: &BTreeMap<SiteId, NodeId>,
     ) -> Result<Self, Rejection> {
-        let ingresses = cities.iter().map(ingress).collect::<Result<_, _>>()?;
+        let ingresses = sites.iter().map(ingress).collect::<Result<_, _>>()?;
         let node_of = |(agent, site): (&AgentId, &SiteId)| Some((agent.clone(), *nodes.get(site)?));
         let mut agenda = BinaryHeap::new();
         for (number, call) in calls.iter().enumerate() {
@@ -74,7 +74,7 @@ impl<'a> World<'a> {
         }
         for (number, shift) in shifts.iter().enumerate() {
             agenda.push(Reverse((shift.from, ScheduledAction::StartShift(number))));
-            agenda.push(Reverse((shift.to, ScheduledAction::Leave(number))));
+            agenda.push(Reverse((shift.to, ScheduledAction::EndShift(number))));
         }
         Ok(Self {
             calls,
@@ -87,7 +87,7 @@ impl<'a> World<'a> {
             sessions: BTreeMap::new(),
             shift_over: Label::new("shift over")?,
             agenda,
-            now: VecDeque::new(),
+            due_now: VecDeque::new(),
         })
     }
 
@@ -99,41 +99,41 @@ impl<'a> World<'a> {
     /// Returns the next action due by `now`.
     pub fn next_submission(&mut self, now: LogTime) -> Option<Submission> {
         loop {
-            if let Some(submission) = self.now.pop_front() {
+            if let Some(submission) = self.due_now.pop_front() {
                 return Some(submission);
             }
             if self.next_time()? > now {
                 return None;
             }
-            let Reverse((_, act)) = self.agenda.pop()?;
-            self.perform(now, act);
+            let Reverse((_, action)) = self.agenda.pop()?;
+            self.perform(now, action);
         }
     }
 
-    fn perform(&mut self, now: LogTime, act: ScheduledAction) {
-        match act {
+    fn perform(&mut self, now: LogTime, action: ScheduledAction) {
+        match action {
             ScheduledAction::StartShift(shift) => {
                 let agent = self.shifts[shift].agent.clone();
                 if let Some(node) = self.nodes.get(&agent).copied() {
-                    self.at_desk(AgentCommand::LogIn { agent, node });
+                    self.submit_as_desktop(AgentCommand::LogIn { agent, node });
                 }
             }
-            ScheduledAction::Leave(shift) => {
+            ScheduledAction::EndShift(shift) => {
                 let agent = self.shifts[shift].agent.clone();
                 if let Some(epoch) = self.sessions.get(&agent).copied() {
                     let reason = self.shift_over.clone();
-                    self.at_desk(AgentCommand::NotReady { agent, epoch, reason });
+                    self.submit_as_desktop(AgentCommand::NotReady { agent, epoch, reason });
                 }
             }
             ScheduledAction::Call(number) => {
                 let call = &self.calls[number];
                 if let Some(patience) = call.patience() {
                     self.agenda
-                        .push(Reverse((now.plus(patience), ScheduledAction::GiveUp(number))));
+                        .push(Reverse((now.plus(patience), ScheduledAction::Abandon(number))));
                 }
                 self.submit_as_ingress(number, ContactCommand::Enqueue(enqueue(call)));
             }
-            ScheduledAction::GiveUp(number) => {
+            ScheduledAction::Abandon(number) => {
                 // A caller who has been answered does not abandon.
                 if self.by_contact.contains_key(&self.calls[number].id) {
                     let contact = self.calls[number].id.clone();
@@ -142,7 +142,7 @@ impl<'a> World<'a> {
             }
             ScheduledAction::Finish(number, token) => {
                 let contact = self.calls[number].id.clone();
-                self.at_desk(WorkCommand::Complete {
+                self.submit_as_desktop(WorkCommand::Complete {
                     contact,
                     token,
                     disposition: None,
@@ -152,28 +152,34 @@ impl<'a> World<'a> {
         }
     }
 
-    fn at_desk(&mut self, command: impl Into<acd::command::Command>) {
-        self.now.push_back(Submission::new(self.desktops.clone(), command.into()));
+    fn submit_as_desktop(&mut self, command: impl Into<acd::command::Command>) {
+        self.due_now.push_back(Submission::new(self.desktops.clone(), command.into()));
     }
 
     fn submit_as_ingress(&mut self, call: usize, command: ContactCommand) {
         let ingress = self.ingresses[call % self.ingresses.len()].clone();
-        self.now.push_back(Submission::new(ingress, command.into()));
+        self.due_now.push_back(Submission::new(ingress, command.into()));
     }
 
     /// Processes an event and schedules the reactions.
-    pub fn learn(&mut self, now: LogTime, event: &Event) {
+    pub fn on_event(&mut self, now: LogTime, event: &Event) {
         match event {
             Event::Contact { contact, what } => self.on_contact_event(now, contact, what),
             Event::Agent { agent, what } => match what {
                 AgentEvent::LoggedIn { epoch, .. } => {
                     self.sessions.insert(agent.clone(), *epoch);
-                    self.at_desk(AgentCommand::Ready { agent: agent.clone(), epoch: *epoch });
+                    self.submit_as_desktop(AgentCommand::Ready {
+                        agent: agent.clone(),
+                        epoch: *epoch,
+                    });
                 }
                 // The shift has ended and any conversation is over, so log out.
                 AgentEvent::NotReady { .. } => {
                     if let Some(epoch) = self.sessions.remove(agent) {
-                        self.at_desk(AgentCommand::LogOut { agent: agent.clone(), epoch });
+                        self.submit_as_desktop(AgentCommand::LogOut {
+                            agent: agent.clone(),
+                            epoch,
+                        });
                     }
                 }
                 _ => {}
@@ -188,7 +194,10 @@ impl<'a> World<'a> {
         };
         match what {
             ContactEvent::Offered { token, .. } => {
-                self.at_desk(WorkCommand::Accept { contact: contact.clone(), token: *token });
+                self.submit_as_desktop(WorkCommand::Accept {
+                    contact: contact.clone(),
+                    token: *token,
+                });
             }
             ContactEvent::Accepted { token, .. } => {
                 let bridged = ContactCommand::Bridged { contact: contact.clone(), token: *token };
@@ -220,15 +229,15 @@ fn enqueue(call: &Call) -> Enqueue {
 
 /// Returns each queue's median talk time, used for callers who abandoned in the log.
 fn typical_talk(calls: &[Call]) -> BTreeMap<QueueId, Millis> {
-    let mut talks: BTreeMap<&QueueId, Vec<Millis>> = BTreeMap::new();
+    let mut talk_times: BTreeMap<&QueueId, Vec<Millis>> = BTreeMap::new();
     for call in calls {
         if let Some(talk) = call.handle_time() {
-            talks.entry(&call.queue).or_default().push(talk);
+            talk_times.entry(&call.queue).or_default().push(talk);
         }
     }
-    let median = |mut talks: Vec<Millis>| {
-        talks.sort_unstable();
-        talks[talks.len() / 2]
+    let median = |mut talk_times: Vec<Millis>| {
+        talk_times.sort_unstable();
+        talk_times[talk_times.len() / 2]
     };
-    talks.into_iter().map(|(queue, talks)| (queue.clone(), median(talks))).collect()
+    talk_times.into_iter().map(|(queue, talk_times)| (queue.clone(), median(talk_times))).collect()
 }

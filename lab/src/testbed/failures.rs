@@ -85,7 +85,7 @@ pub(super) fn local_cluster_failure(error: &LocalError) -> Failure {
         LocalError::File { .. } | LocalError::Identity { .. } => {
             tr!("testbed-directory-unwritable-remedy")
         }
-        LocalError::Refused { .. } => tr!("testbed-command-failed-remedy"),
+        LocalError::CommandFailed { .. } => tr!("testbed-command-failed-remedy"),
         LocalError::Node { .. } => tr!("testbed-node-failed-remedy"),
     };
     Failure::new(ErrorCode::LocalCluster, tr!("testbed-start-failed"), error.to_string(), remedy)
@@ -128,11 +128,11 @@ pub(super) fn runtime_failure(error: &io::Error) -> Failure {
 }
 
 /// Adds the location of the nodes' logs to a failure.
-pub(super) fn with_logs(failure: Failure, folder: &Path) -> Failure {
-    if !folder.is_dir() {
+pub(super) fn with_logs(failure: Failure, dir: &Path) -> Failure {
+    if !dir.is_dir() {
         return failure;
     }
-    let logs = tr!("testbed-logs-location", folder = folder.display());
+    let logs = tr!("testbed-logs-location", folder = dir.display());
     let remedy = format!("{}; {logs}", failure.remedy);
     Failure { remedy, ..failure }
 }

@@ -10,8 +10,8 @@
 //! and the error message names their directory.
 
 mod args;
+mod dir;
 mod failures;
-mod folder;
 mod progress;
 
 use std::io::Write;
@@ -32,31 +32,31 @@ pub use failures::{cluster_failure, no_identity};
 pub use progress::Progress;
 
 use crate::local::{LocalCluster, LocalError, LocalPlan};
-use admin_tui::stop::Stop;
+use admin_tui::stop::StopSignals;
 use admin_tui::{ErrorCode, Failure};
 use client::{Client, ClientError, Identity};
-use folder::Folder;
+use dir::TestbedDir;
 
 /// Deadline for one call, allowing for a leader change.
 pub const CALL_DEADLINE: Duration = Duration::from_secs(30);
 /// Timeout for bootstrapping a cluster.
 const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling interval.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The local cluster to start if the user names none.
 pub struct TestbedPlan {
     /// A one-word purpose, used in the directory name.
     pub purpose: &'static str,
     /// The binary that runs the nodes. `None` for the current executable.
-    pub program: Option<PathBuf>,
+    pub binary: Option<PathBuf>,
     pub local: LocalPlan,
 }
 
 /// A result that can be checked against the cluster's guarantees.
 pub trait Verifiable {
     /// Describes the violated guarantees, or returns `None` if there are none.
-    fn broken_promises(&self) -> Option<String>;
+    fn violations(&self) -> Option<String>;
 }
 
 /// A cluster to run against.
@@ -70,7 +70,7 @@ pub struct Testbed {
 
 enum Origin {
     /// A local cluster of child processes.
-    Own(LocalCluster),
+    Local(LocalCluster),
     /// An existing cluster, whose identities are in this directory.
     Existing(PathBuf),
 }
@@ -102,11 +102,11 @@ impl Testbed {
 
     pub fn identity(&self, principal: &PrincipalId) -> Result<Identity, Failure> {
         match &self.origin {
-            Origin::Own(cluster) => {
+            Origin::Local(cluster) => {
                 cluster.identity(principal).map_err(|error| failures::local_cluster_failure(&error))
             }
-            Origin::Existing(folder) => {
-                let path = folder.join(format!("{principal}.identity"));
+            Origin::Existing(dir) => {
+                let path = dir.join(format!("{principal}.identity"));
                 let identity = Identity::load(&path).map_err(|error| no_identity(&path, &error))?;
                 if identity.principal != *principal || identity.cluster != self.operator.cluster {
                     return Err(failures::identity_mismatch(&path, principal));
@@ -127,14 +127,14 @@ impl Testbed {
     /// # Errors
     ///
     /// Fails if a node is not serving within a minute.
-    pub async fn serving(&self) -> Result<(), Failure> {
-        serving(&self.operator()?, true).await
+    pub async fn wait_until_serving(&self) -> Result<(), Failure> {
+        wait_for_nodes(&self.operator()?, true).await
     }
 
     /// Returns the local cluster, or `None` if the user named an existing one.
-    pub fn own(&mut self) -> Option<&mut LocalCluster> {
+    pub fn local_cluster(&mut self) -> Option<&mut LocalCluster> {
         match &mut self.origin {
-            Origin::Own(cluster) => Some(cluster),
+            Origin::Local(cluster) => Some(cluster),
             Origin::Existing(_) => None,
         }
     }
@@ -176,39 +176,39 @@ async fn run_on_existing<T: Verifiable>(
     work: impl AsyncFnOnce(&mut Testbed, &mut Progress<'_>) -> Result<T, Failure>,
 ) -> Result<(T, Option<Failure>), Failure> {
     let operator = Identity::load(path).map_err(|error| no_identity(path, &error))?;
-    let beside = path.parent().map_or_else(|| PathBuf::from("."), Path::to_owned);
+    let parent_dir = path.parent().map_or_else(|| PathBuf::from("."), Path::to_owned);
     let endpoints =
         if endpoints.is_empty() { operator.endpoints.clone() } else { endpoints.to_vec() };
-    let origin = Origin::Existing(beside);
+    let origin = Origin::Existing(parent_dir);
     let mut testbed = Testbed { nodes: Vec::new(), operator, endpoints, origin };
     until_interrupted(async {
-        testbed.nodes = founded(&testbed.operator()?, None).await?;
-        serving(&testbed.operator()?, false).await?;
+        testbed.nodes = wait_for_bootstrap(&testbed.operator()?, None).await?;
+        wait_for_nodes(&testbed.operator()?, false).await?;
         work(&mut testbed, progress).await
     })
     .await
     .map(|done| {
-        let failure = done.broken_promises().map(Failure::unexpected_response);
+        let failure = done.violations().map(Failure::unexpected_response);
         (done, failure)
     })
 }
 
 async fn run_on_local<T: Verifiable>(
     plan: TestbedPlan,
-    asked: Option<&Path>,
+    requested: Option<&Path>,
     progress: &mut Progress<'_>,
     work: impl AsyncFnOnce(&mut Testbed, &mut Progress<'_>) -> Result<T, Failure>,
 ) -> Result<(T, Option<Failure>), Failure> {
-    let folder = Folder::choose(plan.purpose, asked);
-    match folder.is_taken() {
+    let dir = TestbedDir::choose(plan.purpose, requested);
+    match dir.is_occupied() {
         Ok(false) => {}
-        Ok(true) => return Err(failures::dir_in_use(folder.path())),
-        Err(error) => return Err(failures::dir_unusable(folder.path(), &error)),
+        Ok(true) => return Err(failures::dir_in_use(dir.path())),
+        Err(error) => return Err(failures::dir_unusable(dir.path(), &error)),
     }
     let worked = until_interrupted(async {
-        let mut testbed = start(&folder, plan, progress).await?;
+        let mut testbed = start(&dir, plan, progress).await?;
         let done = work(&mut testbed, progress).await;
-        if let Origin::Own(mut cluster) = testbed.origin {
+        if let Origin::Local(mut cluster) = testbed.origin {
             // Wait for the nodes to exit, so that the next command has the machine to itself.
             let stopped = blocking(move || cluster.stop()).await?;
             if let (Ok(_), Err(error)) = (&done, &stopped) {
@@ -218,24 +218,24 @@ async fn run_on_local<T: Verifiable>(
         done
     })
     .await;
-    settle(worked, &folder, progress)
+    clean_up(worked, &dir, progress)
 }
 
 /// Cleans up the directory according to the result, keeping nothing, the logs or everything.
-fn settle<T: Verifiable>(
+fn clean_up<T: Verifiable>(
     worked: Result<T, Failure>,
-    folder: &Folder,
+    dir: &TestbedDir,
     progress: &mut Progress<'_>,
 ) -> Result<(T, Option<Failure>), Failure> {
     match worked {
         Ok(done) => {
-            if let Some(why) = done.broken_promises() {
+            if let Some(why) = done.violations() {
                 // Keep all files as evidence.
-                let failure = failures::with_logs(Failure::unexpected_response(why), folder.path());
+                let failure = failures::with_logs(Failure::unexpected_response(why), dir.path());
                 return Ok((done, Some(failure)));
             }
-            if let Err(error) = folder.remove() {
-                let path = folder.path().display();
+            if let Err(error) = dir.remove() {
+                let path = dir.path().display();
                 progress.say(&tr!("testbed-cleanup-failed", path, error));
             }
             Ok((done, None))
@@ -243,28 +243,28 @@ fn settle<T: Verifiable>(
         Err(failure) => {
             // The nodes were stopped when their owner was dropped. If there is nothing to remove,
             // the cluster was never bootstrapped.
-            let _ = folder.keep_only_logs();
-            Err(failures::with_logs(failure, folder.path()))
+            let _ = dir.keep_only_logs();
+            Err(failures::with_logs(failure, dir.path()))
         }
     }
 }
 
 async fn start(
-    folder: &Folder,
+    dir: &TestbedDir,
     plan: TestbedPlan,
     progress: &mut Progress<'_>,
 ) -> Result<Testbed, Failure> {
-    let TestbedPlan { program, local, .. } = plan;
-    let daemon = match program {
-        Some(program) => Daemon::at(program),
+    let TestbedPlan { binary, local, .. } = plan;
+    let daemon = match binary {
+        Some(binary) => Daemon::at(binary),
         None => Daemon::for_current_exe()
             .map_err(|error| failures::local_cluster_failure(&LocalError::CurrentExe(error)))?,
     };
-    let path = folder.path().to_owned();
+    let path = dir.path().to_owned();
     let sites = local.nodes.iter().map(SiteId::as_str).collect::<Vec<_>>().join(", ");
     progress.say(&tr!("testbed-starting-nodes", sites, path = path.display()));
     let cluster = blocking(move || {
-        let mut cluster = LocalCluster::found(daemon, &path, &local)?;
+        let mut cluster = LocalCluster::bootstrap(daemon, &path, &local)?;
         cluster.start_all()?;
         Ok(cluster)
     })
@@ -273,10 +273,10 @@ async fn start(
     let operator = cluster.operator().map_err(|error| failures::local_cluster_failure(&error))?;
     let endpoints = cluster.nodes().filter_map(|node| Some(cluster.endpoint(node)?.to_owned()));
     let (endpoints, nodes) = (endpoints.collect(), cluster.nodes().count());
-    let origin = Origin::Own(cluster);
+    let origin = Origin::Local(cluster);
     let mut testbed = Testbed { nodes: Vec::new(), operator, endpoints, origin };
-    testbed.nodes = founded(&testbed.operator()?, Some(nodes)).await?;
-    testbed.serving().await?;
+    testbed.nodes = wait_for_bootstrap(&testbed.operator()?, Some(nodes)).await?;
+    testbed.wait_until_serving().await?;
     Ok(testbed)
 }
 
@@ -288,14 +288,14 @@ async fn start(
 /// # Errors
 ///
 /// Fails if a node is not serving within a minute.
-pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
+pub async fn wait_for_nodes(operator: &Client, all: bool) -> Result<(), Failure> {
     let until = Instant::now() + BOOTSTRAP_TIMEOUT;
     for at in 0..operator.nodes().count() {
         let Some(channel) = operator.node(at) else { continue };
         let mut health = HealthClient::new(channel);
         loop {
-            let asked = health.check(HealthCheckRequest::default());
-            let last = match timeout(CALL_DEADLINE, asked).await {
+            let requested = health.check(HealthCheckRequest::default());
+            let last = match timeout(CALL_DEADLINE, requested).await {
                 Ok(Ok(answer)) if answer.get_ref().status() == ServingStatus::Serving => break,
                 Ok(Ok(_)) => tr!("testbed-node-not-serving").to_owned(),
                 Ok(Err(_)) if !all => break,
@@ -305,7 +305,7 @@ pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
             if Instant::now() >= until {
                 return Err(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, &last));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
     Ok(())
@@ -313,7 +313,7 @@ pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
 
 /// Returns the first node of each site. For a newly started cluster, first waits until it has
 /// `started` nodes.
-async fn founded(
+async fn wait_for_bootstrap(
     operator: &Client,
     started: Option<usize>,
 ) -> Result<Vec<(SiteId, NodeId)>, Failure> {
@@ -345,7 +345,7 @@ async fn founded(
         if Instant::now() >= until {
             return Err(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, &last));
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -362,10 +362,10 @@ async fn blocking<T: Send + 'static>(
 async fn until_interrupted<T>(
     work: impl Future<Output = Result<T, Failure>>,
 ) -> Result<T, Failure> {
-    let stop = Stop::listen().map_err(|error| failures::runtime_failure(&error))?;
+    let stop = StopSignals::listen().map_err(|error| failures::runtime_failure(&error))?;
     tokio::select! {
         biased;
-        () = stop.asked() => Err(Failure::new(
+        () = stop.requested() => Err(Failure::new(
             ErrorCode::Interrupted,
             tr!("testbed-interrupted"),
             tr!("demo-interrupted-cause"),
@@ -381,40 +381,41 @@ mod tests {
 
     use super::*;
 
-    struct Work(Option<&'static str>);
+    struct FakeResult(Option<&'static str>);
 
-    impl Verifiable for Work {
-        fn broken_promises(&self) -> Option<String> {
+    impl Verifiable for FakeResult {
+        fn violations(&self) -> Option<String> {
             self.0.map(str::to_owned)
         }
     }
 
-    fn run_in() -> Folder {
-        let folder = Folder::choose("settled", None);
-        fs::create_dir_all(folder.path().join("cluster/node-1")).expect("a temporary directory");
-        fs::write(folder.path().join("node-1.log"), "words").expect("a file");
-        folder
+    fn run_in() -> TestbedDir {
+        let dir = TestbedDir::choose("settled", None);
+        fs::create_dir_all(dir.path().join("cluster/node-1")).expect("a temporary directory");
+        fs::write(dir.path().join("node-1.log"), "words").expect("a file");
+        dir
     }
 
     #[test]
     fn cluster_files_are_kept_after_violated_guarantee() {
-        let mut told = Vec::new();
-        let mut progress = Progress::new(&mut told);
-        let folder = run_in();
-        let broken = Ok(Work(Some("2 contacts were lost")));
-        let (_, failure) = settle(broken, &folder, &mut progress).unwrap_or_else(|f| panic!("{f}"));
+        let mut messages = Vec::new();
+        let mut progress = Progress::new(&mut messages);
+        let dir = run_in();
+        let broken = Ok(FakeResult(Some("2 contacts were lost")));
+        let (_, failure) = clean_up(broken, &dir, &mut progress).unwrap_or_else(|f| panic!("{f}"));
         let failure = failure.expect("one");
         assert_eq!((failure.code, failure.code.exit_code()), (ErrorCode::NotAsExpected, 1));
         assert_eq!(failure.why, "2 contacts were lost");
-        assert!(failure.remedy.contains(&folder.path().display().to_string()), "{failure}");
-        assert!(folder.path().join("cluster/node-1").exists());
+        assert!(failure.remedy.contains(&dir.path().display().to_string()), "{failure}");
+        assert!(dir.path().join("cluster/node-1").exists());
         // Failed work keeps only the logs.
-        let stopped = Err::<Work, _>(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, "silence"));
-        assert!(settle(stopped, &folder, &mut progress).is_err());
-        assert!(!folder.path().join("cluster").exists());
-        assert!(folder.path().join("node-1.log").exists());
-        let kept = settle(Ok(Work(None)), &folder, &mut progress);
+        let stopped =
+            Err::<FakeResult, _>(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, "silence"));
+        assert!(clean_up(stopped, &dir, &mut progress).is_err());
+        assert!(!dir.path().join("cluster").exists());
+        assert!(dir.path().join("node-1.log").exists());
+        let kept = clean_up(Ok(FakeResult(None)), &dir, &mut progress);
         assert!(kept.is_ok_and(|(_, failure)| failure.is_none()));
-        assert!(!folder.path().exists());
+        assert!(!dir.path().exists());
     }
 }

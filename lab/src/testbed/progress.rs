@@ -15,33 +15,40 @@ pub struct Progress<'a> {
     in_place: bool,
     /// Whether the current line is unterminated.
     open: bool,
-    told: Option<Instant>,
+    last_update: Option<Instant>,
 }
 
 impl<'a> Progress<'a> {
     /// Creates a writer for `to`, which is assumed to be standard error.
     pub fn new(to: &'a mut dyn Write) -> Self {
-        Self { to, in_place: io::stderr().is_terminal() && !is_dumb(), open: false, told: None }
+        Self {
+            to,
+            in_place: io::stderr().is_terminal() && !is_dumb(),
+            open: false,
+            last_update: None,
+        }
     }
 
     /// Writes a permanent line.
-    pub fn say(&mut self, words: &str) {
+    pub fn say(&mut self, text: &str) {
         let start = if self.open { "\r\x1b[K" } else { "" };
         // Progress is best effort; standard error may be closed.
-        let _ = writeln!(self.to, "{start}{words}");
+        let _ = writeln!(self.to, "{start}{text}");
         let _ = self.to.flush();
         self.open = false;
     }
 
     /// Writes a transient line that the next one replaces. Does nothing if lines cannot be
     /// overwritten.
-    pub fn show(&mut self, words: impl FnOnce() -> String) {
-        if !self.in_place || self.told.is_some_and(|told| told.elapsed() < UPDATE_INTERVAL) {
+    pub fn show(&mut self, text: impl FnOnce() -> String) {
+        if !self.in_place
+            || self.last_update.is_some_and(|last_update| last_update.elapsed() < UPDATE_INTERVAL)
+        {
             return;
         }
-        self.told = Some(Instant::now());
+        self.last_update = Some(Instant::now());
         // Best effort.
-        let _ = write!(self.to, "\r\x1b[K{}", words());
+        let _ = write!(self.to, "\r\x1b[K{}", text());
         let _ = self.to.flush();
         self.open = true;
     }

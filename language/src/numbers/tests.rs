@@ -102,7 +102,7 @@ fn random_input_gives_a_stable_e164_number_or_nothing() {
 }
 
 #[test]
-fn an_area_code_with_the_national_prefix_is_rejected() {
+fn area_code_with_national_prefix_is_rejected() {
     assert!(check_plan(local("380", "044", 7)).is_err());
     assert!(check_plan(local("380", "44", 7)).is_ok());
     assert!(check_plan(local("39", "06", 8)).is_ok());
@@ -156,7 +156,7 @@ fn a_lookup_leaves_out_other_customers() {
 
 #[test]
 #[ignore = "compiles the patterns of every region, which takes 20 s without optimisation"]
-fn the_example_numbers_of_every_region_are_completed() {
+fn example_numbers_of_every_region_are_completed() {
     let mut wrong = Vec::new();
     for region in DATABASE.iter().filter(|region| region.id() != "001") {
         let plan = NumberPlan::new(&region.country_code().to_string());

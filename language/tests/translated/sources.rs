@@ -71,7 +71,7 @@ const UNSEEN: [&str; 5] = [
     "node/src/metrics/",
     "node/src/peer_api/",
     "node/src/storage/events/",
-    "node/src/storage/screens/",
+    "node/src/storage/dashboard_snapshots/",
 ];
 /// Error texts that are never printed: the headings of findings.
 const UNPRINTED: [&str; 3] =

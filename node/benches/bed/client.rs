@@ -9,9 +9,9 @@ use acd::command::Submission;
 use acd::ids::{ContactId, NodeId};
 use acd::reply::Reply;
 use futures::stream;
+use node::environment::{SystemClock, TcpConnector};
 use node::identity::{client_config, node_name};
-use node::rpc::{Channel, Dial, Timer};
-use node::seams::{SystemClock, TcpConnector};
+use node::rpc::{Channel, DialConfig, Timer};
 use node::submit::outcome_from_wire;
 use proto::api::v1::commands_client::CommandsClient;
 use proto::api::v1::submit_request::Command;
@@ -19,11 +19,11 @@ use proto::api::v1::{SubmitRequest, SubmitResponse};
 use tokio::sync::mpsc;
 use tonic::Streaming;
 
-use super::load::{CLIENT, Half, Maker, carried_out};
-use super::{Bed, Tokio};
+use super::load::{CLIENT, CommandFactory, Half, expect_committed};
+use super::{TestBed, Tokio};
 
 /// Number of commands per message.
-const AT_ONCE: usize = 1_000;
+const BATCH_SIZE: usize = 1_000;
 
 /// A command stream to a node.
 pub struct Client {
@@ -32,7 +32,7 @@ pub struct Client {
 }
 
 /// The result of a benchmark run.
-pub struct Outcome {
+pub struct RunResult {
     pub elapsed: Duration,
     /// Per-command latencies, sorted.
     pub latencies: Vec<Duration>,
@@ -40,7 +40,7 @@ pub struct Outcome {
 
 /// A slot for one in-flight command, alternating between a contact's arrival and its hang-up.
 struct Slot {
-    present: Option<ContactId>,
+    contact: Option<ContactId>,
     since: Instant,
 }
 
@@ -50,13 +50,13 @@ pub fn origin() -> hyper::Uri {
 }
 
 /// Connects to a node as `principal`.
-pub fn channel(bed: &Bed, node: u64, principal: &str) -> Channel<Tokio> {
-    let member = bed.founded.founding.member(NodeId(node)).expect("a founder");
-    let tls = client_config(&bed.identity(principal), Arc::new(SystemClock));
-    let dial = Dial {
+pub fn channel(test_bed: &TestBed, node: u64, principal: &str) -> Channel<Tokio> {
+    let member = test_bed.cluster.bootstrap.member(NodeId(node)).expect("a founder");
+    let tls = client_config(&test_bed.identity(principal), Arc::new(SystemClock));
+    let dial = DialConfig {
         connector: Arc::new(TcpConnector),
         address: member.address.clone(),
-        server_name: node_name(bed.founded.founding.cluster, NodeId(node)),
+        server_name: node_name(test_bed.cluster.bootstrap.cluster, NodeId(node)),
         tls: tls.expect("a valid identity").into(),
         headers: Vec::new(),
         connect_timeout: Duration::from_secs(5),
@@ -67,8 +67,8 @@ pub fn channel(bed: &Bed, node: u64, principal: &str) -> Channel<Tokio> {
 
 impl Client {
     /// Opens a stream to a node.
-    pub async fn connect(bed: &Bed, node: u64) -> Self {
-        Self::open(channel(bed, node, CLIENT), origin()).await
+    pub async fn connect(test_bed: &TestBed, node: u64) -> Self {
+        Self::open(channel(test_bed, node, CLIENT), origin()).await
     }
 
     /// Opens a stream on `channel`. `to` is the origin of the calls, which may name an island.
@@ -86,8 +86,8 @@ impl Client {
     pub async fn run_all(&mut self, commands: impl IntoIterator<Item = Submission>) -> Vec<Reply> {
         let commands: Vec<_> = commands.into_iter().collect();
         let mut replies = Vec::with_capacity(commands.len());
-        for some in commands.chunks(AT_ONCE) {
-            let wired = (0..).zip(some).map(|(tag, command)| wire(tag, command));
+        for some in commands.chunks(BATCH_SIZE) {
+            let wired = (0..).zip(some).map(|(tag, command)| to_wire(tag, command));
             let request = SubmitRequest { commands: wired.collect() };
             self.requests.send(request).await.expect("the stream is open");
             let mut answers = BTreeMap::new();
@@ -96,7 +96,7 @@ impl Client {
                 let response = response.expect("the stream is open");
                 answers.extend(response.outcomes.into_iter().map(outcome_from_wire));
             }
-            replies.extend(answers.into_values().map(carried_out));
+            replies.extend(answers.into_values().map(expect_committed));
         }
         replies
     }
@@ -104,17 +104,22 @@ impl Client {
     /// Keeps `in_flight` commands in flight for `time`. Contacts arrive, are offered to an agent
     /// immediately, and then hang up. Each response message is followed by one message with the
     /// same number of commands.
-    pub async fn run(&mut self, maker: &mut Maker, in_flight: usize, time: Duration) -> Outcome {
+    pub async fn run(
+        &mut self,
+        maker: &mut CommandFactory,
+        in_flight: usize,
+        time: Duration,
+    ) -> RunResult {
         let mut latencies = Vec::new();
         let mut slots: Vec<Slot> = Vec::new();
-        slots.resize_with(in_flight, || Slot { present: None, since: Instant::now() });
+        slots.resize_with(in_flight, || Slot { contact: None, since: Instant::now() });
         let begin = Instant::now();
         let mut next: Vec<u64> = (0..in_flight as u64).collect();
         let mut waiting = 0;
         // Hang up the remaining contacts, so that every run starts from the same state.
         loop {
             let over = begin.elapsed() >= time;
-            next.retain(|tag| !over || slots[*tag as usize].present.is_some());
+            next.retain(|tag| !over || slots[*tag as usize].contact.is_some());
             if next.is_empty() && waiting == 0 {
                 break;
             }
@@ -129,7 +134,7 @@ impl Client {
             let now = Instant::now();
             for outcome in response.outcomes {
                 let (tag, answer) = outcome_from_wire(outcome);
-                carried_out(answer);
+                expect_committed(answer);
                 latencies.push(now - slots[tag as usize].since);
                 next.push(tag);
                 waiting -= 1;
@@ -137,27 +142,27 @@ impl Client {
         }
         let elapsed = begin.elapsed();
         latencies.sort();
-        Outcome { elapsed, latencies }
+        RunResult { elapsed, latencies }
     }
 }
 
 impl Slot {
-    fn next(&mut self, tag: u64, maker: &mut Maker) -> Command {
-        let submission = match self.present.take() {
+    fn next(&mut self, tag: u64, maker: &mut CommandFactory) -> Command {
+        let submission = match self.contact.take() {
             Some(contact) => maker.hang_up(contact),
             None => {
-                let (contact, enqueue) = maker.enqueue(Half::Free);
-                self.present = Some(contact);
+                let (contact, enqueue) = maker.enqueue(Half::Available);
+                self.contact = Some(contact);
                 enqueue
             }
         };
         self.since = Instant::now();
-        wire(tag, &submission)
+        to_wire(tag, &submission)
     }
 }
 
 /// Encodes a command for the wire. The node derives its class and whether it must start an entry.
-fn wire(tag: u64, submission: &Submission) -> Command {
+fn to_wire(tag: u64, submission: &Submission) -> Command {
     let submission = encode_submission(submission).into();
     Command { tag, submission, arrival: false, leads: false }
 }

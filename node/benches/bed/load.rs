@@ -29,37 +29,37 @@ use proto::stored::v1 as stored;
 use test_support::{label, principal};
 use tokio::sync::mpsc;
 
-use super::{ADMIN, Running, SITES};
+use super::{ADMIN, RunningNode, SITES};
 
 const QUEUES: usize = 10;
 const LANGUAGES: usize = 5;
 const CLASSES: usize = 500;
 /// Maximum commands in flight while populating a centre.
 const WINDOW: usize = 8_192;
-/// Retry delay for commands. `PATIENCE` limits the total retry time.
-const AGAIN_AFTER: Duration = Duration::from_millis(200);
-const PATIENCE: Duration = Duration::from_secs(60);
+/// Retry delay for commands. `RETRY_TIMEOUT` limits the total retry time.
+const RETRY_DELAY: Duration = Duration::from_millis(200);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 /// The interval at which a steady load sends commands.
-const BEAT: Duration = Duration::from_millis(1);
+const SEND_INTERVAL: Duration = Duration::from_millis(1);
 /// The principal that sends the commands, acting as both ingress and gateway.
 pub const CLIENT: &str = "load";
 
 /// The end time and duration of each measured event.
-pub type Times = Vec<(Instant, Duration)>;
+pub type Timings = Vec<(Instant, Duration)>;
 
 #[derive(Clone, Copy, Debug)]
-pub struct Size {
+pub struct CentreSize {
     pub agents: usize,
     pub waiting: usize,
 }
 
 /// The design capacity.
-pub const DESIGN: Size = Size { agents: 10_000, waiting: 100_000 };
+pub const DESIGN_CAPACITY: CentreSize = CentreSize { agents: 10_000, waiting: 100_000 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Half {
     Busy,
-    Free,
+    Available,
 }
 
 fn queue_id(half: Half, number: usize) -> QueueId {
@@ -76,13 +76,13 @@ fn agent_id(number: usize) -> AgentId {
 }
 
 /// Builds the client's commands.
-pub struct Maker {
+pub struct CommandFactory {
     client: PrincipalId,
     attributes: Attributes,
     calls: u64,
 }
 
-impl Default for Maker {
+impl Default for CommandFactory {
     fn default() -> Self {
         Self { client: principal(CLIENT), attributes: attributes(), calls: 0 }
     }
@@ -95,7 +95,7 @@ pub fn attributes() -> Attributes {
     Attributes::new(&attributes).expect("256 bytes")
 }
 
-impl Maker {
+impl CommandFactory {
     /// Builds the command that enqueues a new contact for one half of the centre.
     pub fn enqueue(&mut self, half: Half) -> (ContactId, Submission) {
         self.calls += 1;
@@ -139,7 +139,7 @@ pub fn submitted(
 }
 
 /// Returns a command's reply, panicking unless the command was committed.
-pub fn carried_out(answer: Answer) -> Reply {
+pub fn expect_committed(answer: Answer) -> Reply {
     match answer {
         Answer::Committed { reply, .. } => reply,
         other => panic!("a command was not committed: {other:?}"),
@@ -151,7 +151,7 @@ pub fn carried_out(answer: Answer) -> Reply {
 ///
 /// Like a real client, it retries commands that were temporarily unavailable, and those rejected as
 /// a consequence.
-pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -> Vec<Reply> {
+pub async fn run(at: &RunningNode, commands: impl IntoIterator<Item = Submission>) -> Vec<Reply> {
     let commands: Vec<_> = commands.into_iter().collect();
     let (mut replies, mut last) = (Vec::with_capacity(commands.len()), 0);
     for some in commands.chunks(WINDOW) {
@@ -174,9 +174,9 @@ pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -
                         last = last.max(index);
                         done.insert(tag, reply);
                     }
-                    Answer::Refused { .. } if is_to_repeat => {}
+                    Answer::Rejected { .. } if is_to_repeat => {}
                     Answer::Unavailable { .. } | Answer::Unknown { .. }
-                        if begin.elapsed() < PATIENCE =>
+                        if begin.elapsed() < RETRY_TIMEOUT =>
                     {
                         is_to_repeat = true;
                     }
@@ -184,7 +184,7 @@ pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -
                 }
             }
             if is_to_repeat {
-                tokio::time::sleep(AGAIN_AFTER).await;
+                tokio::time::sleep(RETRY_DELAY).await;
             }
         }
         replies.extend(done.into_values());
@@ -194,8 +194,13 @@ pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -
 }
 
 /// Populates the empty centre of a bootstrapped cluster.
-pub async fn fill(at: &Running, maker: &mut Maker, size: Size, nodes: usize) {
-    run(at, configuration().chain((0..size.agents).map(|n| on_roster(n, nodes)))).await;
+pub async fn populate(
+    at: &RunningNode,
+    maker: &mut CommandFactory,
+    size: CentreSize,
+    nodes: usize,
+) {
+    run(at, configuration().chain((0..size.agents).map(|n| put_agent(n, nodes)))).await;
     let log_in = |number| {
         let node = NodeId(1 + (number / 2 % CLASSES % nodes) as u64);
         Submission::new(
@@ -234,20 +239,20 @@ pub fn ready(agent: AgentId, logged_in: Reply) -> AgentCommand {
 
 /// Generates an open-loop load of arrivals and hang-ups at `rate` commands per second while `other`
 /// runs. Returns the command latencies and the output of `other`.
-pub async fn steadily<T>(
-    at: &Running,
-    maker: &mut Maker,
+pub async fn with_steady_load<T>(
+    at: &RunningNode,
+    maker: &mut CommandFactory,
     rate: u64,
     other: impl Future<Output = T>,
-) -> (Times, T) {
+) -> (Timings, T) {
     let (to, mut answers) = mpsc::unbounded_channel();
     let mut sent: HashMap<u64, Instant> = HashMap::new();
-    let mut came = HashMap::new();
+    let mut contacts_by_tag = HashMap::new();
     let mut present = Vec::new();
     let mut times = Vec::new();
     let mut tag = 0;
     let begin = Instant::now();
-    let mut beat = tokio::time::interval(BEAT);
+    let mut beat = tokio::time::interval(SEND_INTERVAL);
     let mut other = pin!(other);
     loop {
         tokio::select! {
@@ -258,8 +263,8 @@ pub async fn steadily<T>(
                     let submission = match present.pop() {
                         Some(contact) => maker.hang_up(contact),
                         None => {
-                            let (contact, enqueue) = maker.enqueue(Half::Free);
-                            came.insert(tag, contact);
+                            let (contact, enqueue) = maker.enqueue(Half::Available);
+                            contacts_by_tag.insert(tag, contact);
                             enqueue
                         }
                     };
@@ -269,9 +274,9 @@ pub async fn steadily<T>(
             }
             Some((tag, answer)) = answers.recv() => {
                 let now = Instant::now();
-                carried_out(answer);
+                expect_committed(answer);
                 times.extend(sent.remove(&tag).map(|since| (now, now - since)));
-                present.extend(came.remove(&tag));
+                present.extend(contacts_by_tag.remove(&tag));
             }
         }
     }
@@ -279,9 +284,9 @@ pub async fn steadily<T>(
 
 /// Makes `contacts` contacts arrive, be offered and hang up, which grows the log but leaves the
 /// state as it was.
-pub async fn come_and_go(at: &Running, maker: &mut Maker, contacts: usize) {
+pub async fn churn_contacts(at: &RunningNode, maker: &mut CommandFactory, contacts: usize) {
     let (ids, enqueues): (Vec<_>, Vec<_>) =
-        (0..contacts).map(|_| maker.enqueue(Half::Free)).unzip();
+        (0..contacts).map(|_| maker.enqueue(Half::Available)).unzip();
     run(at, enqueues).await;
     run(at, ids.into_iter().map(|id| maker.hang_up(id)).collect::<Vec<_>>()).await;
 }
@@ -300,7 +305,7 @@ fn configuration() -> impl Iterator<Item = Submission> {
             ConfigCommand::PutSkill { name: label(skill.as_str()), skill, expected: None }
         }));
     }
-    for half in [Half::Busy, Half::Free] {
+    for half in [Half::Busy, Half::Available] {
         commands.extend((0..QUEUES).map(|number| {
             let id = queue_id(half, number);
             let name = label(id.as_str());
@@ -316,8 +321,8 @@ fn configuration() -> impl Iterator<Item = Submission> {
     commands.into_iter().map(|command| Submission::new(principal(ADMIN), command.into()))
 }
 
-fn on_roster(number: usize, nodes: usize) -> Submission {
-    let half = if number.is_multiple_of(2) { Half::Busy } else { Half::Free };
+fn put_agent(number: usize, nodes: usize) -> Submission {
+    let half = if number.is_multiple_of(2) { Half::Busy } else { Half::Available };
     let class = number / 2 % CLASSES;
     let level = |n: usize| SkillLevel::new(n as u32).expect("a valid level");
     let mut skills: Vec<_> = (0..LANGUAGES)

@@ -11,8 +11,8 @@ const TICKS_PER_SECOND: f64 = 100.0;
 
 /// Measures how long the disk takes to durably append 4 KiB, as the log does. Returns the sorted
 /// samples.
-pub fn sync_times(folder: &Path) -> Vec<Duration> {
-    let path = folder.join("sync-probe");
+pub fn sync_times(dir: &Path) -> Vec<Duration> {
+    let path = dir.join("sync-probe");
     let mut file = File::create(&path).expect("a file");
     let mut times = Vec::new();
     for _ in 0..500 {
@@ -28,8 +28,8 @@ pub fn sync_times(folder: &Path) -> Vec<Duration> {
 }
 
 /// Prints the sync latency of the disk that holds `folder`.
-pub fn say_disk(folder: &Path) {
-    let times = sync_times(folder);
+pub fn print_disk_latency(dir: &Path) {
+    let times = sync_times(dir);
     let (p50, p99, max) = (at(&times, 500), at(&times, 990), at(&times, 1_000));
     println!("fdatasync of 4 KiB: p50 {p50:.1?}, p99 {p99:.1?}, max {max:.1?}");
 }
@@ -43,8 +43,8 @@ pub fn at(sorted: &[Duration], per_mille: usize) -> Duration {
 }
 
 /// Returns the total size of the files under `folder`.
-pub fn bytes_under(folder: &Path) -> u64 {
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+pub fn bytes_under(dir: &Path) -> u64 {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     entries
         .map(|entry| match entry.metadata() {
             Ok(metadata) if metadata.is_dir() => bytes_under(&entry.path()),
@@ -63,15 +63,15 @@ pub fn bytes_written() -> u64 {
 }
 
 /// Returns this process's CPU time in seconds, including exited threads.
-pub fn processor_seconds() -> f64 {
-    seconds_of(Path::new("/proc/self")).map_or(0.0, |(_, seconds)| seconds)
+pub fn cpu_seconds() -> f64 {
+    task_cpu_seconds(Path::new("/proc/self")).map_or(0.0, |(_, seconds)| seconds)
 }
 
 /// Returns the CPU time of live threads in seconds, by thread name.
-pub fn processor_seconds_by_thread() -> BTreeMap<String, f64> {
+pub fn cpu_seconds_by_thread() -> BTreeMap<String, f64> {
     let mut by_thread = BTreeMap::new();
     for task in fs::read_dir("/proc/self/task").into_iter().flatten().flatten() {
-        if let Some((name, seconds)) = seconds_of(&task.path()) {
+        if let Some((name, seconds)) = task_cpu_seconds(&task.path()) {
             *by_thread.entry(name).or_default() += seconds;
         }
     }
@@ -79,10 +79,10 @@ pub fn processor_seconds_by_thread() -> BTreeMap<String, f64> {
 }
 
 /// Returns the name and CPU time of a process or thread.
-fn seconds_of(folder: &Path) -> Option<(String, f64)> {
+fn task_cpu_seconds(dir: &Path) -> Option<(String, f64)> {
     // The format is `pid (name) state …`. User and system time are the 12th and 13th fields after
     // the name.
-    let stat = fs::read_to_string(folder.join("stat")).ok()?;
+    let stat = fs::read_to_string(dir.join("stat")).ok()?;
     let (head, rest) = stat.rsplit_once(") ")?;
     let (_, name) = head.split_once('(')?;
     let ticks = rest.split(' ').skip(11).take(2).filter_map(|ticks| ticks.parse::<f64>().ok());

@@ -22,12 +22,12 @@ use acd::time::LogTime;
 pub use huge_pages::without_huge_pages;
 pub use node::TokioRuntime as Tokio;
 use node::config::Profile;
-use node::daemon::{FileSecretStore, Islands};
-use node::founding::{NewCluster, Plan, PlannedNode};
+use node::daemon::{FileIslandDirs, FileSecretStore};
+use node::environment::{RealDisk, SystemClock, TcpAcceptor, TcpConnector, WallClock};
+use node::founding::{ClusterPlan, NewCluster, PlannedNode};
 use node::identity::{Credentials, Identity, Validity};
 use node::raft::Payload;
 use node::replica::Observer;
-use node::seams::{RealDisk, SystemClock, TcpAcceptor, TcpConnector, WallClock};
 use node::storage::records::{RecordStore, SortedIndex};
 use node::storage::{DiskIdentity, FileLog, LogSettings};
 use node::{Deps, Node};
@@ -41,26 +41,26 @@ const WORKERS: usize = 2;
 pub const ADMIN: &str = "admin";
 /// The nodes' sites.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-const CHECKPOINT_EVERY: Duration = Duration::from_secs(10);
+const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(10);
 const DAY_MS: u64 = 86_400_000;
 
 /// A bootstrapped cluster and its directories, which are deleted on drop.
-pub struct Bed {
-    folder: tempfile::TempDir,
-    pub founded: NewCluster,
+pub struct TestBed {
+    dir: tempfile::TempDir,
+    pub cluster: NewCluster,
 }
 
 /// A running node.
-pub struct Running {
+pub struct RunningNode {
     pub node: Node<Tokio>,
     pub log: FileLog<Tokio>,
-    pub took: Took,
+    pub startup_times: StartupTimes,
     runtime: Runtime,
 }
 
 /// The duration of each startup phase.
 #[derive(Clone, Copy, Debug)]
-pub struct Took {
+pub struct StartupTimes {
     /// Checking and opening the log, and finding its last timestamp.
     pub log: Duration,
     /// Opening the records and their index.
@@ -85,71 +85,71 @@ fn validity() -> Validity {
 }
 
 /// Returns a loopback address with a currently free port.
-fn address() -> String {
+fn free_address() -> String {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("loopback has free ports");
     listener.local_addr().expect("a bound socket has an address").to_string()
 }
 
-impl Bed {
+impl TestBed {
     /// Bootstraps a cluster of `nodes` nodes under `QUORUMCALL_BENCH_DIR`, or else the system's
     /// temporary directory. For meaningful results, that must be on a real disk.
-    pub fn found(nodes: usize) -> Self {
+    pub fn bootstrap(nodes: usize) -> Self {
         let root = std::env::var_os("QUORUMCALL_BENCH_DIR").map(PathBuf::from);
         let root = root.unwrap_or_else(std::env::temp_dir);
-        let folder = tempfile::tempdir_in(root).expect("a directory can be created");
+        let dir = tempfile::tempdir_in(root).expect("a directory can be created");
         let planned = |site: &&str| {
-            let address = address();
+            let address = free_address();
             let site = SiteId::new(site).expect("a valid site ID");
             PlannedNode { site, listen: address.clone(), address }
         };
-        let plan = Plan {
+        let plan = ClusterPlan {
             cluster: Label::new("bench").expect("a valid name"),
             admin: PrincipalId::new(ADMIN).expect("a valid principal"),
             profile: Profile::City,
             replay: false,
             nodes: SITES[..nodes].iter().map(planned).collect(),
         };
-        let mut founded = NewCluster::from_plan(&plan, validity(), &mut rand::rng())
+        let mut cluster = NewCluster::from_plan(&plan, validity(), &mut rand::rng())
             .expect("the cluster bootstraps");
-        for (config, _) in &mut founded.nodes {
-            config.data = folder.path().join(config.node.0.to_string());
+        for (config, _) in &mut cluster.nodes {
+            config.data = dir.path().join(config.node.0.to_string());
         }
-        for (config, _) in &founded.nodes {
+        for (config, _) in &cluster.nodes {
             let disk = RealDisk::new(&config.data);
             std::fs::create_dir_all(&config.data).expect("a directory can be created");
             let log = FileLog::<Tokio>::open_or_create(&disk, LogSettings::default());
             drop(log.expect("an empty log"));
-            let member = founded.founding.member(config.node).expect("a founder");
+            let member = cluster.bootstrap.member(config.node).expect("a founder");
             let marker = DiskIdentity {
-                cluster: founded.founding.cluster.0,
+                cluster: cluster.bootstrap.cluster.0,
                 node: config.node.0,
                 incarnation: member.incarnation,
                 site: member.site.to_string(),
             };
             marker.create(&disk).expect("the marker is written to an empty directory");
         }
-        Self { folder, founded }
+        Self { dir, cluster }
     }
 
     /// Returns a node's data directory.
-    pub fn data(&self, number: u64) -> RealDisk {
+    pub fn data_dir(&self, number: u64) -> RealDisk {
         RealDisk::new(&self.config(number).0.data)
     }
 
     fn config(&self, number: u64) -> &(node::config::NodeConfig, Identity) {
-        let mut nodes = self.founded.nodes.iter();
+        let mut nodes = self.cluster.nodes.iter();
         nodes.find(|(config, _)| config.node.0 == number).expect("the node is in the plan")
     }
 
     /// Issues a client identity for the cluster.
     pub fn identity(&self, principal: &str) -> Identity {
         let principal = PrincipalId::new(principal).expect("a valid principal");
-        let authority = &self.founded.authority;
-        authority.issue_to(&principal, validity(), &mut rand::rng()).expect("a certificate")
+        let ca = &self.cluster.ca;
+        ca.issue_to(&principal, validity(), &mut rand::rng()).expect("a certificate")
     }
 
     /// Starts a node from its data directory.
-    pub fn start(&self, number: u64, observer: Option<Arc<dyn Observer>>) -> Running {
+    pub fn start(&self, number: u64, observer: Option<Arc<dyn Observer>>) -> RunningNode {
         self.start_with(number, observer, |_| {})
     }
 
@@ -159,16 +159,16 @@ impl Bed {
         number: u64,
         observer: Option<Arc<dyn Observer>>,
         change: impl FnOnce(&mut node::config::NodeConfig),
-    ) -> Running {
+    ) -> RunningNode {
         let runtime = runtime(&format!("node-{number}"));
         let (config, identity) = self.config(number);
         let mut config = config.clone();
         change(&mut config);
-        let disk = self.data(number);
+        let disk = self.data_dir(number);
 
         let begin = Instant::now();
         let log = FileLog::<Tokio>::open(&disk, LogSettings::default()).expect("a log");
-        let last_stamp = runtime.block_on(last_stamp(log.clone()));
+        let last_stamp = runtime.block_on(last_timestamp(log.clone()));
         let log_took = begin.elapsed();
 
         let begin = Instant::now();
@@ -176,38 +176,39 @@ impl Bed {
         let records = RecordStore::open(Arc::new(disk.clone()), Box::new(index)).expect("records");
         let records_took = begin.elapsed();
 
-        let islands = Arc::new(Islands::of(disk.root()));
+        let islands = Arc::new(FileIslandDirs::of(disk.root()));
         let clock: Arc<dyn WallClock> = Arc::new(SystemClock);
         let listener = runtime.block_on(TcpAcceptor::bind(&config.listen)).expect("a free port");
         let deps = Deps {
-            rules: acd::limits::CLUSTER_VERSION_MAX,
+            max_feature_level: acd::limits::CLUSTER_VERSION_MAX,
             config,
-            marker: DiskIdentity::open(&disk).expect("a marker"),
-            members: self.founded.founding.raft_members(),
-            founding: Some(self.founded.founding.clone()),
+            disk_identity: DiskIdentity::open(&disk).expect("a marker"),
+            members: self.cluster.bootstrap.raft_members(),
+            bootstrap: Some(self.cluster.bootstrap.clone()),
             credentials: Credentials::new(identity.clone(), clock.clone()).expect("an identity"),
-            keeper: Arc::new(FileSecretStore::new(disk.root())),
+            secret_store: Arc::new(FileSecretStore::new(disk.root())),
             log: log.clone(),
-            last_stamp,
+            last_timestamp: last_stamp,
             disk: Arc::new(disk),
             records,
-            wall: clock,
+            wall_clock: clock,
             connector: Arc::new(TcpConnector),
             listener: Box::new(listener),
-            checkpoint_every: CHECKPOINT_EVERY,
-            threshold: None,
+            checkpoint_interval: CHECKPOINT_INTERVAL,
+            local_acceptor: None,
             islands: Some(islands),
             observer,
         };
         let begin = Instant::now();
         let node = runtime.block_on(Node::<Tokio>::start(deps)).expect("a node starts");
-        let took = Took { log: log_took, records: records_took, node: begin.elapsed() };
-        Running { node, log, took, runtime }
+        let startup_times =
+            StartupTimes { log: log_took, records: records_took, node: begin.elapsed() };
+        RunningNode { node, log, startup_times, runtime }
     }
 }
 
 /// Returns the log's last timestamp, from which log time continues.
-async fn last_stamp(mut log: FileLog<Tokio>) -> LogTime {
+async fn last_timestamp(mut log: FileLog<Tokio>) -> LogTime {
     let state = log.get_log_state().await.expect("the log is open");
     let end = state.last_log_id.map_or(0, |last| last.index + 1);
     // A short tail is enough: apart from a blank entry at the start of its term, the leader writes
@@ -223,14 +224,14 @@ async fn last_stamp(mut log: FileLog<Tokio>) -> LogTime {
     stamp.unwrap_or_default()
 }
 
-impl Running {
+impl RunningNode {
     /// Waits until this node accepts commands and either applies or forwards them.
-    pub async fn wait_founded(&self, nodes: usize) {
-        let founded = || {
+    pub async fn wait_bootstrapped(&self, nodes: usize) {
+        let bootstrapped = || {
             let view = self.node.state().view();
             view.centre().cluster().is_some() && view.centre().nodes().count() >= nodes
         };
-        while !founded() {
+        while !bootstrapped() {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     }
@@ -254,7 +255,7 @@ impl Running {
     }
 }
 
-pub fn leader(nodes: &[Running]) -> &Running {
+pub fn leader(nodes: &[RunningNode]) -> &RunningNode {
     loop {
         if let Some(leader) = nodes.iter().find(|node| node.node.raft().as_leader().is_ok()) {
             return leader;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::Centre;
-use acd::identity::Holder;
+use acd::identity::CertificateSubject;
 use acd::ids::PrincipalId;
 use acd::roles::Role;
 use acd::ssh_key::PublicKey;
@@ -18,22 +18,24 @@ use openraft_rt::AsyncRuntime;
 use tonic::Status;
 use tonic::metadata::MetadataValue;
 
-use super::permissions::{Rule, is_administration, is_fence_exempt, may, only_reads, rule};
-use super::program_keys::{ApiKeys, accepts_secret};
+use super::api_keys::{ApiKeys, accepts_secret};
+use super::permissions::{
+    AccessRule, access_rule, check_access, is_administration, is_fence_exempt, is_read_only,
+};
 use crate::drill::Fence;
-use crate::identity::{CaKeyPresence, Signed, node_of, utc_date};
+use crate::identity::{CaKeyPresence, CertificateInfo, node_of, utc_date};
 use crate::peers::{CA_KEY_HELD_HEADER, REMOVED_HEADER};
-use crate::replica::State;
-use crate::rpc::{Caller, Gate, Proof, not_done};
+use crate::replica::ReplicaState;
+use crate::rpc::{Caller, CallerCredential, Gate, not_started};
 use crate::sessions::{
-    Sessions, is_secret, is_ssh_login_secret, key_of, unconfirmed_session_status,
+    Sessions, hash_secret, is_secret, is_ssh_login_secret, unconfirmed_session_status,
 };
 
 pub struct Access<RT: AsyncRuntime> {
     /// The replicated state, for roles and membership.
-    pub state: State,
+    pub state: ReplicaState,
     /// Whether this node holds the CA key.
-    pub key_kept: CaKeyPresence,
+    pub ca_key_presence: CaKeyPresence,
     /// The incarnation of this node's disk, which is included in dismissals.
     pub incarnation: u128,
     /// The site of this node.
@@ -41,7 +43,7 @@ pub struct Access<RT: AsyncRuntime> {
     /// Whether a drill has isolated this node.
     pub fence: Fence,
     /// Resolves API keys to their owners.
-    pub programs: Arc<ApiKeys<RT>>,
+    pub api_keys: Arc<ApiKeys<RT>>,
     /// Sessions of users who signed in without a certificate.
     pub sessions: Arc<Sessions<RT>>,
 }
@@ -51,17 +53,18 @@ impl<RT: AsyncRuntime> Access<RT> {
     /// isolated, so that the site serves its own callers.
     fn drill_isolation_reason(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
         let drill = centre.failing_drill().filter(|drill| drill.island)?;
-        let gateway = centre.principal(who).filter(|known| known.roles.contains(Role::Gateway))?;
-        let city = gateway.site.as_ref()?;
-        let is_cut_off = city == drill.site() && city.as_str() != self.site;
+        let gateway =
+            centre.principal(who).filter(|principal| principal.roles.contains(Role::Gateway))?;
+        let site = gateway.site.as_ref()?;
+        let is_cut_off = site == drill.site() && site.as_str() != self.site;
         is_cut_off.then(|| {
-            format!("drill {} is in progress: {city} is partitioned from the other sites", drill.id)
+            format!("drill {} is in progress: {site} is partitioned from the other sites", drill.id)
         })
     }
 }
 
 impl<RT: AsyncRuntime> Gate for Access<RT> {
-    fn admits(&self, caller: &Caller) -> Result<Option<Duration>, String> {
+    fn check_connection(&self, caller: &Caller) -> Result<Option<Duration>, String> {
         let view = self.state.view();
         let centre = view.centre();
         if let Some(why) = self.drill_isolation_reason(centre, &caller.principal) {
@@ -69,7 +72,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         }
         let Some(acd::ids::NodeId(node)) = node_of(&caller.principal) else {
             let now = self.sessions.now(centre);
-            return match is_admitted(centre, caller, now) {
+            return match check_admission(centre, caller, now) {
                 Ok(until) => Ok(until.map(|until| Duration::from_millis(until.since(now).0))),
                 Err(why) => Err(format!("{why}, or it has not been replicated to this node yet")),
             };
@@ -84,33 +87,35 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         Err(format!("node {node} was removed from the cluster"))
     }
 
-    fn allows(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status> {
-        let rule = rule(path);
+    fn check_call(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status> {
+        let rule = access_rule(path);
         let rule = rule.ok_or_else(|| {
             Status::unimplemented(format!("{path} is not available on this node"))
         })?;
-        if let Some(up) = self.fence.standing().filter(|_| !is_fence_exempt(path)) {
+        if let Some(up) = self.fence.active().filter(|_| !is_fence_exempt(path)) {
             return Err(Status::unavailable(up.to_string()));
         }
         let refused = |why| Status::permission_denied(format!("{path} {why}"));
-        if let Some((caller, Err(why))) = caller.map(|caller| (caller, self.admits(caller))) {
+        if let Some((caller, Err(why))) =
+            caller.map(|caller| (caller, self.check_connection(caller)))
+        {
             if self.drill_isolation_reason(self.state.view().centre(), &caller.principal).is_some()
             {
-                return Err(not_done(&why));
+                return Err(not_started(&why));
             }
             let mut status = Status::permission_denied(why);
-            let whose = format!("{:032x}", self.incarnation);
+            let incarnation = format!("{:032x}", self.incarnation);
             // Hexadecimal digits are valid metadata.
-            if let Ok(whose) = MetadataValue::try_from(whose) {
-                status.metadata_mut().insert(REMOVED_HEADER, whose);
+            if let Ok(incarnation) = MetadataValue::try_from(incarnation) {
+                status.metadata_mut().insert(REMOVED_HEADER, incarnation);
             }
-            if self.key_kept.is_so() {
+            if self.ca_key_presence.is_present() {
                 status.metadata_mut().insert(CA_KEY_HELD_HEADER, MetadataValue::from_static("1"));
             }
             return Err(status);
         }
         match (rule, caller) {
-            (Rule::Nameless, _) => Ok(()),
+            (AccessRule::Unauthenticated, _) => Ok(()),
             (_, None) => {
                 Err(Status::unauthenticated(format!("{path} requires a client certificate")))
             }
@@ -118,11 +123,11 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                 let (view, principal) = (self.state.view(), &caller.principal);
                 let centre = view.centre();
                 if !is_login_recorded(centre, caller, || self.sessions.now(centre))
-                    && !only_reads(path)
+                    && !is_read_only(path)
                 {
                     return Err(unconfirmed_session_status());
                 }
-                may(centre, principal, path).map_err(|why| {
+                check_access(centre, principal, path).map_err(|why| {
                     match centre.version() {
                         // A node without state must return a retryable error.
                         0 => Status::unavailable(
@@ -141,7 +146,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         }
     }
 
-    fn owner(
+    fn resolve_secret(
         &self,
         carrier: Option<&Caller>,
         secret: &[u8],
@@ -154,21 +159,23 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
             Some(_) if !accepts_secret(secret, path) => {
                 Err(Status::permission_denied(format!("{path} does not accept API keys")))
             }
-            Some(carrier) => self.admits(carrier).map(drop).map_err(Status::permission_denied),
+            Some(carrier) => {
+                self.check_connection(carrier).map(drop).map_err(Status::permission_denied)
+            }
         };
-        let (programs, sessions) = (self.programs.clone(), self.sessions.clone());
+        let (api_keys, sessions) = (self.api_keys.clone(), self.sessions.clone());
         let (secret, path) = (secret.to_vec(), path.to_owned());
         Box::pin(async move {
             may_carry?;
             match is_secret(&secret) {
-                true => Ok(sessions.find(&key_of(&secret)).await?.0),
-                false => programs.owner(&secret, &path).await,
+                true => Ok(sessions.find(&hash_secret(&secret)).await?.0),
+                false => api_keys.authenticate(&secret, &path).await,
             }
         })
     }
 
-    fn visitor(&self, secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
-        let key = is_ssh_login_secret(secret).then(|| key_of(secret.as_bytes()));
+    fn resolve_ssh_login(&self, secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
+        let key = is_ssh_login_secret(secret).then(|| hash_secret(secret.as_bytes()));
         let sessions = self.sessions.clone();
         Box::pin(async move {
             let key = key.ok_or_else(|| {
@@ -182,11 +189,11 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         self.state.view().centre().roles_of(&carrier.principal).contains(Role::Gateway)
     }
 
-    fn changed(&self) -> BoxFuture<'static, ()> {
-        self.state.admissions_changed()
+    fn access_changed(&self) -> BoxFuture<'static, ()> {
+        self.state.access_changed()
     }
 
-    fn cut(&self) -> BoxFuture<'static, ()> {
+    fn disconnect_signal(&self) -> BoxFuture<'static, ()> {
         self.fence.raised()
     }
 }
@@ -196,19 +203,20 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
 /// # Errors
 ///
 /// Returns a human-readable reason if the caller is rejected.
-pub(crate) fn is_admitted(
+pub(crate) fn check_admission(
     centre: &Centre,
     caller: &Caller,
     now: LogTime,
 ) -> Result<Option<LogTime>, String> {
-    let Caller { principal, proof, .. } = caller;
-    match proof {
-        Proof::Certificate(Signed { serial, at }) => {
+    let Caller { principal, credential, .. } = caller;
+    match credential {
+        CallerCredential::Certificate(CertificateInfo { serial, at }) => {
             if centre.admits_signed(principal, *serial, *at) {
                 return Ok(None);
             }
-            let removed = |holder: &Holder| holder.unlisted.is_some() && holder.is_past(*at);
-            Err(match centre.holder(principal).is_some_and(removed) {
+            let removed =
+                |subject: &CertificateSubject| subject.unlisted.is_some() && subject.is_past(*at);
+            Err(match centre.subject(principal).is_some_and(removed) {
                 true => format!(
                     "certificate {serial:032x} of {principal} is invalid: a principal with this \
                      name was removed; issue a new certificate with `quorumcall identity issue`"
@@ -216,13 +224,13 @@ pub(crate) fn is_admitted(
                 false => format!("certificate {serial:032x} of {principal} has been revoked"),
             })
         }
-        Proof::Key(key) => match centre.owner_of(key, now) {
+        CallerCredential::Key(key) => match centre.owner_of(key, now) {
             Some((owner, until)) if owner == principal => Ok(until),
             _ => {
                 if let Some(why) = expired_key_message(centre, key, now) {
                     return Err(why);
                 }
-                let kind = match (key.is_program(), key.is_session()) {
+                let kind = match (key.is_api_key(), key.is_session()) {
                     (true, _) => "key",
                     (_, true) => "session",
                     _ => "SSH key",
@@ -230,17 +238,23 @@ pub(crate) fn is_admitted(
                 Err(format!("the {kind} of {principal} has been revoked or has expired"))
             }
         },
-        Proof::SshCertificate(from) if centre.admits_by_ssh(principal, *from) => Ok(None),
-        Proof::SshCertificate(_) if centre.is_revoked(principal) => {
+        CallerCredential::SshCertificate(from) if centre.admits_by_ssh(principal, *from) => {
+            Ok(None)
+        }
+        CallerCredential::SshCertificate(_) if centre.is_revoked(principal) => {
             Err(format!("access for {principal} has been revoked"))
         }
-        Proof::SshCertificate(_) => Err(format!(
+        CallerCredential::SshCertificate(_) => Err(format!(
             "the SSH certificate of {principal} was issued before that principal was revoked or \
              removed"
         )),
-        Proof::Unrecorded { verified, session } => match centre.owner_of(session, now) {
+        CallerCredential::Unrecorded { verified, session } => match centre.owner_of(session, now) {
             Some((owner, until)) if owner == principal => Ok(until),
-            _ => is_admitted(centre, &Caller::new(principal.clone(), Proof::clone(verified)), now),
+            _ => check_admission(
+                centre,
+                &Caller::new(principal.clone(), CallerCredential::clone(verified)),
+                now,
+            ),
         },
     }
 }
@@ -253,7 +267,7 @@ pub(super) fn expired_key_message(
 ) -> Option<String> {
     let listed = centre.ssh_keys().find(key).filter(|listed| !listed.is_good(now))?;
     let date = utc_date(listed.expires?);
-    Some(match key.is_program() {
+    Some(match key.is_api_key() {
         true => acd::alarm::api_key_expired(&listed.principal, date),
         false => acd::alarm::ssh_key_expired(&listed.principal, date),
     })
@@ -262,16 +276,18 @@ pub(super) fn expired_key_message(
 /// Returns whether the caller's login is in the log, so that the audit log can show who made a
 /// change and from where.
 fn is_login_recorded(centre: &Centre, caller: &Caller, now: impl FnOnce() -> LogTime) -> bool {
-    match &caller.proof {
-        Proof::Unrecorded { session, .. } => centre.owner_of(session, now()).is_some(),
-        Proof::Certificate(_) | Proof::Key(_) | Proof::SshCertificate(_) => true,
+    match &caller.credential {
+        CallerCredential::Unrecorded { session, .. } => centre.owner_of(session, now()).is_some(),
+        CallerCredential::Certificate(_)
+        | CallerCredential::Key(_)
+        | CallerCredential::SshCertificate(_) => true,
     }
 }
 
 #[cfg(test)]
 mod tests {
     use acd::command::{
-        ClusterCommand, Command, ConfigCommand, DutyCommand, NewSession, Submission,
+        ClusterCommand, Command, ConfigCommand, NewSession, OperationsCommand, Submission,
     };
     use acd::ids::{PrincipalId, SiteId};
     use acd::roles::Roles;
@@ -287,8 +303,8 @@ mod tests {
     }
 
     /// Bootstraps a cluster with one admin. If `replay` is set, clients control its time.
-    fn founded(admin: &PrincipalId, replay: bool) -> State {
-        let state = State::alone(10);
+    fn bootstrapped(admin: &PrincipalId, replay: bool) -> ReplicaState {
+        let state = ReplicaState::standalone(10);
         let init = ClusterCommand::Init {
             cluster: label("test"),
             site: SiteId::new("kyiv").unwrap(),
@@ -304,29 +320,29 @@ mod tests {
     fn credentials_of_removed_principal_stay_invalid_after_name_reuse() {
         let [olena, vera] = ["olena", "vera"].map(|who| PrincipalId::new(who).unwrap());
         for replay in [false, true] {
-            let state = founded(&olena, replay);
+            let state = bootstrapped(&olena, replay);
             let must = |command: ConfigCommand| {
                 let later = NOW.plus(Millis::hours(1));
                 state.apply(later, Submission::new(olena.clone(), command.into())).1.unwrap();
             };
             let (roles, site) = (Roles::of(&[Role::Viewer]), None);
-            let put = ConfigCommand::PutPrincipal {
+            let put_principal = ConfigCommand::PutPrincipal {
                 principal: vera.clone(),
                 roles,
                 site,
                 expected: None,
             };
             let refused = || {
-                let signed = Proof::Certificate(Signed { serial: 1, at: NOW });
-                [signed, Proof::SshCertificate(NOW)].map(|proof| {
+                let signed = CallerCredential::Certificate(CertificateInfo { serial: 1, at: NOW });
+                [signed, CallerCredential::SshCertificate(NOW)].map(|proof| {
                     let caller = Caller::new(vera.clone(), proof);
-                    is_admitted(state.view().centre(), &caller, NOW).err()
+                    check_admission(state.view().centre(), &caller, NOW).err()
                 })
             };
-            must(put.clone());
+            must(put_principal.clone());
             assert_eq!(refused(), [None, None]);
             must(ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
-            must(put);
+            must(put_principal);
             let [certificate, by_ssh] =
                 refused().map(|why| why.expect("the certificate belongs to the deleted principal"));
             assert!(
@@ -340,23 +356,23 @@ mod tests {
     #[test]
     fn login_without_quorum_is_read_only_until_recorded() {
         let (now, olena) = (NOW, PrincipalId::new("olena").unwrap());
-        let state = founded(&olena, false);
+        let state = bootstrapped(&olena, false);
         let must = |command: Command| {
             state.apply(now, Submission::new(olena.clone(), command)).1.unwrap();
         };
         let key = PublicKey::of_session([7; 32]);
-        let verified = Box::new(Proof::SshCertificate(now));
-        let proof = Proof::Unrecorded { verified, session: key.clone() };
+        let verified = Box::new(CallerCredential::SshCertificate(now));
+        let proof = CallerCredential::Unrecorded { verified, session: key.clone() };
         let caller = Caller::new(olena.clone(), proof);
         let stands = || {
             let view = state.view();
-            let is_in = is_admitted(view.centre(), &caller, now).is_ok();
+            let is_in = check_admission(view.centre(), &caller, now).is_ok();
             (is_in, is_login_recorded(view.centre(), &caller, || now))
         };
         assert_eq!(stands(), (true, false));
         let expires = now.plus(Millis::hours(1));
         let session = NewSession { key, expires, ssh_key: None, vouched: false };
-        let signs_in = DutyCommand::SignIn { way: label("ssh"), session: Some(session) };
+        let signs_in = OperationsCommand::SignIn { way: label("ssh"), session: Some(session) };
         must(Command::from(signs_in));
         assert_eq!(stands(), (true, true));
     }

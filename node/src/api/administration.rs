@@ -19,24 +19,28 @@ use proto::stored::v1::submission::Command as Group;
 use proto::stored::v1::{cluster_command, contact_command, drill_command};
 use tonic::{Request, Response, Status};
 
-use super::access::is_admitted;
-use super::intake::{Intake, asked_by, caller, refused, rejection_response, who};
-use super::lacking::{TRY_ANOTHER_NODE, not_begun, not_found_message, not_yet};
-use super::listening::PendingMonitorRequest;
-use super::program_keys::is_for_programs;
+use super::access::check_admission;
+use super::api_keys::is_allowed_for_api_key;
+use super::intake::{
+    Intake, admin_submission, authenticated_caller, caller, refused, rejection_response,
+};
+use super::missing_records::{
+    TRY_ANOTHER_NODE, not_found_message, retry_later_answer, unreadable_answer,
+};
+use super::monitoring::PendingMonitorRequest;
 use super::reads::contacts::latest_records;
 use super::reads::remaining_quorum;
-use super::sight::VisibleScope;
+use super::visibility::VisibleScope;
 use crate::leader::Leadership;
 use crate::node::Node;
-use crate::replica::State;
+use crate::replica::ReplicaState;
 use crate::rpc::Caller;
 use crate::storage::StorageError;
-use crate::storage::records::{Forgotten, RecordStore};
+use crate::storage::records::{ErasedCustomers, RecordStore};
 use crate::submit::{Answer as SubmitAnswer, answer_to_wire};
 
 /// Message prefix for a call that this node did not start to execute.
-pub(super) const NOTHING_DONE: &str = "nothing was done: ";
+pub(super) const NOT_EXECUTED_PREFIX: &str = "nothing was done: ";
 /// Maximum time that a drain waits for leadership to leave the site.
 const LEADER_TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -44,8 +48,8 @@ const LEADER_TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) struct AdministrationService<RT: AsyncRuntime> {
     pub intake: Intake<RT>,
     pub node: Node<RT>,
-    pub lead: Leadership<RT>,
-    pub state: State,
+    pub leadership: Leadership<RT>,
+    pub state: ReplicaState,
     pub records: Arc<RecordStore>,
 }
 
@@ -57,7 +61,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         reason: Option<String>,
         command: Option<Group>,
     ) -> Result<Submission, Rejection> {
-        asked_by(self.state.view().centre(), caller, request, reason, command)
+        admin_submission(self.state.view().centre(), caller, request, reason, command)
     }
 
     /// Submits an administrative command. A request id is required to make retries idempotent.
@@ -76,13 +80,13 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
         match self.build_submission(&caller, request, reason, command) {
             Ok(submission) => {
-                if let Some(refusal) = self.is_dropped(&submission) {
-                    return Ok(refusal);
+                if let Some(rejection) = self.reject_if_dropped(&submission) {
+                    return Ok(rejection);
                 }
                 self.transfer_leader_before_drain(&submission).await;
-                Ok(self.intake.call(&submission).await)
+                Ok(self.intake.submit_decoded(&submission).await)
             }
-            Err(refusal) => Ok(rejection_response(&refusal)),
+            Err(rejection) => Ok(rejection_response(&rejection)),
         }
     }
 
@@ -96,11 +100,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         request: Option<stored::Request>,
         reason: Option<String>,
         command: Option<Group>,
-        takes: Option<&'static str>,
+        usage: Option<&'static str>,
     ) -> Result<Response<Answer>, Status> {
         match wrong_method_reason(&caller.principal, &command) {
             Some(why) => {
-                let why = takes.unwrap_or(why);
+                let why = usage.unwrap_or(why);
                 Ok(rejection_response(&Rejection::WrongMethod { why }))
             }
             None => self.administer(caller, request, reason, command).await,
@@ -133,26 +137,26 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         caller: &Caller,
     ) -> Result<Option<SubmitAnswer>, Status> {
         match self.node.catch_up().await {
-            Ok(view) => match is_admitted(view.centre(), caller, view.centre().now()) {
+            Ok(view) => match check_admission(view.centre(), caller, view.centre().now()) {
                 Ok(_) => Ok(None),
-                Err(words) => {
-                    tracing::warn!(caller = %caller.principal, why = words, "administrative request rejected");
-                    Err(Status::permission_denied(words))
+                Err(message) => {
+                    tracing::warn!(caller = %caller.principal, why = message, "administrative request rejected");
+                    Err(Status::permission_denied(message))
                 }
             },
             Err(why) => {
-                let words = format!("{NOTHING_DONE}{why}");
-                Ok(Some(SubmitAnswer::unavailable(&words, self.lead.leader())))
+                let message = format!("{NOT_EXECUTED_PREFIX}{why}");
+                Ok(Some(SubmitAnswer::unavailable(&message, self.leadership.leader())))
             }
         }
     }
 
     /// Rejects `KeepNode` for a node that Raft has already dropped. A dropped bootstrap node cannot
     /// be re-added, because the state does not know its disk.
-    fn is_dropped(&self, keep: &Submission) -> Option<Response<Answer>> {
+    fn reject_if_dropped(&self, keep: &Submission) -> Option<Response<Answer>> {
         let Command::Site(SiteCommand::KeepNode { node, .. }) = &keep.command else { return None };
         let is_known = self.state.view().centre().node(*node).is_some();
-        let is_dropped = is_known && self.lead.directory.get(node.0).is_none();
+        let is_dropped = is_known && self.leadership.directory.get(node.0).is_none();
         is_dropped.then(|| rejection_response(&Rejection::NodeDropped { node: *node }))
     }
 
@@ -164,8 +168,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let Some(to) = self.required_leader_transfer(drain) else { return };
         let command = ClusterCommand::TransferLeader { to, stays: None }.into();
         // The transfer is a separate action from the drain and is safe to repeat.
-        let wish = Submission { request: None, command, ..drain.clone() };
-        match RT::timeout(LEADER_TRANSFER_TIMEOUT, self.lead.transfer(wish)).await {
+        let proposal = Submission { request: None, command, ..drain.clone() };
+        match RT::timeout(LEADER_TRANSFER_TIMEOUT, self.leadership.transfer(proposal)).await {
             Ok(transferred) => {
                 tracing::info!(?transferred, "leadership transfer before site drain finished")
             }
@@ -191,9 +195,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         };
         let (records, state) = (self.records.clone(), self.state.clone());
         let live = state.view().centre().contact(&id).and_then(of_live);
-        let sight = VisibleScope::of(caller, &[Role::Listener], &state);
-        let sight = sight.map_err(|why| Status::permission_denied(format!("listening {why}")))?;
-        let is_live = match (live, sight.has_live(&id)) {
+        let visible_scope = VisibleScope::of(caller, &[Role::Listener], &state);
+        let visible_scope =
+            visible_scope.map_err(|why| Status::permission_denied(format!("listening {why}")))?;
+        let is_live = match (live, visible_scope.has_live(&id)) {
             // Respond exactly as for an unknown contact.
             (_, Some(false)) => return Ok(Ok((None, self.records.is_index_incomplete()))),
             (Some(found), Some(true)) => return Ok(Ok((Some(found), false))),
@@ -201,13 +206,13 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             // The contact is closed, possibly only just.
             (_, None) => false,
         };
-        let forgotten = Forgotten::by(state.view().centre());
+        let forgotten = ErasedCustomers::by(state.view().centre());
         let find = move || {
             let recent = state.recent_of_contact(&id);
             latest_records(&records, &recent, &id, &forgotten, |record| {
-                sight.is_record_visible(record)
+                visible_scope.is_record_visible(record)
             })
-            .map(|found| found.within(sight.scope()).recording())
+            .map(|found| found.restrict_to(visible_scope.scope()).recording())
         };
         let found = RT::spawn_blocking(find).await;
         let found = found.map_err(|error| Status::internal(error.to_string()))?;
@@ -217,15 +222,15 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
 
     /// Builds the answer for a recording that was not found. `incomplete` means that this node may
     /// lack records.
-    fn no_recording(&self, contact: String, incomplete: bool) -> Response<Answer> {
+    fn recording_not_found(&self, contact: String, incomplete: bool) -> Response<Answer> {
         let why = Rejection::Unknown { kind: "recording of", id: contact };
         let nothing = why.to_string();
         if !incomplete {
             return refused(why.code(), nothing);
         }
         match not_found_message(&self.node, &nothing) {
-            Some(words) => refused(why.code(), words),
-            None => not_yet(TRY_ANOTHER_NODE),
+            Some(message) => refused(why.code(), message),
+            None => retry_later_answer(TRY_ANOTHER_NODE),
         }
     }
 
@@ -237,15 +242,15 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let Command::Site(SiteCommand::Drain { site: id, expected, .. }) = &drain.command else {
             return None;
         };
-        let leader = self.lead.leader()?;
+        let leader = self.leadership.leader()?;
         let view = self.state.view();
         let centre = view.centre();
-        let is_there = |(node, site): (acd::ids::NodeId, _)| node.0 == leader && site == id;
+        let is_at_site = |(node, site): (acd::ids::NodeId, _)| node.0 == leader && site == id;
         let site = centre.site(id)?;
         let is_elevated =
             |request| centre.check_elevation(&drain.principal, request, &drain.command).is_ok();
         let needed = roles::needed(&drain.command);
-        let is_due = centre.nodes().any(is_there)
+        let is_due = centre.nodes().any(is_at_site)
             && drain.request.as_ref().is_none_or(is_elevated)
             && centre.roles_of(&drain.principal).any_of(needed)
             && centre.limit_of(&drain.principal, needed).is_none()
@@ -271,7 +276,7 @@ fn wrong_method_reason(principal: &PrincipalId, command: &Option<Group>) -> Opti
     let (principal, command) = (principal.as_str().to_owned(), command.clone());
     let submission = stored::Submission { principal, command, ..Default::default() };
     let command = submission_from_stored(submission).ok()?.command;
-    let terms = command.terms();
+    let terms = command.metadata();
     match terms.sent_by {
         SentBy::Nodes(why) => Some(why),
         _ if terms.is_administration() => None,
@@ -285,9 +290,9 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::ConfigureRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::ConfigureRequest { request, reason, command } = message.into_inner();
-        if caller.proof.is_program() && !command.as_ref().is_some_and(is_for_programs) {
+        if caller.credential.is_api_key() && !command.as_ref().is_some_and(is_allowed_for_api_key) {
             let words = "API keys can configure webhooks only";
             return Err(Status::permission_denied(words));
         }
@@ -298,7 +303,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::SteerSiteRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::SteerSiteRequest { request, reason, command } = message.into_inner();
         self.administer_checked(caller, request, reason, command.map(Group::Site), None).await
     }
@@ -310,7 +315,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         use drill_command::Command::{Isolate, Start};
         use drill_command::{Isolate as Isolated, Start as Started};
         use stored::drill_plan::Scenario::SiteLoss;
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::SteerDrillRequest { request, reason, command } = message.into_inner();
         let plan = match command.as_ref().and_then(|command| command.command.as_ref()) {
             Some(Start(Started { plan, .. }) | Isolate(Isolated { plan, .. })) => plan.as_ref(),
@@ -318,7 +323,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         };
         if let Some(SiteLoss(loss)) = plan.and_then(|plan| plan.scenario.as_ref()) {
             // The replicated state does not know which nodes are currently reachable voters.
-            if !remaining_quorum(&self.node, self.lead.leader(), &loss.site).kept {
+            if !remaining_quorum(&self.node, self.leadership.leader(), &loss.site).kept {
                 let site = loss.site.clone();
                 let why = Rejection::DrillUnsafe {
                     site,
@@ -336,7 +341,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::SteerDutyRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::SteerDutyRequest { request, reason, command } = message.into_inner();
         self.administer_checked(caller, request, reason, command.map(Group::Duty), None).await
     }
@@ -345,17 +350,17 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::SteerAgentRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::SteerAgentRequest { request, reason, command } = message.into_inner();
-        let takes = Some("SteerAgent accepts only set_ready, set_not_ready and force_log_out");
-        self.administer_checked(caller, request, reason, command.map(Group::Agent), takes).await
+        let usage = Some("SteerAgent accepts only set_ready, set_not_ready and force_log_out");
+        self.administer_checked(caller, request, reason, command.map(Group::Agent), usage).await
     }
 
     async fn steer_contact(
         &self,
         message: Request<api::SteerContactRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::SteerContactRequest { request, reason, command } = message.into_inner();
         match command.as_ref().and_then(|command| command.command.as_ref()) {
             Some(contact_command::Command::Overhear(overhear)) => {
@@ -365,8 +370,8 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
                 self.administer_monitoring(listening, caller, request, reason, command).await
             }
             _ => {
-                let takes = Some("SteerContact accepts only move, remove and overhear");
-                self.administer_checked(caller, request, reason, command.map(Group::Contact), takes)
+                let usage = Some("SteerContact accepts only move, remove and overhear");
+                self.administer_checked(caller, request, reason, command.map(Group::Contact), usage)
                     .await
             }
         }
@@ -376,7 +381,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::PlayRecordingRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::PlayRecordingRequest { request, reason, contact, phone, site } =
             message.into_inner();
         let id = match ContactId::new(&contact) {
@@ -389,8 +394,8 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         }
         let recording = match self.recording_of(&caller.principal, id).await? {
             Ok((Some(recording), _)) => recording,
-            Ok((None, incomplete)) => return Ok(self.no_recording(contact, incomplete)),
-            Err(error) => return Ok(not_begun("", &error)),
+            Ok((None, incomplete)) => return Ok(self.recording_not_found(contact, incomplete)),
+            Err(error) => return Ok(unreadable_answer("", &error)),
         };
         let at_recording = || recording.split(':').next().unwrap_or_default().to_owned();
         let phone = stored::Phone { name: phone, site: site.unwrap_or_else(at_recording) };
@@ -412,7 +417,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::SteerIdentityRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::SteerIdentityRequest { request, reason, command } = message.into_inner();
         self.administer_checked(caller, request, reason, command.map(Group::Identity), None).await
     }
@@ -421,10 +426,10 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::TransferLeaderRequest>,
     ) -> Result<Response<api::TransferLeaderResponse>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::TransferLeaderRequest { request, reason, to } = message.into_inner();
-        let refused = |refusal: Response<Answer>| {
-            let answer = Some(refusal.into_inner());
+        let refused = |rejection: Response<Answer>| {
+            let answer = Some(rejection.into_inner());
             Ok(Response::new(api::TransferLeaderResponse { answer, leader: None }))
         };
         if request.is_none() {
@@ -433,11 +438,11 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         if let Some(answer) = self.check_still_admitted(&caller).await? {
             return refused(Response::new(answer_to_wire(answer)));
         }
-        let wish = cluster_command::TransferLeader { to, stays: None };
-        let command = Some(cluster_command::Command::TransferLeader(wish));
+        let proposal = cluster_command::TransferLeader { to, stays: None };
+        let command = Some(cluster_command::Command::TransferLeader(proposal));
         let command = Some(Group::Cluster(stored::ClusterCommand { command }));
         match self.build_submission(&caller, request, reason, command) {
-            Ok(wish) => Ok(Response::new(self.lead.transfer(wish).await.to_wire())),
+            Ok(proposal) => Ok(Response::new(self.leadership.transfer(proposal).await.to_wire())),
             Err(why) => refused(rejection_response(&why)),
         }
     }
@@ -446,7 +451,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         &self,
         message: Request<api::FinalizeUpgradeRequest>,
     ) -> Result<Response<Answer>, Status> {
-        let caller = who(&message)?;
+        let caller = authenticated_caller(&message)?;
         let api::FinalizeUpgradeRequest { request, reason, to } = message.into_inner();
         if request.is_none() {
             return Ok(rejection_response(&NO_REQUEST));
@@ -457,7 +462,9 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         let raise = cluster_command::Command::RaiseVersion(cluster_command::RaiseVersion { to });
         let command = Some(Group::Cluster(stored::ClusterCommand { command: Some(raise) }));
         Ok(match self.build_submission(&caller, request, reason, command) {
-            Ok(wish) => Response::new(answer_to_wire(self.lead.raise_version(wish).await)),
+            Ok(proposal) => {
+                Response::new(answer_to_wire(self.leadership.raise_feature_level(proposal).await))
+            }
             Err(why) => rejection_response(&why),
         })
     }
@@ -471,7 +478,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         let command = Some(Group::Cluster(stored::ClusterCommand { command: Some(command) }));
         Ok(self
             .intake
-            .carry_out(stored::Submission { principal, command, ..Default::default() })
+            .submit(stored::Submission { principal, command, ..Default::default() })
             .await)
     }
 }

@@ -17,21 +17,21 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tonic::{Request, Response, Status};
 
 use super::administration::NO_REQUEST;
-use super::intake::{asked_by, who};
-use super::lacking::{TRY_ANOTHER_NODE, too_early};
+use super::intake::{admin_submission, authenticated_caller};
+use super::missing_records::{TRY_ANOTHER_NODE, retry_later_error};
 use super::permissions::check_stream_access;
-use crate::backup::{Parts, Passphrase, Pieces, record_backup, seal};
+use crate::backup::{BackupChunks, BackupInputs, Passphrase, record_backup, seal};
+use crate::environment::Disk;
 use crate::identity::{ClusterId, SecretStore};
 use crate::node::Node;
-use crate::replica::{State, would_lose_events};
+use crate::replica::{ReplicaState, would_lose_events};
 use crate::rpc::Caller;
-use crate::seams::Disk;
 use crate::storage::records::RecordStore;
 use crate::storage::{Snapshot, SnapshotStore};
 use crate::submit::Answer;
 
 /// Maximum number of concurrent backups.
-const AT_A_TIME: usize = 2;
+const CONCURRENT_BACKUPS_MAX: usize = 2;
 /// Timeout for building a snapshot. A snapshot of 200,000 contacts takes seconds.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -42,7 +42,7 @@ const BACKUP_TIMEOUT: Duration = Duration::from_secs(3_600);
 const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(60);
 /// Rejection code for a caller that no longer has the required role.
 const NOT_PERMITTED: &str = "not-permitted";
-const SAVE: &str = "/quorumcall.api.v1.Backups/Save";
+const SAVE_PATH: &str = "/quorumcall.api.v1.Backups/Save";
 /// Error message for a node whose events exist only in its log, which the backup's snapshot would
 /// truncate.
 const EVENT_LOSS_MESSAGE: &str = "this node cannot write events and is the cluster's only node, so taking a backup could lose \
@@ -54,8 +54,8 @@ pub struct BackupsService<RT: AsyncRuntime> {
     snapshots: Arc<SnapshotStore>,
     records: Arc<RecordStore>,
     disk: Arc<dyn Disk>,
-    keeper: Arc<dyn SecretStore>,
-    at_a_time: Arc<Semaphore>,
+    secret_store: Arc<dyn SecretStore>,
+    permits: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> BackupsService<RT> {
@@ -64,10 +64,10 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         snapshots: Arc<SnapshotStore>,
         records: Arc<RecordStore>,
         disk: Arc<dyn Disk>,
-        keeper: Arc<dyn SecretStore>,
+        secret_store: Arc<dyn SecretStore>,
     ) -> Self {
-        let at_a_time = Arc::new(Semaphore::new(AT_A_TIME));
-        Self { node, snapshots, records, disk, keeper, at_a_time }
+        let permits = Arc::new(Semaphore::new(CONCURRENT_BACKUPS_MAX));
+        Self { node, snapshots, records, disk, secret_store, permits }
     }
 
     /// Returns a snapshot that includes every write acknowledged before this call.
@@ -85,8 +85,8 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             }
             // A snapshot already in progress may be too old, so keep triggering until one is recent
             // enough.
-            let asked = self.node.raft().trigger().snapshot().await;
-            asked.map_err(|_| {
+            let triggered = self.node.raft().trigger().snapshot().await;
+            triggered.map_err(|_| {
                 Status::unavailable(
                     "the node is shutting down; request the backup from another node",
                 )
@@ -97,9 +97,9 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             RT::sleep(POLL_INTERVAL).await;
         }
         let store = self.snapshots.clone();
-        let latest = RT::spawn_blocking(move || store.latest()).await.map_err(failed)?;
+        let latest = RT::spawn_blocking(move || store.latest()).await.map_err(error_status)?;
         latest
-            .map_err(failed)?
+            .map_err(error_status)?
             .ok_or_else(|| Status::unavailable("the node has no data to back up yet"))
     }
 
@@ -124,11 +124,11 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         let (submission, version) = {
             let view = self.node.catch_up().await;
             let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
-            let submission = asked_by(view.centre(), caller, request, reason, command);
+            let submission = admin_submission(view.centre(), caller, request, reason, command);
             (submission, view.centre().version())
         };
         let submission =
-            submission.map_err(|refusal| Status::invalid_argument(refusal.to_string()))?;
+            submission.map_err(|rejection| Status::invalid_argument(rejection.to_string()))?;
         if version < submission.command.since() {
             let (principal, reason) = (submission.principal.as_str(), &submission.reason);
             tracing::warn!(
@@ -141,10 +141,10 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         }
         match self.node.router().call(&submission).await {
             Answer::Committed { .. } => Ok(()),
-            Answer::Refused { code, message, .. } if code == NOT_PERMITTED => {
+            Answer::Rejected { code, message, .. } if code == NOT_PERMITTED => {
                 Err(Status::permission_denied(message))
             }
-            Answer::Refused { code, message, .. } => {
+            Answer::Rejected { code, message, .. } => {
                 Err(Status::failed_precondition(format!("{code}: {message}")))
             }
             Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
@@ -159,11 +159,11 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
     ) -> Result<proto::stored::v1::SealedAuthority, Status> {
         let passphrase = Passphrase::new(&passphrase)
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let keeper = self.keeper.clone();
+        let secret_store = self.secret_store.clone();
         let sealed = RT::spawn_blocking(move || {
-            keeper.authority()?.map(|authority| seal(&authority, &passphrase)).transpose()
+            secret_store.authority()?.map(|ca| seal(&ca, &passphrase)).transpose()
         });
-        let sealed = sealed.await.map_err(failed)?.map_err(failed)?;
+        let sealed = sealed.await.map_err(error_status)?.map_err(error_status)?;
         // Only voters hold the CA key, so the client should retry on another node.
         sealed.ok_or_else(|| {
             Status::unavailable(format!(
@@ -175,7 +175,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
     }
 }
 
-fn failed(error: impl std::fmt::Display) -> Status {
+fn error_status(error: impl std::fmt::Display) -> Status {
     Status::internal(error.to_string())
 }
 
@@ -184,13 +184,13 @@ type NextChunk = Option<Result<Bytes, Status>>;
 
 /// A backup in progress and its concurrency permit.
 struct BackupInProgress {
-    pieces: Pieces,
-    state: State,
+    chunks: BackupChunks,
+    state: ReplicaState,
     principal: PrincipalId,
     to: mpsc::Sender<NextChunk>,
     disk: Arc<dyn Disk>,
     taken_ms: u64,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 impl BackupInProgress {
@@ -201,7 +201,7 @@ impl BackupInProgress {
         loop {
             let read = RT::spawn_blocking(move || {
                 let mut sending = self;
-                (sending.pieces.piece(), sending)
+                (sending.chunks.next_chunk(), sending)
             });
             let (piece, sending) = match read.await {
                 Ok(read) => read,
@@ -216,11 +216,11 @@ impl BackupInProgress {
                 _ if left.is_zero() => Some(Err(Status::deadline_exceeded(
                     "the backup download did not finish within an hour",
                 ))),
-                Ok(piece) => match check_stream_access(&self.state, &self.principal, SAVE) {
+                Ok(piece) => match check_stream_access(&self.state, &self.principal, SAVE_PATH) {
                     Ok(()) => piece.map(Ok),
-                    Err(why) => Some(Err(Status::permission_denied(format!("{SAVE} {why}")))),
+                    Err(why) => Some(Err(Status::permission_denied(format!("{SAVE_PATH} {why}")))),
                 },
-                Err(error) => Some(Err(failed(error))),
+                Err(error) => Some(Err(error_status(error))),
             };
             let (is_last, is_complete) = (!matches!(next, Some(Ok(_))), next.is_none());
             match RT::timeout(CHUNK_READ_TIMEOUT.min(left.max(POLL_INTERVAL)), self.to.send(next))
@@ -272,22 +272,24 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         &self,
         request: Request<SaveBackupRequest>,
     ) -> Result<Response<Self::SaveStream>, Status> {
-        let place = self.at_a_time.clone().try_acquire_owned();
+        let place = self.permits.clone().try_acquire_owned();
         let place = place.map_err(|_| {
-            Status::unavailable(format!("this node is already sending {AT_A_TIME} backups"))
+            Status::unavailable(format!(
+                "this node is already sending {CONCURRENT_BACKUPS_MAX} backups"
+            ))
         })?;
-        let caller = who(&request)?;
+        let caller = authenticated_caller(&request)?;
         let SaveBackupRequest { passphrase, request, reason } = request.into_inner();
-        let authority = match passphrase {
+        let sealed_ca = match passphrase {
             None => None,
             Some(passphrase) => Some(self.authority(passphrase).await?),
         };
         // Check this before auditing the backup. Waiting would not help, because an operator has to
         // fix the disk.
         if would_lose_events::<RT>(self.node.state(), self.node.events()).await {
-            return Err(too_early(EVENT_LOSS_MESSAGE));
+            return Err(retry_later_error(EVENT_LOSS_MESSAGE));
         }
-        self.audit(&caller, request, reason, authority.is_some()).await?;
+        self.audit(&caller, request, reason, sealed_ca.is_some()).await?;
         // The snapshot covers everything so far, including the audit entry.
         let snapshot = self.snapshot().await?;
         let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
@@ -301,7 +303,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
             view.centre().cluster().map(|name| name.as_str().to_owned()).unwrap_or_default()
         };
         let taken_ms = self.node.wall_ms();
-        let parts = Parts {
+        let parts = BackupInputs {
             cluster: ClusterId(self.node.directory().own().cluster),
             name,
             node: self.node.number(),
@@ -309,15 +311,15 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
             snapshot,
             disk: self.disk.clone(),
             segments,
-            authority,
+            sealed_ca,
         };
-        let pieces = RT::spawn_blocking(move || Pieces::begin(parts)).await;
-        let pieces = pieces.map_err(failed)?.map_err(failed)?;
+        let chunks = RT::spawn_blocking(move || BackupChunks::start(parts)).await;
+        let chunks = chunks.map_err(error_status)?.map_err(error_status)?;
         let (to, from) = mpsc::channel(1);
         let state = self.node.state().clone();
         let (principal, disk) = (caller.principal, self.disk.clone());
         let sending =
-            BackupInProgress { pieces, state, principal, to, disk, taken_ms, _place: place };
+            BackupInProgress { chunks, state, principal, to, disk, taken_ms, _permit: place };
         // The task ends when the client disconnects or times out.
         drop(RT::spawn(sending.send::<RT>()));
         Ok(Response::new(backup_response_stream(from)))

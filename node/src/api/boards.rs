@@ -19,7 +19,7 @@
 
 #[cfg(test)]
 mod cost;
-mod seen;
+mod version;
 mod window;
 
 use std::pin::pin;
@@ -40,20 +40,20 @@ use proto::api::v1::boards_server::Boards;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::{Request, Response, Status, Streaming};
 
-use self::seen::Seen;
-use self::window::{Page, Window};
-use super::permissions::may;
-use super::reads::{ReadsService, Viewer, agents, cluster, contacts, explained, queues};
+use self::version::DashboardVersion;
+use self::window::{Page, RowWindow};
+use super::permissions::check_access;
+use super::reads::{ReadsService, Viewer, agents, cluster, contacts, queues, wait_explanation};
 use crate::streams::{caller, first_message};
 
 /// The method's path in the access table.
-const FOLLOW: &str = "/quorumcall.api.v1.Boards/Follow";
+const FOLLOW_PATH: &str = "/quorumcall.api.v1.Boards/Follow";
 /// Maximum number of concurrent dashboard streams.
-const FOLLOWED_MAX: usize = 64;
+const STREAMS_MAX: usize = 64;
 /// Minimum interval between responses triggered by state changes.
 const UPDATE_INTERVAL_MIN: Duration = Duration::from_millis(250);
 /// Minimum interval between responses triggered by new requests.
-const ASKED_EVERY: Duration = Duration::from_millis(100);
+const RESPONSE_INTERVAL_MIN: Duration = Duration::from_millis(100);
 /// Maximum interval between responses, since displayed ages change even when the state does not.
 const UPDATE_INTERVAL_MAX: Duration = Duration::from_secs(1);
 /// Maximum number of requests read per response. Only the latest takes effect.
@@ -68,13 +68,13 @@ const FILTERED_DEMANDS_MAX: usize = 64;
 
 pub(super) struct BoardsService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> BoardsService<RT> {
     /// Creates the service, sharing the scan concurrency limit of `reads`.
     pub(super) fn new(reads: ReadsService<RT>) -> Self {
-        Self { reads, places: Arc::new(Semaphore::new(FOLLOWED_MAX)) }
+        Self { reads, permits: Arc::new(Semaphore::new(STREAMS_MAX)) }
     }
 }
 
@@ -87,23 +87,23 @@ impl<RT: AsyncRuntime> Boards for BoardsService<RT> {
         request: Request<Streaming<api::FollowRequest>>,
     ) -> Result<Response<Self::FollowStream>, Status> {
         let principal = caller(&request)?;
-        let place = self.places.clone().try_acquire_owned().map_err(|_| {
-            let words = format!(
-                "this node is already serving {FOLLOWED_MAX} dashboard streams; try another node"
+        let place = self.permits.clone().try_acquire_owned().map_err(|_| {
+            let message = format!(
+                "this node is already serving {STREAMS_MAX} dashboard streams; try another node"
             );
-            Status::unavailable(words)
+            Status::unavailable(message)
         })?;
         let following = BoardSubscription {
             reads: self.reads.clone(),
             principal,
             requests: request.into_inner(),
-            is_silent: false,
-            is_patient: false,
+            requests_closed: false,
+            is_throttled: false,
             window: Arc::default(),
             tag: 0,
-            told: None,
+            last_sent: None,
             exclusions: None,
-            _place: place,
+            _permit: place,
         };
         let answers = stream::unfold(Some(following), |following| async {
             let mut following = following?;
@@ -122,45 +122,49 @@ struct BoardSubscription<RT: AsyncRuntime> {
     requests: Streaming<api::FollowRequest>,
     /// The tag of the latest request.
     tag: u64,
-    is_silent: bool,
+    requests_closed: bool,
     /// Whether the client wants only one update per second, except for urgent changes.
-    is_patient: bool,
-    window: Arc<Window>,
+    is_throttled: bool,
+    window: Arc<RowWindow>,
     /// The time and data version of the last response.
-    told: Option<(RT::Instant, Seen)>,
+    last_sent: Option<(RT::Instant, DashboardVersion)>,
     /// The cached explanation of waiting contacts and when it was computed.
     exclusions: Option<(RT::Instant, Arc<Exclusions>)>,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 impl<RT: AsyncRuntime> BoardSubscription<RT> {
     async fn next(&mut self) -> Result<api::FollowResponse, Status> {
-        match self.told.take() {
+        match self.last_sent.take() {
             None => {
                 let first = first_message::<RT, _>(&mut self.requests).await?;
-                self.look_at(first)?;
+                self.on_request(first)?;
             }
             Some((at, seen)) => self.until_due(at, &seen).await?,
         }
-        self.answer().await
+        self.build_response().await
     }
 
-    fn look_at(&mut self, request: api::FollowRequest) -> Result<(), Status> {
-        (self.tag, self.is_patient) = (request.tag, request.patient);
-        self.window = Arc::new(Window::parse(request)?);
+    fn on_request(&mut self, request: api::FollowRequest) -> Result<(), Status> {
+        (self.tag, self.is_throttled) = (request.tag, request.patient);
+        self.window = Arc::new(RowWindow::parse(request)?);
         Ok(())
     }
 
     /// Reads requests until the next response is due.
-    async fn until_due(&mut self, told: RT::Instant, seen: &Seen) -> Result<(), Status> {
-        let (mut asked, mut has_changed) = (0, false);
+    async fn until_due(
+        &mut self,
+        last_sent: RT::Instant,
+        seen: &DashboardVersion,
+    ) -> Result<(), Status> {
+        let (mut queried, mut has_changed) = (0, false);
         loop {
-            let pause = match (asked, has_changed) {
-                (1.., _) => ASKED_EVERY,
+            let pause = match (queried, has_changed) {
+                (1.., _) => RESPONSE_INTERVAL_MIN,
                 (0, true) => UPDATE_INTERVAL_MIN,
                 (0, false) => UPDATE_INTERVAL_MAX,
             };
-            let may_read = !self.is_silent && asked < REQUESTS_MAX;
+            let may_read = !self.requests_closed && queried < REQUESTS_MAX;
             let next = {
                 let (requests, node) = (&mut self.requests, self.reads.node());
                 // Poll requests first, since only the latest takes effect.
@@ -176,14 +180,14 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
                         false => seen.until_changed(node).await,
                     }
                 });
-                RT::select3(request, changed, pin!(RT::sleep_until(told + pause))).await
+                RT::select3(request, changed, pin!(RT::sleep_until(last_sent + pause))).await
             };
             match next {
                 Select3::First(Ok(Some(request))) => {
-                    self.look_at(request)?;
-                    asked += 1;
+                    self.on_request(request)?;
+                    queried += 1;
                 }
-                Select3::First(Ok(None)) => self.is_silent = true,
+                Select3::First(Ok(None)) => self.requests_closed = true,
                 Select3::First(Err(status)) => return Err(status),
                 Select3::Second(()) if self.is_shutting_down() => return Ok(()),
                 Select3::Second(()) => has_changed = true,
@@ -196,39 +200,40 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
     /// is halted.
     fn is_shutting_down(&self) -> bool {
         let state = self.reads.node().state();
-        state.is_closed() && state.halted().is_none()
+        state.is_closed() && state.halt_reason().is_none()
     }
 
-    async fn answer(&mut self) -> Result<api::FollowResponse, Status> {
+    async fn build_response(&mut self) -> Result<api::FollowResponse, Status> {
         if self.is_shutting_down() {
             return Err(Status::unavailable("this node is shutting down; connect to another node"));
         }
         let now = RT::Instant::now();
         let node = self.reads.node().clone();
-        self.told = Some((now, Seen::now(&node, self.is_patient)));
-        let known = self.exclusions.clone().filter(|(at, _)| now < *at + EXPLANATION_TTL);
+        self.last_sent = Some((now, DashboardVersion::current(&node, self.is_throttled)));
+        let cached = self.exclusions.clone().filter(|(at, _)| now < *at + EXPLANATION_TTL);
         let (window, state) = (self.window.clone(), node.state().clone());
-        let looked = self.reads.look(
+        let scan = self.reads.scan(
             Viewer::Caller(&self.principal),
             false,
-            |centre, _| Ok((viewer(centre, &self.principal)?, cluster::in_state(centre))),
+            |centre, _| Ok((viewer(centre, &self.principal)?, cluster::basic_status(centre))),
             move |board, scope, (viewer, in_state)| {
-                let ask = |contacts: &[_]| state.view().centre().exclusions(contacts, DEMANDS_MAX);
-                let known = known.map(|(_, known)| known);
-                let (rows, asked) = rows(board, scope, &window, known, ask);
+                let explain =
+                    |contacts: &[_]| state.view().centre().exclusions(contacts, DEMANDS_MAX);
+                let cached = cached.map(|(_, cached)| cached);
+                let (rows, queried) = rows_response(board, scope, &window, cached, explain);
                 let cluster = cluster::with_sites(board, scope, in_state);
                 let queues = queues::statuses(board, scope, None);
                 let (viewer, cluster) = (Some(viewer), Some(cluster));
-                (api::FollowResponse { viewer, cluster, queues, ..rows }, asked)
+                (api::FollowResponse { viewer, cluster, queues, ..rows }, queried)
             },
         );
-        let (freshness, (mut answer, asked)) = looked.await?;
-        if let Some(asked) = asked {
-            self.exclusions = Some((now, asked));
+        let (freshness, (mut answer, queried)) = scan.await?;
+        if let Some(queried) = queried {
+            self.exclusions = Some((now, queried));
         }
-        node.neighbours().watch_links();
+        node.peer_probes().watch_links();
         if let Some(cluster) = &mut answer.cluster {
-            cluster::complete(cluster, &node, &freshness);
+            cluster::add_local_data(cluster, &node, &freshness);
         }
         Ok(api::FollowResponse { freshness: Some(freshness), tag: self.tag, ..answer })
     }
@@ -236,28 +241,28 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
 
 /// Builds a response containing only the rows. Also returns a fresh explanation of waiting contacts
 /// if none was `known`.
-fn rows(
+fn rows_response(
     board: &Board,
     scope: &Scope,
-    window: &Window,
-    known: Option<Arc<Exclusions>>,
-    mut ask: impl FnMut(&[ContactId]) -> Exclusions,
+    window: &RowWindow,
+    cached: Option<Arc<Exclusions>>,
+    mut explain: impl FnMut(&[ContactId]) -> Exclusions,
 ) -> (api::FollowResponse, Option<Arc<Exclusions>>) {
-    let is_due = known.is_none();
-    let mut exclusions = known.unwrap_or_default();
+    let is_due = cached.is_none();
+    let mut exclusions = cached.unwrap_or_default();
     if let Some(waiting) = window.contacts_to_explain(board).filter(|_| is_due) {
         let examples = exclusions.lacking(board, waiting, FILTERED_DEMANDS_MAX);
         for some in examples.chunks(DEMANDS_MAX) {
-            Arc::make_mut(&mut exclusions).extend(ask(some));
+            Arc::make_mut(&mut exclusions).extend(explain(some));
         }
     }
     let Page { agents, contacts, total, skipped } = window.page(board, scope, &exclusions);
     if is_due && !contacts.is_empty() {
         let shown = contacts.iter().map(|(_, contact)| *contact);
-        let found = ask(&exclusions.lacking(board, shown, DEMANDS_MAX));
+        let found = explain(&exclusions.lacking(board, shown, DEMANDS_MAX));
         Arc::make_mut(&mut exclusions).extend(found);
     }
-    let asked = (is_due && !exclusions.is_empty()).then(|| exclusions.clone());
+    let queried = (is_due && !exclusions.is_empty()).then(|| exclusions.clone());
     let answer = api::FollowResponse {
         agents: agents.into_iter().map(|agent| agents::status(board, scope, agent)).collect(),
         contacts: contacts.into_iter().map(|row| waiting(board, row, &exclusions)).collect(),
@@ -265,7 +270,7 @@ fn rows(
         skipped: skipped as u64,
         ..api::FollowResponse::default()
     };
-    (answer, asked)
+    (answer, queried)
 }
 
 fn waiting(
@@ -273,14 +278,15 @@ fn waiting(
     (place, contact): (u64, &Contact),
     exclusions: &Exclusions,
 ) -> api::WaitingContact {
-    let excluded = exclusions.of(board, contact).map(explained::exclusions).unwrap_or_default();
+    let excluded =
+        exclusions.of(board, contact).map(wait_explanation::exclusions).unwrap_or_default();
     api::WaitingContact { contact: Some(contacts::status(board, contact)), excluded, place }
 }
 
 /// Returns the viewer's current roles, or an error if access has been revoked.
 fn viewer(centre: &Centre, principal: &PrincipalId) -> Result<api::Viewer, Status> {
-    let refused = |why| Status::permission_denied(format!("{FOLLOW} {why}"));
-    may(centre, principal, FOLLOW).map_err(refused)?;
+    let refused = |why| Status::permission_denied(format!("{FOLLOW_PATH} {why}"));
+    check_access(centre, principal, FOLLOW_PATH).map_err(refused)?;
     Ok(api::Viewer {
         principal: principal.as_str().to_owned(),
         roles: roles_to_stored(&centre.roles_of(principal)),

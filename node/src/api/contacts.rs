@@ -22,7 +22,7 @@ impl<RT: AsyncRuntime> ContactsService<RT> {
         let principal = caller(&request)?.as_str().to_owned();
         let command = stored::ContactCommand { command: Some(choice(request.into_inner())) };
         let command = Some(Group::Contact(command));
-        Ok(self.0.carry_out(stored::Submission { principal, command, ..Default::default() }).await)
+        Ok(self.0.submit(stored::Submission { principal, command, ..Default::default() }).await)
     }
 }
 

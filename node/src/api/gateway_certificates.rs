@@ -16,13 +16,13 @@ use proto::api::v1 as api;
 use proto::api::v1::gateway_certificates_server::GatewayCertificates;
 use tonic::{Request, Response, Status};
 
-use super::intake::who;
+use super::intake::authenticated_caller;
 use crate::identity::{
-    SKEW, SecretStore, Signed, SigningRequest, Subject, Validity, node_principal,
+    CLOCK_SKEW, CertificateInfo, SecretStore, SigningRequest, Subject, Validity, node_principal,
 };
 use crate::node::Node;
-use crate::rpc::Proof;
-use crate::submit::{Answer, way_in};
+use crate::rpc::CallerCredential;
+use crate::submit::{Answer, describe_auth_origin};
 
 /// The remaining validity at which a certificate is renewed. A failing renewal has two months before it raises an alarm.
 const RENEWAL_WINDOW: Millis = Millis::days(90);
@@ -31,7 +31,7 @@ const RENEWED_VALIDITY: Millis = Millis::days(365);
 
 pub(super) struct GatewayCertificatesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
-    pub keeper: Arc<dyn SecretStore>,
+    pub secret_store: Arc<dyn SecretStore>,
 }
 
 #[tonic::async_trait]
@@ -40,14 +40,15 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
         &self,
         request: Request<api::RenewCertificateRequest>,
     ) -> Result<Response<api::RenewCertificateResponse>, Status> {
-        let caller = who(&request)?;
-        let Proof::Certificate(Signed { serial, .. }) = caller.proof else {
+        let caller = authenticated_caller(&request)?;
+        let CallerCredential::Certificate(CertificateInfo { serial, .. }) = caller.credential
+        else {
             return Err(Status::permission_denied("the caller has no certificate to renew"));
         };
         let request = request.into_inner();
         let key = SigningRequest::parse(&request.signing_request)
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let (listed, now, level, way) = {
+        let (listed, now, level, origin) = {
             let view = self.node.catch_up().await;
             let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
             let centre = view.centre();
@@ -56,10 +57,10 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
                     "a replay cluster does not renew certificates",
                 ));
             }
-            let holder = centre.holder(&caller.principal);
-            let mut listed = holder.into_iter().flat_map(|holder| &holder.certificates);
+            let subject = centre.subject(&caller.principal);
+            let mut listed = subject.into_iter().flat_map(|subject| &subject.certificates);
             let listed = listed.find(|listed| listed.serial == serial).copied();
-            (listed, centre.now(), centre.version(), way_in(centre, &caller))
+            (listed, centre.now(), centre.version(), describe_auth_origin(centre, &caller))
         };
         let listed = listed.ok_or_else(|| {
             Status::failed_precondition(
@@ -78,25 +79,26 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
             return Err(Status::failed_precondition(rejection.to_string()));
         }
 
-        let keeper = self.keeper.clone();
-        let authority = RT::spawn_blocking(move || keeper.authority()).await;
-        let authority = authority.map_err(|error| Status::unavailable(error.to_string()))?;
-        let authority = authority.map_err(|error| Status::internal(error.to_string()))?;
-        let authority = authority
-            .ok_or_else(|| Status::failed_precondition("this node does not hold the CA key"))?;
+        let secret_store = self.secret_store.clone();
+        let ca = RT::spawn_blocking(move || secret_store.authority()).await;
+        let ca = ca.map_err(|error| Status::unavailable(error.to_string()))?;
+        let ca = ca.map_err(|error| Status::internal(error.to_string()))?;
+        let ca =
+            ca.ok_or_else(|| Status::failed_precondition("this node does not hold the CA key"))?;
         if is_due {
             let principal = caller.principal.clone();
             let renew = IdentityCommand::Renew { principal, serial, expires }.into();
             let own = node_principal(NodeId(self.node.number()));
-            let answer = self.node.call(&Submission { way, ..Submission::new(own, renew) }).await;
+            let answer =
+                self.node.call(&Submission { way: origin, ..Submission::new(own, renew) }).await;
             if !matches!(answer, Answer::Committed { .. }) {
                 tracing::warn!(principal = %caller.principal, ?answer, "certificate renewal failed");
                 return Err(Status::unavailable("the renewal was not committed"));
             }
         }
-        let not_before_ms = listed.issued.0.saturating_sub(SKEW.as_millis() as u64);
+        let not_before_ms = listed.issued.0.saturating_sub(CLOCK_SKEW.as_millis() as u64);
         let validity = Validity { not_before_ms, not_after_ms: expires.0 };
-        let signed = authority.sign(&Subject::Client(caller.principal), &key, serial, validity);
+        let signed = ca.sign(&Subject::Client(caller.principal), &key, serial, validity);
         let signed = signed.map_err(|error| Status::internal(error.to_string()))?;
         // After a restore, the gateway may already hold a later renewal than the state listed.
         let certificate = (expires.0 > request.expires_ms).then(|| signed.to_vec().into());
@@ -107,7 +109,7 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
         &self,
         request: Request<api::ReportHttpsRequest>,
     ) -> Result<Response<api::ReportHttpsResponse>, Status> {
-        let caller = who(&request)?;
+        let caller = authenticated_caller(&request)?;
         let expires = request.into_inner().expires_ms.map(LogTime);
         let now = self.node.state().view().centre().now();
         self.node.own_vitals().https_reports.record(caller.principal, caller.from, expires, now);

@@ -14,7 +14,7 @@ use proto::grpc::health::v1::{
 };
 use tonic::{Request, Response, Status};
 
-use super::contract::contract;
+use super::descriptor::api_descriptor;
 use crate::node::Node;
 
 /// How often a watch checks the quorum, whose loss raises no event.
@@ -23,22 +23,22 @@ const QUORUM_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 pub(super) struct HealthService<RT: AsyncRuntime>(pub(super) Node<RT>);
 
 fn is_served(service: &str) -> bool {
-    service.is_empty() || contract().services().iter().any(|known| known == service)
+    service.is_empty() || api_descriptor().services().iter().any(|name| name == service)
 }
 
-fn answer(status: ServingStatus) -> HealthCheckResponse {
+fn response(status: ServingStatus) -> HealthCheckResponse {
     HealthCheckResponse { status: status.into() }
 }
 
 fn status<RT: AsyncRuntime>(node: &Node<RT>) -> ServingStatus {
-    if node.serves() { ServingStatus::Serving } else { ServingStatus::NotServing }
+    if node.is_serving() { ServingStatus::Serving } else { ServingStatus::NotServing }
 }
 
 /// Waits until the status differs from `told` and returns it. Returns `None` once the node has shut
 /// down.
-async fn changed<RT: AsyncRuntime>(
+async fn wait_for_change<RT: AsyncRuntime>(
     node: &Node<RT>,
-    told: Option<ServingStatus>,
+    last_sent: Option<ServingStatus>,
 ) -> Option<ServingStatus> {
     let mut metrics = node.raft().metrics();
     loop {
@@ -46,26 +46,26 @@ async fn changed<RT: AsyncRuntime>(
         applied.as_mut().enable();
         // Mark the current value as seen, so that every later change is detected.
         let _ = metrics.borrow_and_update();
-        let had_begun = node.streams().have_begun();
+        let had_begun = node.streams().is_admitting();
         let mut fence = pin!(node.fence().changed());
         fence.as_mut().enable();
         let now = status(node);
-        if Some(now) != told {
+        if Some(now) != last_sent {
             return Some(now);
         }
         if node.state().is_closed() {
             return None;
         }
-        let begun = async {
+        let started = async {
             match had_begun {
                 true => std::future::pending().await,
-                false => node.streams().begun().await,
+                false => node.streams().wait_admitting().await,
             }
         };
         // An error means that the node is shutting down, which also counts as a change.
-        let begun = pin!(begun);
+        let started = pin!(started);
         let timer = pin!(RT::sleep(QUORUM_CHECK_INTERVAL));
-        let others = pin!(RT::select3(begun, fence, timer));
+        let others = pin!(RT::select3(started, fence, timer));
         RT::select3(applied, metrics.changed(), others).await;
     }
 }
@@ -82,15 +82,16 @@ impl<RT: AsyncRuntime> Health for HealthService<RT> {
         if !is_served(&service) {
             return Err(Status::not_found("unknown service"));
         }
-        Ok(Response::new(answer(status(&self.0))))
+        Ok(Response::new(response(status(&self.0))))
     }
 
     async fn list(
         &self,
         _: Request<HealthListRequest>,
     ) -> Result<Response<HealthListResponse>, Status> {
-        let answer = answer(status(&self.0));
-        let names = std::iter::once("").chain(contract().services().iter().map(|name| &**name));
+        let answer = response(status(&self.0));
+        let names =
+            std::iter::once("").chain(api_descriptor().services().iter().map(|name| &**name));
         let statuses: BTreeMap<_, _> = names.map(|name| (name.to_owned(), answer)).collect();
         Ok(Response::new(HealthListResponse { statuses }))
     }
@@ -100,14 +101,14 @@ impl<RT: AsyncRuntime> Health for HealthService<RT> {
         request: Request<HealthCheckRequest>,
     ) -> Result<Response<Self::WatchStream>, Status> {
         if !is_served(&request.into_inner().service) {
-            let unknown = stream::once(async { Ok(answer(ServingStatus::ServiceUnknown)) });
+            let unknown = stream::once(async { Ok(response(ServingStatus::ServiceUnknown)) });
             // The health protocol requires the stream to stay open, since the service may appear
             // later.
             return Ok(Response::new(Box::pin(unknown.chain(stream::pending()))));
         }
-        let statuses = stream::unfold((self.0.clone(), None), |(node, told)| async move {
-            let now = changed(&node, told).await?;
-            Some((Ok(answer(now)), (node, Some(now))))
+        let statuses = stream::unfold((self.0.clone(), None), |(node, last_sent)| async move {
+            let now = wait_for_change(&node, last_sent).await?;
+            Some((Ok(response(now)), (node, Some(now))))
         });
         Ok(Response::new(Box::pin(statuses)))
     }

@@ -20,17 +20,17 @@ use proto::api::v1::history_server::History;
 use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
 
-use super::caught_up::knows_erased;
-use super::intake::{caller, who};
+use super::catch_up::ensure_erasures_applied;
+use super::intake::{authenticated_caller, caller};
 use super::permissions::{READER_ROLES, STATS_READER_ROLES};
-use super::reads::cluster::{is_in_service, leave_out};
+use super::reads::cluster::{is_in_service, restrict_to_scope};
 use super::reads::{audit_customer_read, page_rows};
-use super::sight::{Choice, VisibleScope, has_queue};
+use super::visibility::{ScopedEventFilter, VisibleScope, has_queue};
 use super::watches::EventKindSet;
 use crate::node::Node;
+use crate::storage::dashboard_snapshots::{RETENTION_HOURS, StoredScreen};
 use crate::storage::events::names_erased_customer;
-use crate::storage::records::{Forgotten, RecordStore};
-use crate::storage::screens::{KeptScreen, RETENTION_HOURS};
+use crate::storage::records::{ErasedCustomers, RecordStore};
 
 /// Maximum number of points in a time series. Exceeds the number of columns on a wallboard.
 const POINTS_MAX: u32 = 1_000;
@@ -46,21 +46,21 @@ const RECORD_LOOKUPS_MAX: usize = 5_000;
 pub(super) struct HistoryService<RT: AsyncRuntime> {
     node: Node<RT>,
     records: Arc<RecordStore>,
-    turn: Arc<Semaphore>,
+    read_permit: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> HistoryService<RT> {
     pub(super) fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
-        Self { node, records, turn: Arc::new(Semaphore::new(1)) }
+        Self { node, records, read_permit: Arc::new(Semaphore::new(1)) }
     }
 
-    fn sight<T>(
+    fn visible_scope<T>(
         &self,
         request: &Request<T>,
         roles: &'static [Role],
     ) -> Result<VisibleScope, Status> {
-        let sight = VisibleScope::of(&caller(request)?, roles, self.node.state());
-        sight.map_err(|why| Status::permission_denied(format!("history {why}")))
+        let visible_scope = VisibleScope::of(&caller(request)?, roles, self.node.state());
+        visible_scope.map_err(|why| Status::permission_denied(format!("history {why}")))
     }
 
     /// Runs `read` on a blocking thread once no other read is in progress.
@@ -69,7 +69,8 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
         read: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Status> {
         let failed = |error: &dyn std::fmt::Display| Status::unavailable(error.to_string());
-        let turn = self.turn.clone().acquire_owned().await.map_err(|error| failed(&error))?;
+        let turn =
+            self.read_permit.clone().acquire_owned().await.map_err(|error| failed(&error))?;
         let read = RT::spawn_blocking(move || {
             let read = read();
             drop(turn);
@@ -85,11 +86,16 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         &self,
         request: Request<api::GetScreenRequest>,
     ) -> Result<Response<api::GetScreenResponse>, Status> {
-        let sight = self.sight(&request, STATS_READER_ROLES)?;
+        let visible_scope = self.visible_scope(&request, STATS_READER_ROLES)?;
         let at = LogTime(request.into_inner().at_ms);
-        let screens = self.node.screens().clone();
-        let screen =
-            self.read(move || screens.at(at).and_then(|kept| screen(&kept, sight.scope()))).await?;
+        let screens = self.node.dashboard_snapshots().clone();
+        let screen = self
+            .read(move || {
+                screens.at(at).and_then(|stored_screen| {
+                    decode_snapshot(&stored_screen, visible_scope.scope())
+                })
+            })
+            .await?;
         Ok(Response::new(api::GetScreenResponse { screen }))
     }
 
@@ -97,22 +103,24 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         &self,
         request: Request<api::GetCurveRequest>,
     ) -> Result<Response<api::GetCurveResponse>, Status> {
-        let sight = self.sight(&request, READER_ROLES)?;
+        let visible_scope = self.visible_scope(&request, READER_ROLES)?;
         let api::GetCurveRequest { from_ms, to_ms, points } = request.into_inner();
         if !(1..=POINTS_MAX).contains(&points) {
-            let words = format!("a time series must have 1 to {POINTS_MAX} points, not {points}");
-            return Err(Status::invalid_argument(words));
+            let message = format!("a time series must have 1 to {POINTS_MAX} points, not {points}");
+            return Err(Status::invalid_argument(message));
         }
         if to_ms.checked_sub(from_ms).is_none_or(|time| time > TIME_SERIES_MS_MAX) {
             return Err(Status::invalid_argument(
                 "a time series must end after it starts and span at most 31 days",
             ));
         }
-        let screens = self.node.screens().clone();
+        let screens = self.node.dashboard_snapshots().clone();
         let points = self.read(move || {
             let sampled = screens.sampled(LogTime(from_ms)..LogTime(to_ms), points.into());
-            let screens = sampled.iter().filter_map(|kept| screen(kept, sight.scope()));
-            screens.map(|screen| point(&screen)).collect()
+            let screens = sampled
+                .iter()
+                .filter_map(|stored_screen| decode_snapshot(stored_screen, visible_scope.scope()));
+            screens.map(|screen| aggregate_point(&screen)).collect()
         });
         Ok(Response::new(api::GetCurveResponse { points: points.await? }))
     }
@@ -121,18 +129,19 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         &self,
         request: Request<api::ListEventsRequest>,
     ) -> Result<Response<api::ListEventsResponse>, Status> {
-        let (caller, sight) = (who(&request)?, self.sight(&request, READER_ROLES)?);
+        let (caller, visible_scope) =
+            (authenticated_caller(&request)?, self.visible_scope(&request, READER_ROLES)?);
         let api::ListEventsRequest { from_ms, to_ms, kinds, size, before } = request.into_inner();
         let kinds = EventKindSet::parse(&kinds)?;
         let size = page_rows(size)?;
         if kinds.has_customer_data() {
-            knows_erased(&self.node).await?;
+            ensure_erasures_applied(&self.node).await?;
             audit_customer_read(&self.node, &caller, None, None).await?;
         }
-        let forgotten = Forgotten::by(self.node.state().view().centre());
+        let forgotten = ErasedCustomers::by(self.node.state().view().centre());
         let (events, records) = (self.node.events().clone(), self.records.clone());
         let answer = self.read(move || {
-            let mut choice = Choice::new(sight, records);
+            let mut choice = ScopedEventFilter::new(visible_scope, records);
             let mut answer = api::ListEventsResponse::default();
             let (mut bytes, mut looked_at) = (0, 0);
             events.visit_newest_first(LogTime(from_ms)..LogTime(to_ms), before, |entry| {
@@ -140,21 +149,21 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
                     return ControlFlow::Continue(());
                 }
                 let is_much =
-                    looked_at >= SCANNED_ENTRIES_MAX || choice.looked_up() >= RECORD_LOOKUPS_MAX;
+                    looked_at >= SCANNED_ENTRIES_MAX || choice.lookup_count() >= RECORD_LOOKUPS_MAX;
                 if answer.events.len() >= size || bytes >= BYTES_MAX || is_much {
                     answer.next = Some(entry.index + 1);
                     return ControlFlow::Break(());
                 }
                 looked_at += 1;
-                let told = |event: &Event| {
-                    let is_told = kinds.has(event)
+                let select_event = |event: &Event| {
+                    let is_included = kinds.contains(event)
                         && !names_erased_customer(&forgotten, entry.index, event)
-                        && choice.has(event);
-                    is_told.then(|| event_to_stored(&choice.told(event)))
+                        && choice.check_visible(event);
+                    is_included.then(|| event_to_stored(&choice.redact(event)))
                 };
-                for event in entry.events.iter().rev().filter_map(told).take(size) {
+                for event in entry.events.iter().rev().filter_map(select_event).take(size) {
                     bytes += event.encoded_len();
-                    let (at_ms, index) = (entry.stamp.0, entry.index);
+                    let (at_ms, index) = (entry.timestamp.0, entry.index);
                     answer.events.push(api::PastEvent { at_ms, index, event: Some(event) });
                 }
                 ControlFlow::Continue(())
@@ -168,15 +177,15 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
 
 /// Decodes a stored dashboard snapshot and restricts it to `scope`. Returns `None` if a newer
 /// release wrote it.
-fn screen(kept: &KeptScreen, scope: &Scope) -> Option<api::Screen> {
-    let mut screen = api::Screen::decode(kept.screen.clone()).ok()?;
+fn decode_snapshot(stored_screen: &StoredScreen, scope: &Scope) -> Option<api::Screen> {
+    let mut screen = api::Screen::decode(stored_screen.screen.clone()).ok()?;
     if scope.is_everything() {
         return Some(screen);
     }
     let id = |queue: &api::QueueStatus| queue.config.as_ref().map(|config| config.id.clone());
     screen.queues.retain(|queue| id(queue).is_some_and(|id| has_queue(scope, &id)));
     if let Some(cluster) = &mut screen.cluster {
-        leave_out(cluster, scope);
+        restrict_to_scope(cluster, scope);
         // These totals can no longer be attributed to a scope.
         (cluster.contacts, cluster.agents) = (0, 0);
         cluster.queues = screen.queues.len() as u64;
@@ -194,7 +203,7 @@ fn screen(kept: &KeptScreen, scope: &Scope) -> Option<api::Screen> {
 }
 
 /// Aggregates all queues and sites of a dashboard snapshot into one point.
-fn point(screen: &api::Screen) -> Point {
+fn aggregate_point(screen: &api::Screen) -> Point {
     let mut point = Point {
         at_ms: screen.freshness.as_ref().map_or(0, |freshness| freshness.now_ms),
         ..Point::default()

@@ -18,7 +18,7 @@ use acd::Centre;
 use acd::codec::{certificate_to_stored, roles_to_stored, scope_to_stored, ssh_key_to_stored};
 use acd::command::Submission;
 use acd::config::GroupRoles;
-use acd::identity::Holder;
+use acd::identity::CertificateSubject;
 use acd::ids::PrincipalId;
 use acd::rejection::Rejection;
 use acd::sign_in::SignInSession;
@@ -33,21 +33,21 @@ use proto::stored::v1::identity_command;
 use proto::stored::v1::submission::Command as Group;
 use tonic::{Request, Response, Status};
 
-use super::intake::{Intake, asked_by, refused, rejection_response, who};
+use super::intake::{Intake, admin_submission, authenticated_caller, refused, rejection_response};
 use super::reads::{freshness, page_rows};
 use crate::identity::{
-    Authority, SecretStore, SigningRequest, Subject, Validity, fingerprint, serial,
+    CertificateAuthority, SecretStore, SigningRequest, Subject, Validity, fingerprint, serial,
 };
 use crate::node::Node;
 use crate::rpc::Caller;
 
 /// How far certificates are backdated to allow for clock skew, in milliseconds.
-const SKEW_MS: u64 = 3_600_000;
+const CLOCK_SKEW_MS: u64 = 3_600_000;
 const DAY_MS: u64 = 86_400_000;
 /// Default validity, in days.
-const DAYS: u32 = 365;
+const DEFAULT_VALIDITY_DAYS: u32 = 365;
 /// Maximum validity, in days.
-const DAYS_MAX: u32 = 3_650;
+const VALIDITY_DAYS_MAX: u32 = 3_650;
 /// Maximum number of node addresses in a redirect.
 const ADDRESSES_MAX: usize = 5;
 
@@ -55,7 +55,7 @@ pub(super) struct IdentitiesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub intake: Intake<RT>,
     /// Provides the CA key, if this node has it.
-    pub keeper: Arc<dyn SecretStore>,
+    pub secret_store: Arc<dyn SecretStore>,
 }
 
 /// A certificate to be issued, derived from the request alone.
@@ -69,33 +69,33 @@ struct CertificateSpec {
 
 impl CertificateSpec {
     /// Parses and validates a request. The error is the answer to send to the client.
-    fn read(
+    fn parse(
         centre: &Centre,
         caller: &Caller,
         message: api::IssueCertificateRequest,
     ) -> Result<Self, Box<api::Answer>> {
-        let refusal = |why: Rejection| Box::new(rejection_response(&why).into_inner());
+        let rejection = |why: Rejection| Box::new(rejection_response(&why).into_inner());
         let api::IssueCertificateRequest { request, reason, principal, signing_request, days } =
             message;
         let Some(issued) = &request else {
             let why = "issuing a certificate requires a request id";
-            return Err(refusal(Rejection::RequestMissing { why }));
+            return Err(rejection(Rejection::RequestMissing { why }));
         };
-        let subject = PrincipalId::new(&principal).map_err(refusal)?;
+        let subject = PrincipalId::new(&principal).map_err(rejection)?;
         let key = SigningRequest::parse(&signing_request).map_err(|error| {
             let words = format!("invalid certificate signing request: {error}");
             Box::new(refused("malformed", words).into_inner())
         })?;
-        let days = if days == 0 { DAYS } else { days };
-        if days > DAYS_MAX {
-            let (value, max) = (u64::from(days), u64::from(DAYS_MAX));
+        let days = if days == 0 { DEFAULT_VALIDITY_DAYS } else { days };
+        if days > VALIDITY_DAYS_MAX {
+            let (value, max) = (u64::from(days), u64::from(VALIDITY_DAYS_MAX));
             let what = "certificate validity (days)";
-            return Err(refusal(Rejection::OutOfRange { what, value, min: 1, max }));
+            return Err(rejection(Rejection::OutOfRange { what, value, min: 1, max }));
         }
-        let begins = issued.issued_at_ms.saturating_sub(SKEW_MS);
+        let not_before = issued.issued_at_ms.saturating_sub(CLOCK_SKEW_MS);
         let ends = issued.issued_at_ms.saturating_add(u64::from(days) * DAY_MS);
         // Certificates have a resolution of seconds.
-        let validity = Validity { not_before_ms: begins, not_after_ms: ends / 1_000 * 1_000 };
+        let validity = Validity { not_before_ms: not_before, not_after_ms: ends / 1_000 * 1_000 };
         // A different key or date gives a different serial number.
         let serial = serial(fingerprint(&[
             &issued.id,
@@ -112,17 +112,18 @@ impl CertificateSpec {
         };
         let command = Some(identity_command::Command::Issue(issue));
         let command = Some(Group::Identity(stored::IdentityCommand { command }));
-        let submission = asked_by(centre, caller, request, reason, command).map_err(refusal)?;
+        let submission =
+            admin_submission(centre, caller, request, reason, command).map_err(rejection)?;
         Ok(Self { submission, subject, request: key, serial, validity })
     }
 }
 
 impl<RT: AsyncRuntime> IdentitiesService<RT> {
-    async fn answer(&self, wanted: CertificateSpec) -> Outcome {
-        let keeper = self.keeper.clone();
-        let kept = RT::spawn_blocking(move || keeper.authority()).await;
-        let authority = match kept {
-            Ok(Ok(Some(authority))) => authority,
+    async fn issue_certificate(&self, wanted: CertificateSpec) -> Outcome {
+        let secret_store = self.secret_store.clone();
+        let loaded = RT::spawn_blocking(move || secret_store.authority()).await;
+        let ca = match loaded {
+            Ok(Ok(Some(ca))) => ca,
             Ok(Ok(None)) => {
                 let why = "this node does not hold the cluster's CA key";
                 return self.redirect_to_voters(why, true);
@@ -135,27 +136,27 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
         };
         // This also detects late retries, since request ids are deduplicated for only ten minutes.
         let is_listed = match self.node.catch_up().await {
-            Ok(view) => view.centre().holder(&wanted.subject).is_some_and(|holder| {
-                holder.certificates.iter().any(|listed| listed.serial == wanted.serial)
+            Ok(view) => view.centre().subject(&wanted.subject).is_some_and(|subject| {
+                subject.certificates.iter().any(|listed| listed.serial == wanted.serial)
             }),
             Err(error) => return self.elsewhere(&error.to_string()),
         };
         if !is_listed {
-            let answer = self.intake.call(&wanted.submission).await.into_inner();
+            let answer = self.intake.submit_decoded(&wanted.submission).await.into_inner();
             if !matches!(answer.answer, Some(Wire::Committed(_))) {
                 return Outcome::Answer(answer);
             }
         }
-        self.sign(&authority, wanted)
+        self.sign(&ca, wanted)
     }
 
-    fn sign(&self, authority: &Authority, wanted: CertificateSpec) -> Outcome {
+    fn sign(&self, ca: &CertificateAuthority, wanted: CertificateSpec) -> Outcome {
         let CertificateSpec { subject, request, serial, validity, .. } = wanted;
         let roles = roles_to_stored(&self.node.state().view().centre().roles_of(&subject));
-        match authority.sign(&Subject::Client(subject), &request, serial, validity) {
+        match ca.sign(&Subject::Client(subject), &request, serial, validity) {
             Ok(certificate) => Outcome::Issued(api::IssuedCertificate {
                 certificate: certificate.to_vec().into(),
-                authority: authority.certificate().to_vec().into(),
+                authority: ca.certificate().to_vec().into(),
                 serial: serial.to_be_bytes().to_vec().into(),
                 expires_ms: validity.not_after_ms,
                 roles,
@@ -180,7 +181,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
         Outcome::Elsewhere(api::IssueElsewhere { addresses, why: why.to_owned(), key_missing })
     }
 
-    async fn page(
+    async fn list_page(
         &self,
         request: api::ListIdentitiesRequest,
     ) -> Result<api::ListIdentitiesResponse, Status> {
@@ -203,7 +204,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
         };
         let more = names.len() > size;
         names.truncate(size);
-        let known = self.node.freshness();
+        let current = self.node.freshness();
         let view = self.node.state().view();
         let centre = view.centre();
         let now = centre.now();
@@ -219,27 +220,27 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
             keys.entry(&key.principal).or_default().push(key);
         }
         let mut invited: BTreeMap<&PrincipalId, u64> = BTreeMap::new();
-        for open in centre.invitations().filter(|known| !known.used && now < known.expires) {
+        for open in centre.invitations().filter(|current| !current.used && now < current.expires) {
             let until = invited.entry(&open.principal).or_default();
             *until = open.expires.0.max(*until);
         }
         let rows = names.iter().map(|name| {
-            let holder = centre.holder(name);
-            let certificates = holder.into_iter().flat_map(|holder| &holder.certificates);
-            let unlisted = holder.and_then(|holder| holder.unlisted.as_ref());
+            let subject = centre.subject(name);
+            let certificates = subject.into_iter().flat_map(|subject| &subject.certificates);
+            let unlisted = subject.and_then(|subject| subject.unlisted.as_ref());
             let revoked = unlisted.map(|unlisted| unlisted.revoked.as_slice());
             api::IdentityRow {
                 principal: name.to_string(),
                 roles: roles_to_stored(&centre.roles_of(name)),
                 certificates: certificates.map(certificate_to_stored).collect(),
-                unlisted: holder.is_none_or(|holder| holder.good_since().is_some())
+                unlisted: subject.is_none_or(|subject| subject.good_since().is_some())
                     && !centre.is_revoked(name),
                 revoked: revoked
                     .unwrap_or_default()
                     .iter()
                     .map(|serial| serial.to_be_bytes().to_vec().into())
                     .collect(),
-                revision: holder.map_or(0, |holder| holder.revision.0),
+                revision: subject.map_or(0, |subject| subject.revision.0),
                 ssh_keys: keys
                     .get(name)
                     .into_iter()
@@ -262,11 +263,13 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
                 scope: centre
                     .limit_of(name, GroupRoles::grantable())
                     .map(|scope| scope_to_stored(&scope)),
-                unlisted_since_ms: holder.and_then(Holder::good_since).map_or(0, |since| since.0),
+                unlisted_since_ms: subject
+                    .and_then(CertificateSubject::good_since)
+                    .map_or(0, |since| since.0),
             }
         });
         let identities = rows.collect();
-        let freshness = Some(freshness::to_wire(&self.node, known, &view));
+        let freshness = Some(freshness::to_wire(&self.node, current, &view));
         Ok(api::ListIdentitiesResponse { freshness, identities, more })
     }
 }
@@ -277,12 +280,15 @@ impl<RT: AsyncRuntime> Identities for IdentitiesService<RT> {
         &self,
         message: Request<api::IssueCertificateRequest>,
     ) -> Result<Response<api::IssueCertificateResponse>, Status> {
-        let caller = who(&message)?;
-        let wanted =
-            CertificateSpec::read(self.node.state().view().centre(), &caller, message.into_inner());
+        let caller = authenticated_caller(&message)?;
+        let wanted = CertificateSpec::parse(
+            self.node.state().view().centre(),
+            &caller,
+            message.into_inner(),
+        );
         let result = match wanted {
-            Ok(wanted) => self.answer(wanted).await,
-            Err(refusal) => Outcome::Answer(*refusal),
+            Ok(wanted) => self.issue_certificate(wanted).await,
+            Err(rejection) => Outcome::Answer(*rejection),
         };
         Ok(Response::new(api::IssueCertificateResponse { result: Some(result) }))
     }
@@ -291,6 +297,6 @@ impl<RT: AsyncRuntime> Identities for IdentitiesService<RT> {
         &self,
         message: Request<api::ListIdentitiesRequest>,
     ) -> Result<Response<api::ListIdentitiesResponse>, Status> {
-        self.page(message.into_inner()).await.map(Response::new)
+        self.list_page(message.into_inner()).await.map(Response::new)
     }
 }

@@ -15,7 +15,9 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::rpc::Caller;
-use crate::submit::{Answer, CommandRouter, answer_to_wire, is_over, told, way_in};
+use crate::submit::{
+    Answer, CommandRouter, answer_to_wire, describe_auth_origin, encode_response, is_already_closed,
+};
 
 /// Maximum request size for unary services, in bytes. The largest command, a calendar of 3,200
 /// intervals, takes 58 KB.
@@ -48,29 +50,29 @@ impl<RT: AsyncRuntime> Intake<RT> {
     }
 
     /// Submits a command and waits up to [`crate::submit::COMMAND_DEADLINE`] for its outcome.
-    pub(super) async fn carry_out(&self, submission: stored::Submission) -> Response<api::Answer> {
+    pub(super) async fn submit(&self, submission: stored::Submission) -> Response<api::Answer> {
         match submission_from_stored(submission) {
-            Ok(submission) => self.call(&submission).await,
-            Err(refusal) => rejection_response(&refusal),
+            Ok(submission) => self.submit_decoded(&submission).await,
+            Err(rejection) => rejection_response(&rejection),
         }
     }
 
-    /// Like [`carry_out`](Self::carry_out), but takes a decoded command.
+    /// Like [`submit`](Self::submit), but takes a decoded command.
     ///
     /// A repeated enqueue gets the original answer. If the contact has already ended, the answer
     /// says so and [metadata](CONTACT_OVER) gives its age, because anything that the customer has
     /// written since will reach no agent.
-    pub(super) async fn call(&self, submission: &Submission) -> Response<api::Answer> {
-        let ended = self.router.ended(submission);
+    pub(super) async fn submit_decoded(&self, submission: &Submission) -> Response<api::Answer> {
+        let ended = self.router.closed_seq(submission);
         let answer = self.router.call(submission).await;
-        let over = is_over(ended, &answer);
+        let over = is_already_closed(ended, &answer);
         let age = match answer {
             Answer::Committed { index, reply: Reply::Enqueued { arrived, .. } } if over => {
                 Some(self.router.age_at(index, arrived).await)
             }
             _ => None,
         };
-        let mut response = Response::new(told(answer, over));
+        let mut response = Response::new(encode_response(answer, over));
         if let Some(age) = age {
             response.metadata_mut().insert(CONTACT_OVER, MetadataValue::from(age.0));
         }
@@ -83,7 +85,7 @@ impl<RT: AsyncRuntime> Intake<RT> {
 /// # Errors
 ///
 /// Returns any error from [`submission_from_stored`].
-pub(super) fn asked_by(
+pub(super) fn admin_submission(
     centre: &Centre,
     caller: &Caller,
     request: Option<stored::Request>,
@@ -91,8 +93,12 @@ pub(super) fn asked_by(
     command: Option<Group>,
 ) -> Result<Submission, Rejection> {
     let principal = caller.principal.as_str().to_owned();
-    let asked = stored::Submission { principal, request, reason, command, ..Default::default() };
-    Ok(Submission { way: way_in(centre, caller), ..submission_from_stored(asked)? })
+    let submission =
+        stored::Submission { principal, request, reason, command, ..Default::default() };
+    Ok(Submission {
+        way: describe_auth_origin(centre, caller),
+        ..submission_from_stored(submission)?
+    })
 }
 
 /// Builds a rejection for a command that never reached the log.
@@ -106,14 +112,14 @@ pub(super) fn rejection_response(why: &Rejection) -> Response<api::Answer> {
 }
 
 /// Returns the authenticated caller and its credential.
-pub(super) fn who<T>(request: &Request<T>) -> Result<Caller, Status> {
+pub(super) fn authenticated_caller<T>(request: &Request<T>) -> Result<Caller, Status> {
     // The server attaches the caller to each request.
     let caller = request.extensions().get::<Caller>().cloned();
     caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))
 }
 
 pub(super) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {
-    Ok(who(request)?.principal)
+    Ok(authenticated_caller(request)?.principal)
 }
 
 /// Implements a service whose methods wrap their message in a command and pass it to one shared

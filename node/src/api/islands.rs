@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use acd::codec::{given_back_to_stored, island_to_stored};
 use acd::command::Submission;
 use acd::ids::{NodeId, SiteId};
-use acd::island::GivenBack;
+use acd::island::IslandMerge;
 use acd::roles::{Role, Roles};
 use acd::site::NodeRole;
 use openraft_rt::AsyncRuntime;
@@ -20,9 +20,9 @@ use rand::RngExt as _;
 use tonic::{Request, Response, Status};
 
 use super::administration::NO_REQUEST;
-use super::intake::{asked_by, who};
+use super::intake::{admin_submission, authenticated_caller};
 use crate::identity::node_principal;
-use crate::island::{IslandError, Islands, is_back};
+use crate::island::{IslandError, Islands, has_rejoined};
 use crate::node::Node;
 use crate::rpc::Caller;
 
@@ -39,7 +39,7 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
     /// Fails while the node is still loading its islands, so that an ingress does not conclude that
     /// it has none.
     fn check_ready(&self) -> Result<(), Status> {
-        match self.islands.have_begun() {
+        match self.islands.is_loaded() {
             true => Ok(()),
             false => Err(Status::unavailable("this node is starting; try again")),
         }
@@ -57,34 +57,35 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
         let command = Some(Group::Cluster(stored::ClusterCommand { command: Some(command) }));
         let view = self.node.state().view();
         let centre = view.centre();
-        let asked = asked_by(centre, caller, request, reason, command);
-        let mut asked = asked.map_err(|why| Status::invalid_argument(why.to_string()))?;
-        let Some(request) = &mut asked.request else {
-            let front_ends = Roles::of(&[Role::Ingress, Role::Gateway]);
-            if !centre.roles_of(&caller.principal).any_of(front_ends) {
+        let submission = admin_submission(centre, caller, request, reason, command);
+        let mut submission = submission.map_err(|why| Status::invalid_argument(why.to_string()))?;
+        let Some(request) = &mut submission.request else {
+            let ingresses = Roles::of(&[Role::Ingress, Role::Gateway]);
+            if !centre.roles_of(&caller.principal).any_of(ingresses) {
                 return Err(Status::invalid_argument(NO_REQUEST.to_string()));
             }
             let own = node_principal(NodeId(self.node.number()));
-            return Ok(Submission::new(own, asked.command));
+            return Ok(Submission::new(own, submission.command));
         };
-        let is_elevated = centre.check_elevation(&asked.principal, request, &asked.command);
+        let is_elevated =
+            centre.check_elevation(&submission.principal, request, &submission.command);
         is_elevated.map_err(|why| Status::failed_precondition(why.to_string()))?;
         // Islands have no elevations.
         request.elevation = None;
-        Ok(asked)
+        Ok(submission)
     }
 
     /// Returns the status of an island that this node holds or has fully merged.
     fn status(&self, epoch: u64) -> Result<Response<api::IslandStatus>, Status> {
-        let kept = self.islands.get(epoch).and_then(|island| self.status_of(&island));
-        let status = kept.or_else(|| {
+        let hosted = self.islands.get(epoch).and_then(|island| self.status_of(&island));
+        let status = hosted.or_else(|| {
             let view = self.node.state().view();
-            let given = view.centre().given_back_by(epoch).filter(|given| given.whole)?;
+            let given = view.centre().merge_of(epoch).filter(|given| given.whole)?;
             let island = Some(island_to_stored(&given.island));
             let state = State::GivenBack.into();
             Some(api::IslandStatus { island, state, ..Default::default() })
         });
-        let unknown = || Status::not_found(IslandError::Unknown.to_string());
+        let unknown = || Status::not_found(IslandError::NotFound.to_string());
         status.map(Response::new).ok_or_else(unknown)
     }
 
@@ -109,7 +110,7 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
             (own.island.epoch, status)
         };
         let view = self.node.state().view();
-        match view.centre().given_back_by(epoch) {
+        match view.centre().merge_of(epoch) {
             Some(given) if given.whole => {
                 status.set_state(State::GivenBack);
                 status.to_give_back = 0;
@@ -131,12 +132,12 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         request: Request<api::GetIslandRequest>,
     ) -> Result<Response<api::GetIslandResponse>, Status> {
         self.check_ready()?;
-        let caller = who(&request)?;
+        let caller = authenticated_caller(&request)?;
         let Self { node, islands } = self;
-        let heard = islands.heard(node);
+        let quorum_age = islands.quorum_age(node);
         let after = islands.start_delay(node);
-        let refuses = islands.refuses(node, &caller.principal, false).unwrap_or_default();
-        let island = islands.last().and_then(|island| self.status_of(&island));
+        let refuses = islands.rejection_reason(node, &caller.principal, false).unwrap_or_default();
+        let island = islands.latest().and_then(|island| self.status_of(&island));
         let site = &node.directory().own().site;
         let view = node.state().view();
         let centre = view.centre();
@@ -153,12 +154,15 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
             site_active: Some(own.is_some_and(|site| site.state.takes_offers())),
             node: node.number(),
             site: site.clone(),
-            heard_ms: heard.map(|heard| heard.as_millis() as u64),
-            in_service: own.is_some_and(is_back),
+            heard_ms: quorum_age.map(|quorum_age| quorum_age.as_millis() as u64),
+            in_service: own.is_some_and(has_rejoined),
             after_ms: after.map(|after| after.as_millis() as u64),
             refuses,
             island,
-            given_back: last(centre.given_back()).into_iter().map(given_back_to_stored).collect(),
+            given_back: latest_merged(centre.merges())
+                .into_iter()
+                .map(given_back_to_stored)
+                .collect(),
         }))
     }
 
@@ -167,13 +171,13 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         request: Request<api::BeginIslandRequest>,
     ) -> Result<Response<api::IslandStatus>, Status> {
         self.check_ready()?;
-        let caller = who(&request)?;
+        let caller = authenticated_caller(&request)?;
         let api::BeginIslandRequest { request, reason } = request.into_inner();
         let (epoch, node) = (RT::thread_rng().random_range(1..=u64::MAX), self.node.number());
         let isolated = Command::Isolated(Isolated { epoch, node });
         let isolated = self.submission(&caller, request, reason, isolated)?;
-        let begun = self.islands.begin(&self.node, caller.principal, epoch, isolated).await;
-        self.status(begun.map_err(refusal)?)
+        let started = self.islands.begin(&self.node, caller.principal, epoch, isolated).await;
+        self.status(started.map_err(refusal)?)
     }
 
     async fn end(
@@ -181,20 +185,20 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         request: Request<api::EndIslandRequest>,
     ) -> Result<Response<api::IslandStatus>, Status> {
         self.check_ready()?;
-        let caller = who(&request)?;
+        let caller = authenticated_caller(&request)?;
         let api::EndIslandRequest { epoch, request, reason } = request.into_inner();
-        let is_front_end = request.is_none();
+        let is_ingress = request.is_none();
         let site = self.node.directory().own().site.clone();
         let end = Command::EndIsland(EndIsland { site });
         let end = self.submission(&caller, request, reason, end)?;
         match self.islands.end(&self.node, epoch, end).await {
             // Wait for the merge, because the ingress switches to the cluster once this call
             // returns.
-            Ok(()) if is_front_end => {
-                self.islands.given_back(&self.node, epoch).await.map_err(refusal)?;
+            Ok(()) if is_ingress => {
+                self.islands.wait_merged(&self.node, epoch).await.map_err(refusal)?;
             }
             // An unknown island may already be fully merged.
-            Ok(()) | Err(IslandError::Unknown) => {}
+            Ok(()) | Err(IslandError::NotFound) => {}
             Err(error) => return Err(refusal(error)),
         }
         self.status(epoch)
@@ -203,8 +207,8 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
 
 /// Returns the most recently merged islands, ordered by epoch. A month of an unreliable link can
 /// produce a thousand.
-fn last<'a>(given_back: impl Iterator<Item = &'a GivenBack>) -> Vec<&'a GivenBack> {
-    let mut last: Vec<_> = given_back.collect();
+fn latest_merged<'a>(merged: impl Iterator<Item = &'a IslandMerge>) -> Vec<&'a IslandMerge> {
+    let mut last: Vec<_> = merged.collect();
     last.sort_by_key(|given| Reverse(given.at));
     last.truncate(MERGED_ISLANDS_MAX);
     last.sort_by_key(|given| given.island.epoch);
@@ -212,10 +216,10 @@ fn last<'a>(given_back: impl Iterator<Item = &'a GivenBack>) -> Vec<&'a GivenBac
 }
 
 fn refusal(error: IslandError) -> Status {
-    let words = error.to_string();
+    let message = error.to_string();
     match error {
-        IslandError::Refused(_) => Status::failed_precondition(words),
-        IslandError::Unavailable(_) => Status::unavailable(words),
-        IslandError::Unknown => Status::not_found(words),
+        IslandError::Rejected(_) => Status::failed_precondition(message),
+        IslandError::Unavailable(_) => Status::unavailable(message),
+        IslandError::NotFound => Status::not_found(message),
     }
 }

@@ -27,30 +27,30 @@
 
 mod access;
 mod administration;
+mod api_keys;
 mod backups;
 mod boards;
-mod caught_up;
+mod catch_up;
+mod contact_history;
 mod contacts;
-mod contract;
-mod erasing;
+mod dashboard_history;
+mod descriptor;
+mod erasure;
 mod gateway_certificates;
 mod health;
 mod history;
 mod identities;
 mod intake;
 mod islands;
-mod lacking;
-mod listening;
+mod missing_records;
+mod monitoring;
 mod permissions;
-mod program_keys;
 mod reads;
 mod reflection;
-mod screens;
 mod seat;
-mod sight;
 mod sign_in;
+mod visibility;
 mod watches;
-mod ways;
 mod work;
 
 use std::sync::Arc;
@@ -72,17 +72,17 @@ use proto::grpc::health::v1::health_server::HealthServer;
 use proto::grpc::reflection::v1::server_reflection_server::ServerReflectionServer;
 
 pub use access::Access;
-pub(crate) use access::is_admitted;
+pub(crate) use access::check_admission;
+pub use api_keys::ApiKeys;
 pub use backups::BackupsService;
-pub use contract::{Contract, contract};
-pub use erasing::RECORDS_MISSING;
-pub use permissions::{Rule, rule};
-pub use program_keys::ApiKeys;
+pub use dashboard_history::store_dashboard_snapshots;
+pub use descriptor::{ApiDescriptor, api_descriptor};
+pub use erasure::RECORDS_MISSING;
+pub use permissions::{AccessRule, access_rule};
 pub use reads::{
     ReadsService, Viewer, objects_to_wire, preview_to_wire, rules_to_wire, submit_read_audits,
 };
-pub use screens::store_dashboard_snapshots;
-pub use work::SESSION;
+pub use work::SESSION_METADATA_KEY;
 
 use self::administration::AdministrationService;
 use self::boards::BoardsService;
@@ -94,12 +94,12 @@ use self::identities::IdentitiesService;
 use self::intake::{Intake, MESSAGE_BYTES_MAX};
 use self::islands::IslandsService;
 use self::reflection::ReflectionService;
-use self::seat::SeatService;
+use self::seat::WorkspaceService;
 use self::sign_in::SignInService;
 use self::watches::WatchesService;
 use self::work::WorkService;
 use crate::identity::SecretStore;
-use crate::island::{Beside, Islands};
+use crate::island::{HostResources, Islands};
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::sessions::Sessions;
@@ -111,30 +111,31 @@ pub struct Api<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub records: Arc<RecordStore>,
     pub streams: Streams<RT>,
-    pub keeper: Arc<dyn SecretStore>,
+    pub secret_store: Arc<dyn SecretStore>,
     pub sessions: Sessions<RT>,
     /// `None` if the node does not support island mode.
     pub islands: Option<Islands<RT>>,
     /// The host of an island node, or `None` for a cluster member.
-    pub beside: Option<Beside>,
+    pub island_host: Option<HostResources>,
 }
 
 impl<RT: AsyncRuntime> Api<RT> {
     /// Adds the services to `routes`. Authorisation is left to the [`Access`] gate in front of
     /// them.
     pub fn add_to(self, routes: Routes) -> Routes {
-        let Self { node, records, streams, keeper, sessions, islands, beside } = self;
+        let Self { node, records, streams, secret_store, sessions, islands, island_host } = self;
         let intake = Intake::new(node.router().clone());
         let contacts = ContactsService(intake.clone());
         let work = WorkService { intake: intake.clone() };
         let certificates =
-            GatewayCertificatesService { node: node.clone(), keeper: keeper.clone() };
-        let identities = IdentitiesService { node: node.clone(), intake: intake.clone(), keeper };
-        let lead = node.lead().clone();
+            GatewayCertificatesService { node: node.clone(), secret_store: secret_store.clone() };
+        let identities =
+            IdentitiesService { node: node.clone(), intake: intake.clone(), secret_store };
+        let leadership = node.leadership().clone();
         let administration = AdministrationService {
             intake,
             node: node.clone(),
-            lead,
+            leadership,
             state: node.state().clone(),
             records: records.clone(),
         };
@@ -142,7 +143,7 @@ impl<RT: AsyncRuntime> Api<RT> {
         let history = HistoryService::new(node.clone(), records.clone());
         let reads = ReadsService::new(node.clone(), records.clone()).with_islands(islands.clone());
         let boards = BoardsService::new(reads.clone());
-        let seat = SeatService::new(reads.clone(), records, beside);
+        let workspace = WorkspaceService::new(reads.clone(), records, island_host);
         let sign_in = SignInService::new(node.clone(), sessions);
         let bytes_max = MESSAGE_BYTES_MAX;
         let islands = islands.map(|islands| IslandsService { node: node.clone(), islands });
@@ -169,7 +170,7 @@ impl<RT: AsyncRuntime> Api<RT> {
             .add_service(
                 ReadsServer::new(reads).max_decoding_message_size(reads::REQUEST_BYTES_MAX),
             )
-            .add_service(SeatServer::new(seat).max_decoding_message_size(bytes_max))
+            .add_service(SeatServer::new(workspace).max_decoding_message_size(bytes_max))
             .add_service(SignInServer::new(sign_in).max_decoding_message_size(bytes_max))
             .add_service(WatchesServer::new(watches).max_decoding_message_size(bytes_max))
             .add_service(

@@ -11,7 +11,7 @@ use proto::grpc::reflection::v1::{
 };
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use super::contract::contract;
+use super::descriptor::api_descriptor;
 
 pub(super) struct ReflectionService;
 
@@ -24,15 +24,15 @@ impl ServerReflection for ReflectionService {
         request: Request<Streaming<ServerReflectionRequest>>,
     ) -> Result<Response<Self::ServerReflectionInfoStream>, Status> {
         // Read the next request only when there is room for its response.
-        let answers = stream::unfold(request.into_inner(), |mut questions| async move {
-            let question = questions.message().await.transpose()?;
-            Some((question.map(answer), questions))
+        let answers = stream::unfold(request.into_inner(), |mut requests| async move {
+            let question = requests.message().await.transpose()?;
+            Some((question.map(respond), requests))
         });
         Ok(Response::new(Box::pin(answers)))
     }
 }
 
-fn answer(question: ServerReflectionRequest) -> ServerReflectionResponse {
+fn respond(request: ServerReflectionRequest) -> ServerReflectionResponse {
     let file = |file: Option<&Bytes>, name: &str| match file {
         Some(file) => {
             let file_descriptor_proto = vec![file.clone()];
@@ -40,13 +40,13 @@ fn answer(question: ServerReflectionRequest) -> ServerReflectionResponse {
         }
         None => error(Code::NotFound, format!("{name} is not available on this node")),
     };
-    let message = match &question.message_request {
-        Some(Question::FileByFilename(name)) => file(contract().file(name), name),
-        Some(Question::FileContainingSymbol(name)) => file(contract().file_of(name), name),
+    let message = match &request.message_request {
+        Some(Question::FileByFilename(name)) => file(api_descriptor().file(name), name),
+        Some(Question::FileContainingSymbol(name)) => file(api_descriptor().file_of(name), name),
         Some(Question::FileContainingExtension(_)) => {
             error(Code::NotFound, "extensions are not supported".to_owned())
         }
-        Some(Question::AllExtensionNumbersOfType(name)) => match contract().file_of(name) {
+        Some(Question::AllExtensionNumbersOfType(name)) => match api_descriptor().file_of(name) {
             Some(_) => Answer::AllExtensionNumbersResponse(ExtensionNumberResponse {
                 base_type_name: name.clone(),
                 extension_number: Vec::new(),
@@ -54,15 +54,15 @@ fn answer(question: ServerReflectionRequest) -> ServerReflectionResponse {
             None => error(Code::NotFound, format!("{name} is not available on this node")),
         },
         Some(Question::ListServices(_)) => {
-            let services = contract().services().iter();
+            let services = api_descriptor().services().iter();
             let service = services.map(|name| ServiceResponse { name: name.clone() }).collect();
             Answer::ListServicesResponse(ListServiceResponse { service })
         }
         None => error(Code::InvalidArgument, "the reflection request is empty".to_owned()),
     };
     ServerReflectionResponse {
-        valid_host: question.host.clone(),
-        original_request: Some(question),
+        valid_host: request.host.clone(),
+        original_request: Some(request),
         message_response: Some(message),
     }
 }

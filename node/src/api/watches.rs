@@ -23,15 +23,15 @@ use proto::api::v1::watch_response::{Ended as Over, Entry, News, Started, Why};
 use proto::api::v1::watches_server::Watches;
 use tonic::{Request, Response, Status};
 
-use super::caught_up::knows_erased;
-use super::intake::who;
+use super::catch_up::ensure_erasures_applied;
+use super::intake::authenticated_caller;
 use super::permissions::READER_ROLES;
 use super::reads::audit_customer_read;
-use super::sight::{Choice, VisibleScope};
+use super::visibility::{ScopedEventFilter, VisibleScope};
 use crate::node::Node;
-use crate::replica::{Ended, State, Token, Watch};
-use crate::storage::events::{EntryEvents, EventStore, Gone, names_erased_customer};
-use crate::storage::records::{Forgotten, RecordStore};
+use crate::replica::{ReplicaState, Watch, WatchEnd, WatchToken};
+use crate::storage::events::{EntryEvents, EventStore, EventsGone, names_erased_customer};
+use crate::storage::records::{ErasedCustomers, RecordStore};
 
 /// Target size of the events in one message, in bytes; a single event may be larger. Flushing a
 /// queue can put 100,000 events into one entry, and clients accept 4 MiB by default.
@@ -40,7 +40,7 @@ const MESSAGE_BYTES: usize = 256 << 10;
 /// Events expire, and a watcher that resumes from an expired cursor has to start over.
 const CURSOR_INTERVAL: Millis = Millis::seconds(10);
 /// The method's path in the access table.
-const WATCH: &str = "/quorumcall.api.v1.Watches/Watch";
+const WATCH_PATH: &str = "/quorumcall.api.v1.Watches/Watch";
 /// Maximum number of kinds in a filter, including duplicates.
 const KINDS_MAX: usize = 64;
 
@@ -57,86 +57,92 @@ impl<RT: AsyncRuntime> Watches for WatchesService<RT> {
         &self,
         request: Request<api::WatchRequest>,
     ) -> Result<Response<Self::WatchStream>, Status> {
-        let caller = who(&request)?;
+        let caller = authenticated_caller(&request)?;
         let api::WatchRequest { after, filter } = request.into_inner();
         let kinds = EventKindSet::parse(&filter.unwrap_or_default().kinds)?;
         if kinds.has_customer_data() {
-            knows_erased(&self.0).await?;
+            ensure_erasures_applied(&self.0).await?;
             audit_customer_read(&self.0, &caller, None, None).await?;
         }
         let state = self.0.state();
         let begin = |watch: Watch| OpenWatch::<RT> {
             principal: caller.principal,
-            told: watch.token(),
+            last_sent: watch.token(),
             state: state.clone(),
             watch,
             events: self.0.events().clone(),
             records: self.1.clone(),
-            read: VecDeque::new(),
+            backlog: VecDeque::new(),
             kinds,
             entry: None,
-            heard: LogTime(0),
+            last_message_at: LogTime(0),
             runtime: PhantomData,
         };
         let next = match after {
             None => WatchStreamState::Begin(begin(state.watch(|_| ()).1)),
             Some(api::Token { epoch, index }) => {
-                let token = Token { epoch, index };
+                let token = WatchToken { epoch, index };
                 match state.resume::<RT>(token).await {
                     Ok(watch) => WatchStreamState::Begin(begin(watch)),
-                    Err(Ended::Compacted) => match state.watch_behind(token).map(begin) {
+                    Err(WatchEnd::Compacted) => match state.watch_behind(token).map(begin) {
                         Some(mut telling) => match telling.read_from_files().await {
                             Ok(()) => WatchStreamState::Begin(telling),
-                            Err(Ended::Compacted) => {
-                                WatchStreamState::Over(self.earliest_cursor(), Ended::Compacted)
-                            }
-                            Err(why) => WatchStreamState::Over(token, why),
+                            Err(WatchEnd::Compacted) => WatchStreamState::Ending(
+                                self.earliest_cursor(),
+                                WatchEnd::Compacted,
+                            ),
+                            Err(why) => WatchStreamState::Ending(token, why),
                         },
-                        None => WatchStreamState::Over(self.earliest_cursor(), Ended::Compacted),
+                        None => {
+                            WatchStreamState::Ending(self.earliest_cursor(), WatchEnd::Compacted)
+                        }
                     },
-                    Err(why) => WatchStreamState::Over(token, why),
+                    Err(why) => WatchStreamState::Ending(token, why),
                 }
             }
         };
-        Ok(Response::new(Box::pin(stream::unfold(next, WatchStreamState::message))))
+        Ok(Response::new(Box::pin(stream::unfold(next, WatchStreamState::next_message))))
     }
 }
 
 impl<RT: AsyncRuntime> WatchesService<RT> {
     /// Returns the earliest cursor after which this node has all events.
-    fn earliest_cursor(&self) -> Token {
+    fn earliest_cursor(&self) -> WatchToken {
         let now = self.0.state().watch(|_| ()).1.token();
-        let kept = self.0.events().contiguous_after();
-        Token { index: kept.map_or(now.index, |kept| kept.min(now.index)), ..now }
+        let retained_after = self.0.events().contiguous_after();
+        WatchToken {
+            index: retained_after.map_or(now.index, |retained_after| retained_after.min(now.index)),
+            ..now
+        }
     }
 }
 
 enum WatchStreamState<RT> {
     Begin(OpenWatch<RT>),
     Streaming(OpenWatch<RT>),
-    Over(Token, Ended),
-    Nothing,
+    Ending(WatchToken, WatchEnd),
+    Finished,
 }
 
 impl<RT: AsyncRuntime> WatchStreamState<RT> {
-    async fn message(self) -> Option<(Result<api::WatchResponse, Status>, Self)> {
+    async fn next_message(self) -> Option<(Result<api::WatchResponse, Status>, Self)> {
         match self {
             Self::Begin(telling) => {
-                let message = message(telling.told, News::Started(Started {}));
+                let message = message(telling.last_sent, News::Started(Started {}));
                 Some((Ok(message), Self::Streaming(telling)))
             }
             Self::Streaming(mut telling) => match telling.next().await {
                 Ok(news) => Some((Ok(news), Self::Streaming(telling))),
                 Err(WatchStopReason::Ended(why)) => {
-                    Some((Ok(ended_response(telling.told, why)), Self::Nothing))
+                    Some((Ok(ended_response(telling.last_sent, why)), Self::Finished))
                 }
-                Err(WatchStopReason::Dismissed(why)) => {
-                    let words = format!("{WATCH} {why}");
-                    Some((Err(Status::permission_denied(words)), Self::Nothing))
+                Err(WatchStopReason::Unauthorised(why)) => {
+                    let text = format!("{WATCH_PATH} {why}");
+                    Some((Err(Status::permission_denied(text)), Self::Finished))
                 }
             },
-            Self::Over(token, why) => Some((Ok(ended_response(token, why)), Self::Nothing)),
-            Self::Nothing => None,
+            Self::Ending(token, why) => Some((Ok(ended_response(token, why)), Self::Finished)),
+            Self::Finished => None,
         }
     }
 }
@@ -144,26 +150,26 @@ impl<RT: AsyncRuntime> WatchStreamState<RT> {
 /// Why an open watch ends.
 enum WatchStopReason {
     /// No further event can be sent.
-    Ended(Ended),
+    Ended(WatchEnd),
     /// The watcher is no longer authorised.
-    Dismissed(String),
+    Unauthorised(String),
 }
 
 /// An open watch.
 struct OpenWatch<RT> {
     principal: PrincipalId,
-    state: State,
+    state: ReplicaState,
     /// The cursor after the last entry read from the ring or from files.
     watch: Watch,
     events: Arc<EventStore>,
     records: Arc<RecordStore>,
     /// Entries read from files and not yet sent.
-    read: VecDeque<Arc<EntryEvents>>,
+    backlog: VecDeque<Arc<EntryEvents>>,
     kinds: EventKindSet,
     /// The last entry that was sent completely or is entirely out of the watcher's scope.
-    told: Token,
+    last_sent: WatchToken,
     /// Log time of the last message.
-    heard: LogTime,
+    last_message_at: LogTime,
     /// The partially sent entry and the number of its events already processed.
     entry: Option<(Arc<EntryEvents>, usize)>,
     runtime: PhantomData<fn() -> RT>,
@@ -171,34 +177,34 @@ struct OpenWatch<RT> {
 
 impl<RT: AsyncRuntime> OpenWatch<RT> {
     /// Returns the next entry, from the ring or from files.
-    async fn next_entry(&mut self) -> Result<Arc<EntryEvents>, Ended> {
+    async fn next_entry(&mut self) -> Result<Arc<EntryEvents>, WatchEnd> {
         loop {
-            if let Some(entry) = self.read.pop_front() {
+            if let Some(entry) = self.backlog.pop_front() {
                 self.watch.skip_past(entry.index);
                 return Ok(entry);
             }
             match self.watch.next().await {
-                Err(Ended::Compacted) => self.read_from_files().await?,
+                Err(WatchEnd::Compacted) => self.read_from_files().await?,
                 next => return next,
             }
         }
     }
 
     /// Reads from files the events that the ring no longer holds.
-    async fn read_from_files(&mut self) -> Result<(), Ended> {
+    async fn read_from_files(&mut self) -> Result<(), WatchEnd> {
         let at = self.watch.token();
         // A token from another epoch is meaningless in this one.
-        self.state.watch_behind(at).ok_or(Ended::Compacted)?;
+        self.state.watch_behind(at).ok_or(WatchEnd::Compacted)?;
         // Capture this before reading: the files and their write queue cover everything up to this
         // index.
         let applied = self.state.last_applied();
         let events = self.events.clone();
         let read = RT::spawn_blocking(move || events.after(at.index)).await;
-        let read = read.map_err(|_| Ended::Closed)?.map_err(|Gone| Ended::Compacted)?;
+        let read = read.map_err(|_| WatchEnd::Closed)?.map_err(|EventsGone| WatchEnd::Compacted)?;
         if read.is_empty() {
             self.watch.skip_past(applied);
         }
-        self.read = read.into();
+        self.backlog = read.into();
         Ok(())
     }
 
@@ -206,20 +212,20 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
     async fn next(&mut self) -> Result<api::WatchResponse, WatchStopReason> {
         loop {
             let (entry, from) = match self.entry.take() {
-                Some(begun) => begun,
+                Some(partial) => partial,
                 None => {
                     let entry = self.next_entry().await.map_err(WatchStopReason::Ended)?;
-                    let stamp = entry.stamp;
+                    let stamp = entry.timestamp;
                     match self.filter_visible(entry).await? {
                         Some(entry) => (entry, 0),
                         None => {
-                            self.told = self.watch.token();
-                            if stamp.since(self.heard) < CURSOR_INTERVAL {
+                            self.last_sent = self.watch.token();
+                            if stamp.since(self.last_message_at) < CURSOR_INTERVAL {
                                 continue;
                             }
-                            self.heard = stamp;
+                            self.last_message_at = stamp;
                             let news = Entry { stamp_ms: stamp.0, ..Entry::default() };
-                            return Ok(message(self.told, News::Entry(news)));
+                            return Ok(message(self.last_sent, News::Entry(news)));
                         }
                     }
                 }
@@ -230,14 +236,14 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
             }
             let more = upto < entry.events.len();
             if !more {
-                self.told = self.watch.token();
+                self.last_sent = self.watch.token();
             }
-            self.heard = entry.stamp;
-            let news = Entry { stamp_ms: entry.stamp.0, events, more };
+            self.last_message_at = entry.timestamp;
+            let news = Entry { stamp_ms: entry.timestamp.0, events, more };
             if more {
                 self.entry = Some((entry, upto));
             }
-            return Ok(message(self.told, News::Entry(news)));
+            return Ok(message(self.last_sent, News::Entry(news)));
         }
     }
 
@@ -248,58 +254,58 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
     ) -> Result<Option<Arc<EntryEvents>>, WatchStopReason> {
         // Recheck the role: this entry may have revoked it, or it may have expired since the last
         // entry.
-        let sight = VisibleScope::of(&self.principal, READER_ROLES, &self.state)
-            .map_err(WatchStopReason::Dismissed)?;
-        if sight.has_all(&entry.events) {
+        let visible_scope = VisibleScope::of(&self.principal, READER_ROLES, &self.state)
+            .map_err(WatchStopReason::Unauthorised)?;
+        if visible_scope.has_all(&entry.events) {
             return Ok(Some(entry));
         }
         let (records, kinds) = (self.records.clone(), self.kinds);
         let chosen = RT::spawn_blocking(move || {
-            let mut choice = Choice::new(sight, records);
-            let told = |event: &Event| {
-                let is_told = kinds.has(event) && choice.has(event);
-                is_told.then(|| choice.told(event).into_owned())
+            let mut choice = ScopedEventFilter::new(visible_scope, records);
+            let selected = |event: &Event| {
+                let is_included = kinds.contains(event) && choice.check_visible(event);
+                is_included.then(|| choice.redact(event).into_owned())
             };
-            let events = entry.events.iter().filter_map(told).collect();
-            EntryEvents::of(entry.index, entry.stamp, events)
+            let events = entry.events.iter().filter_map(selected).collect();
+            EntryEvents::of(entry.index, entry.timestamp, events)
         });
-        chosen.await.map_err(|_| WatchStopReason::Ended(Ended::Closed))
+        chosen.await.map_err(|_| WatchStopReason::Ended(WatchEnd::Closed))
     }
 
     /// Returns the events for one message, and the offset of the next event to send or the end of
     /// the entry.
     fn events(&self, entry: &EntryEvents, from: usize) -> (Vec<proto::stored::v1::Event>, usize) {
-        let mut told = Vec::new();
+        let mut selected = Vec::new();
         let mut bytes = 0;
-        let forgotten = LazyCell::new(|| Forgotten::by(self.state.view().centre()));
+        let forgotten = LazyCell::new(|| ErasedCustomers::by(self.state.view().centre()));
         for (at, event) in entry.events.iter().enumerate().skip(from) {
             let is_over = matches!(event, Event::Contact { what: ContactEvent::Closed(_), .. });
-            let is_told = self.kinds.has(event)
+            let is_included = self.kinds.contains(event)
                 && !(is_over && names_erased_customer(&forgotten, entry.index, event));
-            if !is_told {
+            if !is_included {
                 continue;
             }
             if bytes >= MESSAGE_BYTES {
-                return (told, at);
+                return (selected, at);
             }
             let event = event_to_stored(event);
             bytes += event.encoded_len();
-            told.push(event);
+            selected.push(event);
         }
-        (told, entry.events.len())
+        (selected, entry.events.len())
     }
 }
 
-fn message(token: Token, news: News) -> api::WatchResponse {
-    let Token { epoch, index } = token;
+fn message(token: WatchToken, news: News) -> api::WatchResponse {
+    let WatchToken { epoch, index } = token;
     api::WatchResponse { token: Some(api::Token { epoch, index }), news: Some(news) }
 }
 
-fn ended_response(token: Token, why: Ended) -> api::WatchResponse {
+fn ended_response(token: WatchToken, why: WatchEnd) -> api::WatchResponse {
     let why = match why {
-        Ended::Compacted => Why::Compacted,
-        Ended::Behind => Why::Behind,
-        Ended::Closed => Why::NodeEnding,
+        WatchEnd::Compacted => Why::Compacted,
+        WatchEnd::Behind => Why::Behind,
+        WatchEnd::Closed => Why::NodeEnding,
     };
     message(token, News::Ended(Over { why: why.into() }))
 }
@@ -321,8 +327,8 @@ impl EventKindSet {
         }
         kinds.iter().try_fold(Self(0), |Self(set), number| match Kind::try_from(*number) {
             Ok(Kind::Unspecified) | Err(_) => {
-                let words = format!("event kind {number} is not supported by this version");
-                Err(Status::invalid_argument(words))
+                let text = format!("event kind {number} is not supported by this version");
+                Err(Status::invalid_argument(text))
             }
             Ok(kind) => Ok(Self(set | 1 << kind as u32)),
         })
@@ -333,7 +339,7 @@ impl EventKindSet {
         self.0 & 1 << Kind::Contact as u32 != 0
     }
 
-    pub(super) fn has(self, event: &Event) -> bool {
+    pub(super) fn contains(self, event: &Event) -> bool {
         let kind = match event {
             Event::Contact { .. } => Kind::Contact,
             Event::Agent { .. } => Kind::Agent,

@@ -15,7 +15,7 @@ use tonic::{Request, Response, Status};
 use super::intake::{Intake, caller, commands, refused, rejection_response};
 
 /// Metadata key for the agent's session epoch, in decimal.
-pub const SESSION: &str = "quorumcall-session";
+pub const SESSION_METADATA_KEY: &str = "quorumcall-session";
 
 pub(super) struct WorkService<RT: AsyncRuntime> {
     pub(super) intake: Intake<RT>,
@@ -30,7 +30,7 @@ impl<RT: AsyncRuntime> WorkService<RT> {
         let principal = caller(&request)?;
         let session = match session(request.metadata()) {
             Ok(session) => session,
-            Err(words) => return Ok(refused("malformed", words)),
+            Err(message) => return Ok(refused("malformed", message)),
         };
         if session.is_none() && !self.intake.is_gateway(&principal) {
             let why = "agent commands must identify their session: the quorumcall-session \
@@ -40,7 +40,7 @@ impl<RT: AsyncRuntime> WorkService<RT> {
         let age_ms = match event_age(request.metadata()) {
             // Only a gateway sees the phone, so an agent cannot shorten their own talk time.
             Ok(age) => age.filter(|_| self.intake.is_gateway(&principal)),
-            Err(words) => return Ok(refused("malformed", words)),
+            Err(message) => return Ok(refused("malformed", message)),
         };
         let command = stored::WorkCommand { command: Some(choice(request.into_inner())) };
         let submission = stored::Submission {
@@ -50,16 +50,16 @@ impl<RT: AsyncRuntime> WorkService<RT> {
             command: Some(Group::Work(command)),
             ..Default::default()
         };
-        Ok(self.intake.carry_out(submission).await)
+        Ok(self.intake.submit(submission).await)
     }
 }
 
 fn session(metadata: &MetadataMap) -> Result<Option<u64>, String> {
-    let Some(value) = metadata.get(SESSION) else { return Ok(None) };
+    let Some(value) = metadata.get(SESSION_METADATA_KEY) else { return Ok(None) };
     let epoch = value.to_str().ok().and_then(|digits| digits.parse().ok());
-    epoch
-        .map(Some)
-        .ok_or_else(|| format!("malformed: {SESSION} must be a session epoch as a decimal integer"))
+    epoch.map(Some).ok_or_else(|| {
+        format!("malformed: {SESSION_METADATA_KEY} must be a session epoch as a decimal integer")
+    })
 }
 
 fn event_age(metadata: &MetadataMap) -> Result<Option<u64>, String> {

@@ -7,11 +7,11 @@ use std::time::Duration;
 use acd::time::LogTime;
 
 use crate::config::NodeConfig;
+use crate::environment::{Connector, Disk, Listener, WallClock};
 use crate::founding::BootstrapConfig;
 use crate::identity::{Credentials, SecretStore};
 use crate::raft::{Member, NodeId};
-use crate::replica::{Halt, Observer};
-use crate::seams::{Connector, Disk, Listener, WallClock};
+use crate::replica::{HaltReason, Observer};
 use crate::ssh_login::LocalAcceptor;
 use crate::storage::records::RecordStore;
 use crate::storage::{DiskIdentity, StorageError};
@@ -19,32 +19,32 @@ use crate::storage::{DiskIdentity, StorageError};
 /// The external dependencies of a node.
 pub struct Deps<L> {
     pub config: NodeConfig,
-    pub marker: DiskIdentity,
+    pub disk_identity: DiskIdentity,
     /// The members known before a leader is contacted, including this node. With an empty log and
     /// `founding` set, these form the initial membership.
     pub members: BTreeMap<NodeId, Member>,
     /// The cluster to bootstrap. Set only on the initial members.
-    pub founding: Option<BootstrapConfig>,
+    pub bootstrap: Option<BootstrapConfig>,
     pub credentials: Credentials,
-    pub keeper: Arc<dyn SecretStore>,
+    pub secret_store: Arc<dyn SecretStore>,
     pub log: L,
     /// The last timestamp in the log, from which log time resumes. 0 if the log is empty.
-    pub last_stamp: LogTime,
+    pub last_timestamp: LogTime,
     pub disk: Arc<dyn Disk>,
     pub records: RecordStore,
-    pub wall: Arc<dyn WallClock>,
+    pub wall_clock: Arc<dyn WallClock>,
     /// Connects to other nodes.
     pub connector: Arc<dyn Connector>,
     pub listener: Box<dyn Listener>,
     /// Accepts local logins, if enabled.
-    pub threshold: Option<Box<dyn LocalAcceptor>>,
+    pub local_acceptor: Option<Box<dyn LocalAcceptor>>,
     /// Storage for this site's islands. `None` if island mode is unavailable, as on an island node
     /// itself.
     pub islands: Option<Arc<dyn IslandDirs<L>>>,
-    pub checkpoint_every: Duration,
+    pub checkpoint_interval: Duration,
     /// The highest supported feature level: [`acd::limits::CLUSTER_VERSION_MAX`], or a lower level
     /// in tests.
-    pub rules: u32,
+    pub max_feature_level: u32,
     /// Instrumentation hook for tests.
     pub observer: Option<Arc<dyn Observer>>,
 }
@@ -55,10 +55,10 @@ pub trait IslandDirs<L>: Send + Sync + 'static {
     fn epochs(&self) -> Result<Vec<u64>, StorageError>;
 
     /// Creates an empty staging directory, deleting any leftover one.
-    fn make(&self) -> Result<IslandDir<L>, StorageError>;
+    fn create_staging(&self) -> Result<IslandDir<L>, StorageError>;
 
     /// Durably renames the staging directory after its island. All files in it must be closed.
-    fn keep(&self, epoch: u64) -> Result<(), StorageError>;
+    fn commit_staging(&self, epoch: u64) -> Result<(), StorageError>;
 
     /// Opens an island's directory.
     fn open(&self, epoch: u64) -> Result<IslandDir<L>, StorageError>;
@@ -87,7 +87,7 @@ pub enum StartError {
     Raft(String),
     /// Applying the log halted this node.
     #[error(transparent)]
-    Halted(Halt),
+    Halted(HaltReason),
     /// The node id does not form a valid principal.
     #[error(transparent)]
     Principal(#[from] acd::rejection::Rejection),

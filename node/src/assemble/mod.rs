@@ -8,18 +8,18 @@
 //!                       └→ serve         services and the server
 //! ```
 //!
-//! An island node is built from the same components but runs [beside](Beside) a host node, which
+//! An island node is built from the same components but runs [beside](HostResources) a host node, which
 //! owns the server and the earlier records and renews the certificates that both present.
 
+mod background_tasks;
 mod deps;
-mod duties;
 mod islands;
-mod news;
+mod leader_tasks;
 mod serve;
+mod state_hooks;
 mod storage;
 mod submissions;
 mod tasks;
-mod upkeep;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -32,21 +32,23 @@ use openraft_rt::AsyncRuntime;
 use rand::RngExt as _;
 
 use self::islands::SharedIslandDeps;
-use self::news::{follow_drills, follow_time};
+use self::state_hooks::{clock_hook, drill_hook};
 use self::storage::Storage;
 use crate::config::{NodeConfig, Timing};
 use crate::drill::Fence;
+use crate::environment::WallClock;
 use crate::identity::{CaKeyPresence, ClusterId, Credentials, SecretStore};
-use crate::island::{Beside, Islands};
+use crate::island::{HostResources, Islands};
 use crate::log_time::LogClock;
 use crate::node::Node;
-use crate::peers::{Directory, Network, OwnVitals, Past, Patience, PeerProbes, Peers};
+use crate::peers::{
+    MemberDirectory, Network, OwnVitals, PeerProbes, PeerTimeouts, Peers, RollbackTracker,
+};
 use crate::raft::{Member, NodeId, Types};
 #[cfg(any(debug_assertions, feature = "mutations"))]
 use crate::replica::VoterMutation;
-use crate::replica::{Raft, State};
+use crate::replica::{Raft, ReplicaState};
 use crate::rpc::Timer;
-use crate::seams::WallClock;
 use crate::shutdown::Shutdown;
 use crate::stopwatch::stopwatch;
 
@@ -66,45 +68,45 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// Starts a node. `beside` is the host node if this is an island node.
     async fn start_with_host<L: RaftLogStorage<Types<RT>>>(
         deps: Deps<L>,
-        beside: Option<Beside>,
+        island_host: Option<HostResources>,
     ) -> Result<Self, StartError> {
         let islands = SharedIslandDeps::of(&deps).map(|ground| {
             Islands::<RT>::new(Arc::new(ground), deps.config.timing.site_delays().lost)
         });
         let Deps {
             config,
-            marker,
+            disk_identity,
             members,
-            founding,
+            bootstrap,
             credentials,
-            keeper,
+            secret_store,
             log,
-            last_stamp,
+            last_timestamp,
             disk,
             records,
-            wall,
+            wall_clock,
             connector,
             listener,
-            threshold,
+            local_acceptor,
             islands: _,
-            checkpoint_every,
-            rules,
+            checkpoint_interval,
+            max_feature_level,
             observer,
         } = deps;
         let node = config.node.0;
         let principal = PrincipalId::new(&format!("node-{node}"))?;
-        let cluster = ClusterId(marker.cluster);
+        let cluster = ClusterId(disk_identity.cluster);
         let raft_config = config.to_raft_config(&cluster.to_string()).validate()?;
         let timer = Timer::<RT>::start();
-        let directory = Directory::new(marker, members.clone())
-            .started(RT::thread_rng().random(), config.address.clone());
+        let directory = MemberDirectory::new(disk_identity, members.clone())
+            .with_boot(RT::thread_rng().random(), config.address.clone());
         let fence = Fence::new(stopwatch::<RT>());
         let peers = Peers::<RT>::new(
             directory.clone(),
             connector,
             credentials.clone(),
             timer.clone(),
-            patience(&config.timing),
+            peer_timeouts(&config.timing),
             fence.clone(),
         );
         #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -113,42 +115,42 @@ impl<RT: AsyncRuntime> Node<RT> {
         let takes_later_commits =
             observer.as_ref().is_some_and(|observer| observer.takes_later_commits());
         #[cfg(any(debug_assertions, feature = "mutations"))]
-        let wrong_voters = observer.as_ref().and_then(|observer| observer.wrong_voters());
+        let voter_mutation = observer.as_ref().and_then(|observer| observer.voter_mutation());
 
-        let clock = LogClock::<RT>::new(wall.clone(), last_stamp);
+        let clock = LogClock::<RT>::new(wall_clock.clone(), last_timestamp);
         let storage = Storage::open::<RT>(disk, records, config.events)?;
-        let own_site = beside.is_none().then(|| directory.own().site.clone());
+        let own_site = island_host.is_none().then(|| directory.own().site.clone());
         let machine = storage.open_state_machine(
             &config,
-            rules,
-            Box::new(follow_time(clock.clone(), node)),
-            Box::new(follow_drills(fence.clone(), clock.clone(), own_site)),
+            max_feature_level,
+            Box::new(clock_hook(clock.clone(), node)),
+            Box::new(drill_hook(fence.clone(), clock.clone(), own_site)),
             observer,
         )?;
         let state = machine.state();
-        fence.begin({
+        fence.set_last_applied({
             let state = state.clone();
             move || state.view().applied()
         });
-        clock.begin_at(state.view().centre().now());
+        clock.advance_to(state.view().centre().now());
 
         let lease = Duration::from_millis(config.timing.election_ms.1);
         let network = Network::new(peers.clone(), state.clone(), clock.clone(), lease);
         let raft = Raft::<RT>::new(node, Arc::new(raft_config), network, log, machine)
             .await
             // Raft replays committed entries at startup, which can halt the node.
-            .map_err(|fatal| match state.halted() {
+            .map_err(|fatal| match state.halt_reason() {
                 Some(halt) => StartError::Halted(halt.clone()),
                 None => StartError::Raft(fatal.to_string()),
             })?;
         // After a disk rollback the node may have forgotten its votes; see `went_back`.
         raft.runtime_config().elect(false);
-        if founding.is_some() {
+        if bootstrap.is_some() {
             initialize(&raft, members).await?;
         }
 
         let (records, identity) = (storage.records.clone(), credentials.clone());
-        let past = Past::default();
+        let past = RollbackTracker::default();
         let vitals = OwnVitals::new::<RT>(storage.disk.clone(), identity, records, past.clone());
         let assembly = Assembly {
             config,
@@ -157,47 +159,47 @@ impl<RT: AsyncRuntime> Node<RT> {
             state,
             storage,
             clock,
-            wall,
+            wall_clock,
             directory,
             peers,
-            neighbours: PeerProbes::default(),
+            peer_probes: PeerProbes::default(),
             vitals,
             past,
             credentials,
-            keeper,
+            secret_store,
             fence,
             timer,
-            checkpoint_every,
-            rules,
+            checkpoint_interval,
+            max_feature_level,
             islands: islands.clone(),
-            beside,
+            island_host,
             shutdown: Shutdown::default(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             hides_gaps,
             #[cfg(any(debug_assertions, feature = "mutations"))]
             takes_later_commits,
             #[cfg(any(debug_assertions, feature = "mutations"))]
-            wrong_voters,
+            voter_mutation,
         };
         let submissions = assembly.start_command_path();
         let streams = assembly.open_streams(&submissions.router);
-        let key_kept = CaKeyPresence::look(&*assembly.keeper);
-        let lead = assembly.start_leader_tasks(&submissions, &key_kept, founding);
+        let key_kept = CaKeyPresence::detect(&*assembly.secret_store);
+        let lead = assembly.start_leader_tasks(&submissions, &key_kept, bootstrap);
         let peer_service = assembly.peer_service(&lead, &key_kept);
-        if assembly.beside.is_none() {
+        if assembly.island_host.is_none() {
             assembly.start_peer_upkeep(&key_kept);
             assembly.start_record_upkeep(peer_service.clone());
         }
-        assembly.keep_events(peer_service.clone());
+        assembly.spawn_event_tasks(peer_service.clone());
         assembly.start_fence_expiry();
-        assembly.recall();
+        assembly.spawn_rollback_detection();
         let node = assembly.serve(
             submissions,
             streams,
             lead,
             peer_service,
             key_kept,
-            (listener, threshold),
+            (listener, local_acceptor),
         );
         if let Some(islands) = islands {
             islands.start(&node);
@@ -207,9 +209,9 @@ impl<RT: AsyncRuntime> Node<RT> {
 }
 
 /// Returns the timeouts for peer connections.
-fn patience(timing: &Timing) -> Patience {
+fn peer_timeouts(timing: &Timing) -> PeerTimeouts {
     let (_, election_max) = timing.election_ms;
-    Patience {
+    PeerTimeouts {
         // TCP, TLS and HTTP/2 take three round trips.
         connect: Duration::from_millis(2 * election_max),
         keep_alive: Duration::from_millis(election_max),
@@ -224,32 +226,32 @@ struct Assembly<RT: AsyncRuntime> {
     /// The principal for this node's own commands.
     principal: PrincipalId,
     raft: Raft<RT>,
-    state: State,
+    state: ReplicaState,
     storage: Storage,
     clock: LogClock<RT>,
-    wall: Arc<dyn WallClock>,
-    directory: Directory,
+    wall_clock: Arc<dyn WallClock>,
+    directory: MemberDirectory,
     peers: Peers<RT>,
-    neighbours: PeerProbes,
+    peer_probes: PeerProbes,
     vitals: OwnVitals,
-    past: Past,
+    past: RollbackTracker,
     credentials: Credentials,
-    keeper: Arc<dyn SecretStore>,
+    secret_store: Arc<dyn SecretStore>,
     fence: Fence,
     timer: Timer<RT>,
-    checkpoint_every: Duration,
-    rules: u32,
+    checkpoint_interval: Duration,
+    max_feature_level: u32,
     /// `None` if the node does not support island mode.
     islands: Option<Islands<RT>>,
     /// The host of an island node, or `None` for a cluster member.
-    beside: Option<Beside>,
+    island_host: Option<HostResources>,
     shutdown: Shutdown,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     hides_gaps: bool,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     takes_later_commits: bool,
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    wrong_voters: Option<VoterMutation>,
+    voter_mutation: Option<VoterMutation>,
 }
 
 impl<RT: AsyncRuntime> Assembly<RT> {
@@ -258,7 +260,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     }
 
     /// Returns the maximum election timeout, which is also the leader's lease.
-    fn silence(&self) -> Duration {
+    fn election_timeout_max(&self) -> Duration {
         let (_, election_max) = self.config.timing.election_ms;
         Duration::from_millis(election_max)
     }

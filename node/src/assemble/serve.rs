@@ -15,18 +15,18 @@ use super::tasks::spawn_critical;
 use crate::api::{
     Access, Api, ApiKeys, BackupsService, store_dashboard_snapshots, submit_read_audits,
 };
+use crate::environment::Listener;
 use crate::identity::{CaKeyPresence, ClusterId};
-use crate::island::{Beside, Islands};
+use crate::island::{HostResources, Islands};
 use crate::joining::{self, JoiningService};
 use crate::leader::Leadership;
-use crate::node::{Inner, Node};
-use crate::peer_api::{Arrivals, PeerService};
+use crate::node::{Node, NodeInner};
+use crate::peer_api::{PeerService, SnapshotInbox};
 use crate::read_index::ReadIndex;
-use crate::rpc::{Routes, RpcStats, Server, Side, UnauthenticatedCallers};
-use crate::seams::Listener;
+use crate::rpc::{GatedRoutes, Routes, RpcStats, Server, UnauthenticatedCallers};
 use crate::sessions::Sessions;
 use crate::ssh_login::{LocalAcceptor, SshLogin};
-use crate::storage::reads::ReadAuditOutbox;
+use crate::storage::read_audit::ReadAuditOutbox;
 use crate::streams::Streams;
 use crate::submit::{self, CommandRouter, CommandsService};
 
@@ -56,21 +56,21 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             raft: self.raft.clone(),
             directory: self.directory.clone(),
             peers: self.peers.clone(),
-            neighbours: self.neighbours.clone(),
+            peer_probes: self.peer_probes.clone(),
             state: self.state.clone(),
             clock: self.clock.clone(),
             quorum: Arc::default(),
             islands: self.islands.clone(),
-            arrivals: Arc::new(Arrivals::new(self.storage.snapshots.clone())),
+            snapshot_inbox: Arc::new(SnapshotInbox::new(self.storage.snapshots.clone())),
             records: self.storage.records.clone(),
             events: self.storage.events.clone(),
-            screens: self.storage.screens.clone(),
-            lead: lead.clone(),
+            dashboard_snapshots: self.storage.dashboard_snapshots.clone(),
+            leadership: lead.clone(),
             fence: self.fence.clone(),
-            keeper: self.keeper.clone(),
-            key_kept: key_kept.clone(),
+            secret_store: self.secret_store.clone(),
+            ca_key_presence: key_kept.clone(),
             vitals: self.vitals.clone(),
-            past: self.past.clone(),
+            rollback: self.past.clone(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             takes_later_commits: self.takes_later_commits,
         })
@@ -81,9 +81,9 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         self,
         submissions: CommandPath<RT>,
         streams: Streams<RT>,
-        lead: Leadership<RT>,
+        leadership: Leadership<RT>,
         peer_service: Arc<PeerService<RT>>,
-        key_kept: CaKeyPresence,
+        ca_key_presence: CaKeyPresence,
         (listener, threshold): (Box<dyn Listener>, Option<Box<dyn LocalAcceptor>>),
     ) -> Node<RT> {
         let own = self.directory.own();
@@ -95,27 +95,27 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             peers: self.peers.clone(),
         });
         let (quorum, leader) = (peer_service.quorum.clone(), reads.clone());
-        drop(RT::spawn(self.shutdown.ends::<RT>(async move {
-            quorum.run::<RT, _>(|| async { leader.committed().await.is_ok() }).await;
+        drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(async move {
+            quorum.run::<RT, _>(|| async { leader.fetch_commit_index().await.is_ok() }).await;
         })));
-        let node = Node::new(Inner {
+        let node = Node::new(NodeInner {
             raft: self.raft.clone(),
             node: self.node(),
             state: self.state.clone(),
-            reads: reads.clone(),
+            read_index: reads.clone(),
             router: submissions.router,
             clock: self.clock.clone(),
             directory: self.directory.clone(),
-            neighbours: self.neighbours.clone(),
-            lead,
+            peer_probes: self.peer_probes.clone(),
+            leadership,
             records: self.storage.records.clone(),
             events: self.storage.events.clone(),
-            screens: self.storage.screens.clone(),
-            traces: Arc::new(ReadAuditOutbox::new(self.storage.disk.clone())),
+            dashboard_snapshots: self.storage.dashboard_snapshots.clone(),
+            read_audit: Arc::new(ReadAuditOutbox::new(self.storage.disk.clone())),
             rpc: rpc.clone(),
             inbox: submissions.inbox,
-            places: submissions.places,
-            places_max: self.config.limits.batches_in_flight,
+            batch_permits: submissions.batch_permits,
+            batch_permits_max: self.config.limits.batches_in_flight,
             streams: streams.clone(),
             fence: self.fence.clone(),
             vitals: self.vitals.clone(),
@@ -123,44 +123,44 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         });
         let gate = Access {
             state: self.state.clone(),
-            key_kept,
+            ca_key_presence,
             incarnation: own.incarnation,
             site: own.site.clone(),
             fence: self.fence.clone(),
-            programs: Arc::new(ApiKeys::new(node.clone(), self.wall.clone())),
-            sessions: Arc::new(Sessions::new(node.clone(), self.wall.clone())),
+            api_keys: Arc::new(ApiKeys::new(node.clone(), self.wall_clock.clone())),
+            sessions: Arc::new(Sessions::new(node.clone(), self.wall_clock.clone())),
         };
-        let side = Side {
+        let side = GatedRoutes {
             gate: Arc::new(gate),
             routes: self.routes(&node, peer_service, streams.clone()),
         };
-        if let Some(Beside { epoch, door, .. }) = &self.beside {
-            door.open(*epoch, side.clone());
+        if let Some(HostResources { epoch, router, .. }) = &self.island_host {
+            router.open(*epoch, side.clone());
         }
-        let Side { gate, routes } = side;
+        let GatedRoutes { gate, routes } = side;
         let server = Arc::new(Server {
             credentials: self.credentials.clone(),
             cluster: ClusterId(own.cluster),
             gate,
             routes,
-            island: self.islands.as_ref().map(Islands::door).cloned().unwrap_or_default(),
+            islands: self.islands.as_ref().map(Islands::router).cloned().unwrap_or_default(),
             timer: self.timer.clone(),
-            tally: rpc,
+            stats: rpc,
             unauthenticated: UnauthenticatedCallers::default(),
             shutdown: self.shutdown.clone(),
         });
         if let Some(threshold) = threshold {
-            let (credentials, wall) = (self.credentials.clone(), self.wall.clone());
+            let (credentials, wall) = (self.credentials.clone(), self.wall_clock.clone());
             let shutdown = self.shutdown.clone();
             let login = SshLogin::new(node.clone(), server.clone(), credentials, wall, shutdown);
             drop(RT::spawn(login.run(threshold)));
         }
         spawn_critical::<RT>("the server", &self.state, &self.shutdown, server.run(listener));
         let screens = store_dashboard_snapshots(node.clone(), self.storage.records.clone());
-        drop(RT::spawn(self.shutdown.ends::<RT>(screens)));
-        drop(RT::spawn(self.shutdown.ends::<RT>(submit_read_audits(node.clone()))));
-        let clean_up = async move { streams.begin(&reads).await };
-        drop(RT::spawn(self.shutdown.ends::<RT>(clean_up)));
+        drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(screens)));
+        drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(submit_read_audits(node.clone()))));
+        let clean_up = async move { streams.start(&reads).await };
+        drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(clean_up)));
         node
     }
 
@@ -190,24 +190,24 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             snapshots.clone(),
             records.clone(),
             disk.clone(),
-            self.keeper.clone(),
+            self.secret_store.clone(),
         );
         let joining = JoiningService::new(
             node.clone(),
             self.peers.clone(),
-            self.keeper.clone(),
+            self.secret_store.clone(),
             self.principal.clone(),
             self.config.timing,
         );
-        let sessions = Sessions::new(node.clone(), self.wall.clone());
+        let sessions = Sessions::new(node.clone(), self.wall_clock.clone());
         let api = Api {
             node: node.clone(),
             records: records.clone(),
             streams,
-            keeper: self.keeper.clone(),
+            secret_store: self.secret_store.clone(),
             sessions,
             islands: self.islands.clone(),
-            beside: self.beside.clone(),
+            island_host: self.island_host.clone(),
         };
         api.add_to(routes)
             .add_service(

@@ -8,11 +8,11 @@ use tokio::sync::Notify;
 
 use crate::config::{EventSettings, NodeConfig};
 use crate::drill::DrillTransition;
-use crate::replica::{LogTimeEvent, Machine, Observer, Parts, SegmentWriter};
-use crate::seams::Disk;
+use crate::environment::Disk;
+use crate::replica::{LogTimeEvent, Observer, SegmentWriter, StateMachine, StateMachineParts};
+use crate::storage::dashboard_snapshots::ScreenStore;
 use crate::storage::events::{EventRetention, EventStore};
 use crate::storage::records::RecordStore;
-use crate::storage::screens::ScreenStore;
 use crate::storage::{SnapshotStore, StorageError};
 
 /// The on-disk stores other than the Raft log.
@@ -22,7 +22,7 @@ pub(super) struct Storage {
     pub(super) records: Arc<RecordStore>,
     pub(super) segments: SegmentWriter,
     pub(super) events: Arc<EventStore>,
-    pub(super) screens: Arc<ScreenStore>,
+    pub(super) dashboard_snapshots: Arc<ScreenStore>,
     pub(super) snapshot_due: Arc<Notify>,
 }
 
@@ -37,32 +37,32 @@ impl Storage {
         let records = Arc::new(records);
         let segments = SegmentWriter::start::<RT>(records.clone());
         let EventSettings { keep_hours, keep_bytes } = keep;
-        let keep = EventRetention { time: Millis::hours(keep_hours), bytes: keep_bytes };
+        let keep = EventRetention { age_max: Millis::hours(keep_hours), bytes: keep_bytes };
         let events = Arc::new(EventStore::open(disk.clone(), keep));
-        let screens = Arc::new(ScreenStore::open(disk.clone()));
+        let dashboard_snapshots = Arc::new(ScreenStore::open(disk.clone()));
         let snapshot_due = Arc::default();
-        Ok(Self { disk, snapshots, records, segments, events, screens, snapshot_due })
+        Ok(Self { disk, snapshots, records, segments, events, dashboard_snapshots, snapshot_due })
     }
 
     /// Opens the state machine from the latest snapshot.
     pub(super) fn open_state_machine(
         &self,
         config: &NodeConfig,
-        rules: u32,
-        time_news: Box<dyn Fn(LogTimeEvent) + Send + Sync>,
-        drill_news: Box<dyn Fn(DrillTransition) + Send + Sync>,
+        feature_level: u32,
+        on_time_event: Box<dyn Fn(LogTimeEvent) + Send + Sync>,
+        on_drill_transition: Box<dyn Fn(DrillTransition) + Send + Sync>,
         observer: Option<Arc<dyn Observer>>,
-    ) -> Result<Machine, StorageError> {
-        Machine::open(Parts {
+    ) -> Result<StateMachine, StorageError> {
+        StateMachine::open(StateMachineParts {
             snapshots: self.snapshots.clone(),
             segments: self.segments.clone(),
             events: self.events.clone(),
             watch_events_max: config.limits.watch_events,
-            rules,
+            feature_level,
             snapshot_after_bytes: config.log.snapshot_after_bytes,
             snapshot_due: self.snapshot_due.clone(),
-            time_news,
-            drill_news,
+            on_time_event,
+            on_drill_transition,
             observer,
         })
     }

@@ -8,7 +8,7 @@ use tokio::sync::{Notify, Semaphore};
 
 use super::Assembly;
 use super::tasks::spawn_critical;
-use crate::leader::{Progress, Terms};
+use crate::leader::{TermProgress, TermStarter};
 use crate::stopwatch::stopwatch;
 use crate::submit::{BatchLimits, Batcher, CommandRouter, Forwarder, Inbox, InboxLimits};
 
@@ -16,10 +16,10 @@ use crate::submit::{BatchLimits, Batcher, CommandRouter, Forwarder, Inbox, Inbox
 pub(super) struct CommandPath<RT: AsyncRuntime> {
     pub(super) inbox: Arc<Inbox>,
     /// One permit for each batch that may be in flight.
-    pub(super) places: Arc<Semaphore>,
+    pub(super) batch_permits: Arc<Semaphore>,
     pub(super) router: CommandRouter<RT>,
     /// Notified when this node may have gained or lost leadership.
-    pub(super) leadership: Arc<Notify>,
+    pub(super) leadership_changed: Arc<Notify>,
 }
 
 impl<RT: AsyncRuntime> Assembly<RT> {
@@ -30,8 +30,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         let inbox_limits =
             InboxLimits { commands_max: limits.inbound_commands, bytes_max: limits.inbound_bytes };
         let inbox = Arc::new(Inbox::new(inbox_limits, stopwatch::<RT>()));
-        let places = Arc::new(Semaphore::new(limits.batches_in_flight));
-        let leadership = Arc::new(Notify::new());
+        let batch_permits = Arc::new(Semaphore::new(limits.batches_in_flight));
+        let leadership_changed = Arc::new(Notify::new());
         let forwarder =
             Forwarder::start(self.peers.clone(), self.directory.clone(), self.shutdown.clone());
         let router = CommandRouter::new(
@@ -39,19 +39,19 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             self.state.clone(),
             inbox.clone(),
             forwarder,
-            self.neighbours.clone(),
+            self.peer_probes.clone(),
         );
-        let terms = Terms {
+        let terms = TermStarter {
             raft: self.raft.clone(),
             node: self.node(),
             principal: self.principal.clone(),
             state: self.state.clone(),
             clock: self.clock.clone(),
-            neighbours: self.neighbours.clone(),
-            past: self.past.clone(),
-            silence: self.silence(),
+            peer_probes: self.peer_probes.clone(),
+            rollback: self.past.clone(),
+            lease: self.election_timeout_max(),
             heartbeat: Duration::from_millis(self.config.timing.heartbeat_ms),
-            progress: Progress::default(),
+            progress: TermProgress::default(),
             shutdown: self.shutdown.clone(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             hides_gaps: self.hides_gaps,
@@ -65,12 +65,12 @@ impl<RT: AsyncRuntime> Assembly<RT> {
                 commands_max: limits.batch_commands,
                 bytes_max: limits.batch_bytes,
             },
-            places: places.clone(),
-            leadership: leadership.clone(),
-            tally: router.tally().clone(),
+            permits: batch_permits.clone(),
+            leadership: leadership_changed.clone(),
+            stats: router.stats().clone(),
             shutdown: self.shutdown.clone(),
         };
         spawn_critical::<RT>("the batcher", &self.state, &self.shutdown, batcher.run());
-        CommandPath { inbox, places, router, leadership }
+        CommandPath { inbox, batch_permits, router, leadership_changed }
     }
 }

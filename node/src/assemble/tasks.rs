@@ -3,7 +3,7 @@
 use openraft_rt::AsyncRuntime;
 
 use super::Assembly;
-use crate::replica::{Halt, State};
+use crate::replica::{HaltReason, ReplicaState};
 use crate::shutdown::Shutdown;
 
 impl<RT: AsyncRuntime> Assembly<RT> {
@@ -13,7 +13,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         task: &'static str,
         work: impl Future<Output = ()> + Send + 'static,
     ) {
-        let work = self.shutdown.ends::<RT>(work);
+        let work = self.shutdown.cancel_on_shutdown::<RT>(work);
         spawn_critical::<RT>(task, &self.state, &self.shutdown, work);
     }
 }
@@ -21,7 +21,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
 /// Spawns a task that must run for the node's lifetime. The node halts if the task ends early.
 pub(super) fn spawn_critical<RT: AsyncRuntime>(
     task: &'static str,
-    state: &State,
+    state: &ReplicaState,
     shutdown: &Shutdown,
     work: impl Future<Output = ()> + Send + 'static,
 ) {
@@ -29,8 +29,8 @@ pub(super) fn spawn_critical<RT: AsyncRuntime>(
     drop(RT::spawn(async move {
         // This also returns when the task panics.
         let _ = RT::spawn(work).await;
-        if !shutdown.has_come() {
-            state.halt(Halt::TaskEnded { task });
+        if !shutdown.is_triggered() {
+            state.halt(HaltReason::TaskEnded { task });
         }
     }));
 }

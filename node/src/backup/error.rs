@@ -24,12 +24,12 @@ pub enum BackupError {
         error: io::Error,
     },
     /// The file is not a backup, or is damaged.
-    Bad {
+    Corrupt {
         path: PathBuf,
         what: String,
     },
     /// The file is not a list of erased customers.
-    List {
+    BadErasureList {
         path: PathBuf,
         what: String,
     },
@@ -68,13 +68,13 @@ impl BackupError {
     }
 
     pub(super) fn bad(path: &std::path::Path, what: impl Into<String>) -> Self {
-        Self::Bad { path: path.to_owned(), what: what.into() }
+        Self::Corrupt { path: path.to_owned(), what: what.into() }
     }
 }
 
 impl From<BadBackup> for BackupError {
     fn from(bad: BadBackup) -> Self {
-        Self::Bad { path: PathBuf::new(), what: bad.to_string() }
+        Self::Corrupt { path: PathBuf::new(), what: bad.to_string() }
     }
 }
 
@@ -90,13 +90,13 @@ impl Explain for BackupError {
                 error.to_string(),
                 "check the path, its ownership and the free disk space",
             ),
-            Self::Bad { path, what } => Explanation::new(
+            Self::Corrupt { path, what } => Explanation::new(
                 "E-BACKUP-DAMAGED",
                 tr!("restore-bad-backup", file = path.display()),
                 what.clone(),
                 "use another copy of the backup, or an older backup; nothing was created",
             ),
-            Self::List { path, what } => Explanation::new(
+            Self::BadErasureList { path, what } => Explanation::new(
                 "E-ERASED-LIST",
                 tr!("restore-bad-erasure-list", file = path.display()),
                 what.clone(),

@@ -10,17 +10,17 @@
 //! The CA key leaves a voter only for another voter, or in sealed form. A restore starts a new
 //! epoch on a new node, like a recovery from quorum loss (`crate::recovery`).
 
+mod chunks;
 mod error;
-mod last;
-mod pieces;
+mod last_backup;
 mod restore;
 mod sealed;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use chunks::{BackupChunks, BackupInputs};
 pub use error::BackupError;
-pub(crate) use last::{last_backup_ms, record_backup};
-pub(crate) use pieces::{Parts, Pieces};
+pub(crate) use last_backup::{last_backup_ms, record_backup};
 pub use restore::{Request, Restored, restore};
 pub use sealed::Passphrase;
 pub(crate) use sealed::seal;

@@ -21,17 +21,18 @@ use rand::Rng;
 
 use super::{BackupError, Passphrase, sealed};
 use crate::config::{NodeConfig, Profile};
-use crate::folder;
-use crate::founding::{AUTHORITY_FILE, CONFIG_FILE, IDENTITY_FILE, OPERATOR_FILE, Terms};
-use crate::identity::{Authority, ClusterId, Identity, write_private};
+use crate::dir;
+use crate::environment::{Disk, RealDisk};
+use crate::founding::{CA_FILE, CONFIG_FILE, CertificateValidities, IDENTITY_FILE, OPERATOR_FILE};
+use crate::identity::{CertificateAuthority, ClusterId, Identity, write_private};
 use crate::raft::LogId;
 use crate::raft::stored::log_id_from_stored;
-use crate::recovery::Beginning;
-use crate::seams::{Disk, RealDisk};
+use crate::recovery::NewEpoch;
 use crate::storage::disk_identity::MARKER;
 use crate::storage::log::{LOG_DIR, MARK};
 use crate::storage::records::{
-    Forgotten, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, Unrecorded, segment_file,
+    ErasedCustomers, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, UnrecordedContacts,
+    segment_file,
 };
 use crate::storage::snapshots::SNAPSHOT_DIR;
 use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
@@ -40,7 +41,7 @@ use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 /// restarted.
 const RESTORE_MARKER: &str = "restoring";
 /// The files that a restore writes before the disk marker, which is written last.
-const RESTORED_FILES: [&str; 5] = [MARK, CONFIG_FILE, IDENTITY_FILE, AUTHORITY_FILE, OPERATOR_FILE];
+const RESTORED_FILES: [&str; 5] = [MARK, CONFIG_FILE, IDENTITY_FILE, CA_FILE, OPERATOR_FILE];
 const RESTORED_DIRS: [&str; 4] = [LOG_DIR, SNAPSHOT_DIR, RECORD_DIR, SORTED_INDEX_DIR];
 
 /// The backup to restore and the settings of the new node.
@@ -48,7 +49,7 @@ const RESTORED_DIRS: [&str; 4] = [LOG_DIR, SNAPSHOT_DIR, RECORD_DIR, SORTED_INDE
 pub struct Request {
     pub file: PathBuf,
     /// The new node's directory. It must not exist, or be empty apart from
-    /// [islands](folder::ISLANDS).
+    /// [islands](dir::ISLANDS).
     pub data: PathBuf,
     pub site: SiteId,
     pub listen: String,
@@ -57,16 +58,16 @@ pub struct Request {
     /// The passphrase for the CA key, and for the whole file if it is encrypted.
     pub passphrase: Option<Passphrase>,
     /// The cluster's CA, if it was stored separately from the backup.
-    pub authority: Option<Authority>,
+    pub ca: Option<CertificateAuthority>,
     /// Whether to create a new CA even if the backup contains one.
-    pub new_authority: bool,
+    pub new_ca: bool,
     /// The admin who is issued an identity by a new CA. Defaults to the first admin by name.
     pub admin: Option<PrincipalId>,
     /// The validity periods of new certificates.
-    pub terms: Terms,
+    pub validity: CertificateValidities,
     /// Random values for the disk incarnation, the cluster epoch and, with a new CA, the cluster
     /// id.
-    pub chance: (u128, u64, u128),
+    pub random_ids: (u128, u64, u128),
     pub reason: Option<Label>,
     /// Erased customers, including those erased after the backup was taken.
     pub erased: ErasedList,
@@ -94,7 +95,7 @@ struct BackupContents {
     head: BackupHead,
     at: LogId,
     centre: Centre,
-    authority: Option<SealedAuthority>,
+    sealed_ca: Option<SealedAuthority>,
 }
 
 /// Creates a new node's directory from a backup.
@@ -113,13 +114,13 @@ pub async fn restore(
     let source = BackupSource::open(&path, request.passphrase.as_ref())?;
     let mut contents = read(&source)?;
     remove_already_erased(&contents.centre, &mut request.erased);
-    leave_out(&mut contents.centre, &request.erased);
+    end_erased_contacts(&mut contents.centre, &request.erased);
     if let Some(restored) = finish_interrupted_restore(&request, &contents)? {
         return Ok(restored);
     }
-    let BackupContents { ref head, at, ref mut centre, ref authority } = contents;
-    let known = centre.erasures().key();
-    if request.erased.key.is_some() && known.is_some() && known != request.erased.key {
+    let BackupContents { ref head, at, ref mut centre, ref sealed_ca } = contents;
+    let existing = centre.erasures().key();
+    if request.erased.key.is_some() && existing.is_some() && existing != request.erased.key {
         let what = "the list of erased customers belongs to another cluster";
         return Err(BackupError::bad(&path, what));
     }
@@ -127,18 +128,18 @@ pub async fn restore(
     let cluster = ClusterId(
         cluster.map_err(|_| BackupError::bad(&path, "the backup contains no cluster id"))?,
     );
-    let (incarnation, epoch, new_cluster) = request.chance;
-    let sealed = authority.as_ref().filter(|_| !request.new_authority);
-    let (authority, operator) = match (sealed, &request.passphrase) {
-        _ if request.authority.is_some() => {
-            let given = request.authority.filter(|given| given.cluster() == cluster);
+    let (incarnation, epoch, new_cluster) = request.random_ids;
+    let sealed = sealed_ca.as_ref().filter(|_| !request.new_ca);
+    let (sealed_ca, operator) = match (sealed, &request.passphrase) {
+        _ if request.ca.is_some() => {
+            let given = request.ca.filter(|given| given.cluster() == cluster);
             let other = || BackupError::bad(&path, "the specified CA belongs to another cluster");
             (given.ok_or_else(other)?, None)
         }
         (None, _) => {
-            let admin = operator(centre, request.admin.clone())?;
+            let admin = select_admin(centre, request.admin.clone())?;
             let cluster = ClusterId(new_cluster);
-            (Authority::create(cluster, request.terms.others, rng)?, Some(admin))
+            (CertificateAuthority::create(cluster, request.validity.long_lived, rng)?, Some(admin))
         }
         (Some(_), None) => return Err(BackupError::Sealed { given: false }),
         (Some(sealed), Some(passphrase)) => {
@@ -146,24 +147,24 @@ pub async fn restore(
         }
     };
     let node = centre.node_to_begin_with();
-    let identity = authority.issue_to_node(node, request.terms.nodes, rng)?;
+    let identity = sealed_ca.issue_to_node(node, request.validity.nodes, rng)?;
 
-    let folder = &request.data;
-    prepare_dir(folder)?;
+    let dir = &request.data;
+    prepare_dir(dir)?;
     let site = request.site.clone();
     let mut config = NodeConfig::new(node, site, &request.address, "".into(), request.profile);
     config.listen.clone_from(&request.listen);
-    write_private(&folder.join(CONFIG_FILE), config.to_toml().as_bytes())?;
-    identity.save(&folder.join(IDENTITY_FILE))?;
-    authority.save(&folder.join(AUTHORITY_FILE))?;
+    write_private(&dir.join(CONFIG_FILE), config.to_toml().as_bytes())?;
+    identity.save(&dir.join(IDENTITY_FILE))?;
+    sealed_ca.save(&dir.join(CA_FILE))?;
     if let Some(admin) = &operator {
-        let identity = authority.issue_to(admin, request.terms.others, rng)?;
+        let identity = sealed_ca.issue_to(admin, request.validity.long_lived, rng)?;
         let nodes = [request.address.clone()];
-        identity.save_with_endpoints(&folder.join(OPERATOR_FILE), &nodes)?;
+        identity.save_with_endpoints(&dir.join(OPERATOR_FILE), &nodes)?;
     }
-    let disk = RealDisk::new(folder);
+    let disk = RealDisk::new(dir);
     write_records(&source, &disk, at.index)?;
-    forget(&disk, centre, &request.erased, at.index + 1)?;
+    purge_erased_records(&disk, centre, &request.erased, at.index + 1)?;
     let reason = match request.reason {
         Some(reason) => reason,
         None => Label::new(&format!("restored from a backup up to entry {}", at.index))
@@ -171,27 +172,27 @@ pub async fn restore(
     };
     let operator_is_new = operator.is_some();
     // Capture this now, so that the hash reflects the backup's state.
-    let restored = restored(head, authority.cluster(), node, at, centre, operator);
-    let beginning = Beginning {
+    let restored = restored(head, sealed_ca.cluster(), node, at, centre, operator);
+    let beginning = NewEpoch {
         centre,
         at,
         term: at.committed_leader_id().term + 1,
-        marker: DiskIdentity {
-            cluster: authority.cluster().0,
+        identity: DiskIdentity {
+            cluster: sealed_ca.cluster().0,
             node: node.0,
             incarnation,
             site: request.site.to_string(),
         },
         address: request.address,
         epoch,
-        new_authority: operator_is_new,
+        new_ca: operator_is_new,
         reason,
         erased: request.erased,
     };
     beginning.write(&disk).await?;
-    let mark = folder.join(RESTORE_MARKER);
+    let mark = dir.join(RESTORE_MARKER);
     fs::remove_file(&mark).map_err(|error| BackupError::File { path: mark, error })?;
-    sync(folder)?;
+    sync_dir(dir)?;
     Ok(restored)
 }
 
@@ -232,7 +233,7 @@ fn for_each_item(
     let mut reader = Reader::new();
     let mut piece = vec![0; PIECE_BYTES];
     let named = |error| match error {
-        BackupError::Bad { what, .. } => BackupError::bad(path, what),
+        BackupError::Corrupt { what, .. } => BackupError::bad(path, what),
         other => other,
     };
     loop {
@@ -248,7 +249,7 @@ fn for_each_item(
 
 /// Reads a backup, skipping its records.
 fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupError> {
-    let (mut head, mut authority) = (None, None);
+    let (mut head, mut sealed_ca) = (None, None);
     let mut restorer = Some(Restorer::new());
     let bad = |what: String| BackupError::bad(source.path, what);
     for_each_item(source, |item| {
@@ -260,7 +261,7 @@ fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupError> {
                 let more = so_far.push(&bytes).map_err(|why| bad(why.to_string()))?;
                 restorer = Some(more);
             }
-            Item::Authority(found) => authority = Some(found),
+            Item::Authority(found) => sealed_ca = Some(found),
             Item::Segment(_) | Item::Records(_) | Item::End(_) => {}
         }
         Ok(())
@@ -274,21 +275,21 @@ fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupError> {
     }
     let restorer = restorer.ok_or_else(|| bad("the cluster state is truncated".into()))?;
     let centre = restorer.finish().map_err(|why| bad(why.to_string()))?;
-    Ok(BackupContents { head, at, centre, authority })
+    Ok(BackupContents { head, at, centre, sealed_ca })
 }
 
 /// Removes from `erased` the customers already erased in the backup's state. They may have returned
 /// since, and those contacts are kept.
 fn remove_already_erased(centre: &Centre, erased: &mut ErasedList) {
     if erased.epoch == Some(centre.epoch()) {
-        let known = centre.erasures();
-        erased.customers.retain(|customer, by| by.is_none() || known.of(*customer) < *by);
+        let existing = centre.erasures();
+        erased.customers.retain(|customer, by| by.is_none() || existing.of(*customer) < *by);
     }
 }
 
 /// Ends the live contacts of erased customers, since a callback, for example, holds the customer's
 /// number.
-fn leave_out(centre: &mut Centre, erased: &ErasedList) {
+fn end_erased_contacts(centre: &mut Centre, erased: &ErasedList) {
     let Some(key) = erased.key else { return };
     centre.leave_out(|contact| {
         let names = contact.customers_as_written();
@@ -297,7 +298,7 @@ fn leave_out(centre: &mut Centre, erased: &ErasedList) {
 }
 
 /// Selects the admin who is issued an identity by a new CA.
-fn operator(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, BackupError> {
+fn select_admin(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, BackupError> {
     let is_admin = |who: &PrincipalId| centre.roles_of(who).contains(Role::Admin);
     match named {
         Some(named) if is_admin(&named) => Ok(named),
@@ -317,27 +318,27 @@ fn finish_interrupted_restore(
     request: &Request,
     BackupContents { head, at, centre, .. }: &BackupContents,
 ) -> Result<Option<Restored>, BackupError> {
-    let folder = &request.data;
-    let mark = folder.join(RESTORE_MARKER);
-    if !mark.exists() || !folder.join(MARKER).exists() {
+    let dir = &request.data;
+    let mark = dir.join(RESTORE_MARKER);
+    if !mark.exists() || !dir.join(MARKER).exists() {
         return Ok(None);
     }
-    let disk = RealDisk::new(folder);
+    let disk = RealDisk::new(dir);
     let marker = DiskIdentity::open(&disk)?;
-    let latest = SnapshotStore::look(Arc::new(disk)).latest()?;
+    let latest = SnapshotStore::open_read_only(Arc::new(disk)).latest()?;
     let node = centre.node_to_begin_with();
-    let is_it = (marker.node, marker.site.as_str()) == (node.0, request.site.as_str())
+    let is_same_node = (marker.node, marker.site.as_str()) == (node.0, request.site.as_str())
         && latest.and_then(|latest| latest.meta.last_log_id) == Some(*at);
-    if !is_it {
+    if !is_same_node {
         return Ok(None);
     }
-    let operator = match folder.join(OPERATOR_FILE) {
+    let operator = match dir.join(OPERATOR_FILE) {
         file if file.exists() => Some(Identity::load(&file)?.principal().clone()),
         _ => None,
     };
     let failed = |error| BackupError::File { path: mark.clone(), error };
     ignore_not_found(fs::remove_file(&mark)).map_err(failed)?;
-    sync(folder)?;
+    sync_dir(dir)?;
     Ok(Some(restored(head, ClusterId(marker.cluster), node, *at, centre, operator)))
 }
 
@@ -357,7 +358,7 @@ fn restored(
 /// Creates the directory, or cleans up after an interrupted restore.
 fn prepare_dir(path: &Path) -> Result<(), BackupError> {
     let failed = |error| BackupError::File { path: path.to_owned(), error };
-    folder::make(path).map_err(failed)?;
+    dir::create_private(path).map_err(failed)?;
     let mark = path.join(RESTORE_MARKER);
     if mark.exists() && !path.join(MARKER).exists() {
         for name in RESTORED_FILES {
@@ -366,7 +367,7 @@ fn prepare_dir(path: &Path) -> Result<(), BackupError> {
         for name in RESTORED_DIRS {
             ignore_not_found(fs::remove_dir_all(path.join(name))).map_err(failed)?;
         }
-    } else if !folder::is_empty(path, &[folder::ISLANDS]).map_err(failed)? {
+    } else if !dir::is_empty(path, &[dir::ISLANDS]).map_err(failed)? {
         return Err(BackupError::NotEmpty { path: path.to_owned() });
     }
     Ok(write_private(&mark, b"a restore is on its way, or was interrupted: run it again\n")?)
@@ -382,8 +383,8 @@ fn ignore_not_found(removed: io::Result<()>) -> io::Result<()> {
 /// Writes the record files and verifies that they are complete.
 fn write_records(source: &BackupSource<'_>, disk: &RealDisk, to: u64) -> Result<(), BackupError> {
     let path = source.path;
-    let mut open: Option<(String, Box<dyn crate::seams::DiskFile>, u64)> = None;
-    let close = |file: Option<(String, Box<dyn crate::seams::DiskFile>, u64)>| match file {
+    let mut open: Option<(String, Box<dyn crate::environment::DiskFile>, u64)> = None;
+    let close = |file: Option<(String, Box<dyn crate::environment::DiskFile>, u64)>| match file {
         None => Ok(()),
         Some((name, mut file, _)) => file.sync().map_err(StorageError::io("sync", &name)),
     };
@@ -411,18 +412,18 @@ fn write_records(source: &BackupSource<'_>, disk: &RealDisk, to: u64) -> Result<
     })?;
     close(open.take())?;
     if disk.root().join(RECORD_DIR).is_dir() {
-        disk.sync_folder(RECORD_DIR).map_err(StorageError::io("sync", RECORD_DIR))?;
+        disk.sync_dir(RECORD_DIR).map_err(StorageError::io("sync", RECORD_DIR))?;
     }
-    let looked = RecordStore::look(Arc::new(disk.clone()))?;
-    if let Some(damage) = looked.damage.into_iter().next() {
+    let inspection = RecordStore::inspect(Arc::new(disk.clone()))?;
+    if let Some(damage) = inspection.damage.into_iter().next() {
         return Err(damage.into());
     }
-    if let Some(hole) = looked.missing.first() {
+    if let Some(hole) = inspection.missing.first() {
         let (from, to) = (hole.start(), hole.end());
         let what = tr!("restore-records-missing", from, to);
         return Err(BackupError::bad(path, what));
     }
-    let reach = looked.segments.last().map(|segment| segment.to);
+    let reach = inspection.segments.last().map(|segment| segment.to);
     match reach {
         Some(reach) if reach == to => Ok(()),
         _ => Err(BackupError::bad(path, "the backup's records end before its state snapshot")),
@@ -430,7 +431,7 @@ fn write_records(source: &BackupSource<'_>, disk: &RealDisk, to: u64) -> Result<
 }
 
 /// Removes the records of customers erased since the backup, before any node can replicate them.
-fn forget(
+fn purge_erased_records(
     disk: &RealDisk,
     centre: &Centre,
     erased: &ErasedList,
@@ -440,19 +441,23 @@ fn forget(
     let store =
         RecordStore::open(Arc::new(disk.clone()), Box::new(SortedIndex::open(disk.clone())?))?;
     // The backup's records may still include customers that its own state lists as erased.
-    let known = Erasures::clone(centre.erasures());
-    let whom = Forgotten::listed(known.with(key, erased.customers.keys().copied(), before));
+    let existing = Erasures::clone(centre.erasures());
+    let erased_customers = ErasedCustomers::with_erasures(existing.with(
+        key,
+        erased.customers.keys().copied(),
+        before,
+    ));
     // Live contacts of erased customers have been dropped, so no record links their notes and
     // history chunks to a customer.
     let unrecorded = || {
         let live = centre.tables().contacts().map(|contact| contact.id.clone());
-        Unrecorded { index: before, contacts: live.collect() }
+        UnrecordedContacts { index: before, contacts: live.collect() }
     };
-    while store.forget(&whom, unrecorded)? {}
+    while store.erase_step(&erased_customers, unrecorded)? {}
     Ok(())
 }
 
-fn sync(folder: &Path) -> Result<(), BackupError> {
-    let synced = File::open(folder).and_then(|folder| folder.sync_all());
-    synced.map_err(|error| BackupError::File { path: folder.to_owned(), error })
+fn sync_dir(dir: &Path) -> Result<(), BackupError> {
+    let synced = File::open(dir).and_then(|dir| dir.sync_all());
+    synced.map_err(|error| BackupError::File { path: dir.to_owned(), error })
 }

@@ -10,7 +10,7 @@ use ring::aead::{Aad, NONCE_LEN, Nonce};
 use ring::rand::{SecureRandom, SystemRandom};
 
 use super::BackupError;
-use crate::identity::{Authority, ClusterId, IdentityError};
+use crate::identity::{CertificateAuthority, ClusterId, IdentityError};
 
 const SALT_BYTES: usize = 16;
 
@@ -56,7 +56,7 @@ fn associated_data(cluster: ClusterId, iterations: u32, salt: &[u8]) -> Aad<Vec<
 ///
 /// Returns an [`IdentityError`] if system entropy is unavailable.
 pub(crate) fn seal(
-    authority: &Authority,
+    ca: &CertificateAuthority,
     passphrase: &Passphrase,
 ) -> Result<SealedAuthority, IdentityError> {
     let chance = SystemRandom::new();
@@ -66,8 +66,8 @@ pub(crate) fn seal(
     drawn.map_err(failed)?;
     let key = key(passphrase.0.as_bytes(), ITERATIONS, &salt);
     let key = key.ok_or(ring::error::Unspecified).map_err(failed)?;
-    let mut sealed = authority.to_pem().into_bytes();
-    let bound = associated_data(authority.cluster(), ITERATIONS, &salt);
+    let mut sealed = ca.to_pem().into_bytes();
+    let bound = associated_data(ca.cluster(), ITERATIONS, &salt);
     let nonce_used = Nonce::assume_unique_for_key(nonce);
     key.seal_in_place_append_tag(nonce_used, bound, &mut sealed).map_err(failed)?;
     Ok(SealedAuthority {
@@ -83,14 +83,14 @@ pub(crate) fn seal(
 ///
 /// # Errors
 ///
-/// Returns [`BackupError::Sealed`] for a wrong passphrase and [`BackupError::Bad`] for damaged
+/// Returns [`BackupError::Sealed`] for a wrong passphrase and [`BackupError::Corrupt`] for damaged
 /// content.
 pub(super) fn open(
     sealed: &SealedAuthority,
     cluster: ClusterId,
     passphrase: &Passphrase,
     path: &Path,
-) -> Result<Authority, BackupError> {
+) -> Result<CertificateAuthority, BackupError> {
     let strange = || BackupError::bad(path, "the encrypted CA in the backup is malformed");
     for candidate in passphrase.candidates() {
         let nonce = Nonce::try_assume_unique_for_key(&sealed.nonce).map_err(|_| strange())?;
@@ -98,8 +98,8 @@ pub(super) fn open(
         let mut pem = sealed.sealed.to_vec();
         let bound = associated_data(cluster, sealed.iterations, &sealed.salt);
         if let Ok(pem) = key.open_in_place(nonce, bound, &mut pem) {
-            let authority = Authority::from_pem(path, pem)?;
-            return if authority.cluster() != cluster { Err(strange()) } else { Ok(authority) };
+            let ca = CertificateAuthority::from_pem(path, pem)?;
+            return if ca.cluster() != cluster { Err(strange()) } else { Ok(ca) };
         }
     }
     Err(BackupError::Sealed { given: true })

@@ -23,10 +23,10 @@ use rand::rngs::StdRng;
 
 use super::*;
 use crate::config::Profile;
-use crate::identity::{Authority, ClusterId, Identity, Validity};
+use crate::environment::RealDisk;
+use crate::identity::{CertificateAuthority, ClusterId, Identity, Validity};
 use crate::raft::{LeaderId, LogId, Member, Membership, SnapshotMeta, StoredMembership};
-use crate::recovery::survey;
-use crate::seams::RealDisk;
+use crate::recovery::inspect_dir;
 use crate::storage::SnapshotStore;
 use crate::storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 
@@ -34,10 +34,10 @@ const NOW_MS: u64 = 1_790_000_000_000;
 const CLUSTER: ClusterId = ClusterId(0xc1);
 const CALLER: &str = "+380441234567";
 /// The key for hashing erased customers.
-const KEY: u128 = 7;
+const ERASURE_KEY: u128 = 7;
 const SECRET: &str = "correct horse battery staple";
 
-fn chance() -> StdRng {
+fn seeded_rng() -> StdRng {
     StdRng::seed_from_u64(7)
 }
 
@@ -76,21 +76,24 @@ fn centre() -> (Centre, Vec<LoggedRecord>) {
     let roles = Roles::of(&[Role::Ingress]);
     must("olena", ConfigCommand::PutPrincipal { principal, roles, site, expected: None }.into());
     // The caller is erased and then returns.
-    let customers = vec![hashed(KEY, CALLER)];
+    let customers = vec![hashed(ERASURE_KEY, CALLER)];
     let (recordings, contacts) = (Vec::new(), Vec::new());
-    must("olena", ClusterCommand::Erase { key: KEY, customers, recordings, contacts }.into());
+    must(
+        "olena",
+        ClusterCommand::Erase { key: ERASURE_KEY, customers, recordings, contacts }.into(),
+    );
     let queue = QueueId::new("billing").unwrap();
     let config = QueueConfig::new(queue.clone(), Label::new("Billing").unwrap());
     must("olena", ConfigCommand::PutQueue { config, expected: None }.into());
     let contact = ContactId::new("c-1").unwrap();
     let mut call = Enqueue::new(contact.clone(), queue.clone(), Channel::Voice);
-    call.attributes = call.attributes.behind("from", CALLER).unwrap();
+    call.attributes = call.attributes.with_prepended("from", CALLER).unwrap();
     let attributes = call.attributes.clone();
     must("edge", ContactCommand::Enqueue(call).into());
     must("edge", ContactCommand::HangUp { contact }.into());
     let waits = Enqueue { attributes, ..Enqueue::new(callback(), queue, Channel::Callback) };
     must("edge", ContactCommand::Enqueue(waits).into());
-    let acts = events.into_iter().filter_map(|event| match event {
+    let audit_records = events.into_iter().filter_map(|event| match event {
         Event::Audit(record) => Some(Record::Audit(record)),
         Event::Contact { what: ContactEvent::Closed(record), .. } => Some(Record::Contact(record)),
         _ => None,
@@ -98,26 +101,26 @@ fn centre() -> (Centre, Vec<LoggedRecord>) {
     let logged = |(ordinal, record)| LoggedRecord {
         index: 1,
         ordinal,
-        stamp: LogTime(NOW_MS - 1_000),
+        timestamp: LogTime(NOW_MS - 1_000),
         record,
     };
-    let records = (0..).zip(acts).map(logged).collect();
+    let records = (0..).zip(audit_records).map(logged).collect();
     (centre, records)
 }
 
-struct World {
-    folder: tempfile::TempDir,
-    authority: Authority,
+struct Fixture {
+    dir: tempfile::TempDir,
+    ca: CertificateAuthority,
 }
 
-impl World {
+impl Fixture {
     fn new() -> Self {
-        let authority = Authority::create(CLUSTER, validity(), &mut chance()).unwrap();
-        Self { folder: tempfile::tempdir().unwrap(), authority }
+        let ca = CertificateAuthority::create(CLUSTER, validity(), &mut seeded_rng()).unwrap();
+        Self { dir: tempfile::tempdir().unwrap(), ca }
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.dir.path().join(name)
     }
 
     /// Writes a valid backup.
@@ -126,7 +129,12 @@ impl World {
     }
 
     /// Writes a backup with a custom log position or with some records omitted.
-    fn save_as(&self, passphrase: Option<&str>, at: LogId, has: impl Fn(u64) -> bool) -> PathBuf {
+    fn save_as(
+        &self,
+        passphrase: Option<&str>,
+        at: LogId,
+        include: impl Fn(u64) -> bool,
+    ) -> PathBuf {
         let source = self.path("source");
         let _ = fs::remove_dir_all(&source);
         let disk = Arc::new(RealDisk::new(&source));
@@ -146,20 +154,20 @@ impl World {
         centre.snapshot().write(&mut |chunk| writer.write(chunk).unwrap());
         let snapshot = writer.finish().unwrap();
         let passphrase = passphrase.map(|text| Passphrase::new(text).unwrap());
-        let authority = passphrase.map(|passphrase| seal(&self.authority, &passphrase).unwrap());
-        let mut pieces = Pieces::begin(Parts {
+        let sealed_ca = passphrase.map(|passphrase| seal(&self.ca, &passphrase).unwrap());
+        let mut pieces = BackupChunks::start(BackupInputs {
             cluster: CLUSTER,
             name: "Three cities".into(),
             node: 1,
             taken_ms: NOW_MS,
             snapshot,
             disk,
-            segments: store.files(40).into_iter().filter(|(part, _)| has(part.from)).collect(),
-            authority,
+            segments: store.files(40).into_iter().filter(|(part, _)| include(part.from)).collect(),
+            sealed_ca,
         })
         .unwrap();
         let mut bytes = Vec::new();
-        while let Some(piece) = pieces.piece().unwrap() {
+        while let Some(piece) = pieces.next_chunk().unwrap() {
             bytes.extend_from_slice(&piece);
         }
         let file = self.path("backup");
@@ -176,11 +184,11 @@ impl World {
             address: "odesa-1:7400".into(),
             profile: Profile::Metro,
             passphrase: passphrase.map(|text| Passphrase::new(text).unwrap()),
-            authority: None,
-            new_authority: false,
+            ca: None,
+            new_ca: false,
             admin: None,
-            terms: validity().into(),
-            chance: (0xfeed, 1 << 63, 0xc2),
+            validity: validity().into(),
+            random_ids: (0xfeed, 1 << 63, 0xc2),
             reason: None,
             erased: ErasedList::default(),
         }
@@ -189,11 +197,11 @@ impl World {
 
 #[tokio::test]
 async fn restore_recovers_state_records_and_ca() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(Some(SECRET));
     // Simulate a freshly created file system.
     fs::create_dir_all(world.path("restored/lost+found")).unwrap();
-    let restored = restore(world.request(&file, Some(SECRET)), &mut chance()).await.unwrap();
+    let restored = restore(world.request(&file, Some(SECRET)), &mut seeded_rng()).await.unwrap();
     let (centre, records) = centre();
     assert_eq!(restored.state_hash, centre.state_hash());
     assert_eq!((restored.node, restored.at, restored.segments), (NodeId(1_002), 40, 3));
@@ -201,7 +209,7 @@ async fn restore_recovers_state_records_and_ca() {
     assert_eq!(restored.taken_ms, NOW_MS);
 
     let data = world.path("restored");
-    let survey = survey(&data, NOW_MS).unwrap();
+    let survey = inspect_dir(&data, NOW_MS).unwrap();
     assert_eq!(survey.report.findings, []);
     assert_eq!(survey.report.last().unwrap().index, 41);
     let again = survey.replay.as_ref().unwrap().centre();
@@ -213,8 +221,8 @@ async fn restore_recovers_state_records_and_ca() {
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     assert_eq!(store.records(0..=40).unwrap(), records, "the audit log is restored");
     // The CA is unchanged, so existing identities remain valid.
-    let authority = Authority::load(&data.join("authority.pem")).unwrap();
-    assert_eq!(authority.certificate(), world.authority.certificate());
+    let ca = CertificateAuthority::load(&data.join("authority.pem")).unwrap();
+    assert_eq!(ca.certificate(), world.ca.certificate());
     let identity = Identity::load(&data.join("node.identity")).unwrap();
     assert_eq!(identity.node(), Some(NodeId(1_002)));
     assert!(!data.join("operator.identity").exists() && !data.join("restoring").exists());
@@ -222,61 +230,65 @@ async fn restore_recovers_state_records_and_ca() {
 
 #[tokio::test]
 async fn restore_without_ca_creates_one_and_admin_identity() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(None);
     let named = PrincipalId::new("petro").unwrap();
-    let stranger = Request { admin: Some(named), ..world.request(&file, None) };
-    assert!(matches!(restore(stranger, &mut chance()).await, Err(BackupError::Admin { .. })));
+    let mismatched = Request { admin: Some(named), ..world.request(&file, None) };
+    assert!(matches!(restore(mismatched, &mut seeded_rng()).await, Err(BackupError::Admin { .. })));
     assert!(!world.path("restored").exists());
-    let restored = restore(world.request(&file, None), &mut chance()).await.unwrap();
+    let restored = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
     assert_eq!(restored.operator, Some(PrincipalId::new("olena").unwrap()));
     assert_eq!(restored.cluster, ClusterId(0xc2));
     let data = world.path("restored");
     let operator = Identity::load(&data.join("operator.identity")).unwrap();
     operator.check(NOW_MS).unwrap();
-    assert_eq!(survey(&data, NOW_MS).unwrap().report.findings, []);
+    assert_eq!(inspect_dir(&data, NOW_MS).unwrap().report.findings, []);
 }
 
 #[tokio::test]
 async fn restore_accepts_separately_stored_ca() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(None);
-    let load = |authority: &Authority| {
-        Authority::from_pem(Path::new("ca.pem"), authority.to_pem().as_bytes()).unwrap()
+    let load = |ca: &CertificateAuthority| {
+        CertificateAuthority::from_pem(Path::new("ca.pem"), ca.to_pem().as_bytes()).unwrap()
     };
-    let other = Authority::create(ClusterId(7), validity(), &mut chance()).unwrap();
-    let stranger = Request { authority: Some(load(&other)), ..world.request(&file, None) };
-    assert!(matches!(restore(stranger, &mut chance()).await, Err(BackupError::Bad { .. })));
-    let kept = Request { authority: Some(load(&world.authority)), ..world.request(&file, None) };
-    let restored = restore(kept, &mut chance()).await.unwrap();
+    let other = CertificateAuthority::create(ClusterId(7), validity(), &mut seeded_rng()).unwrap();
+    let mismatched = Request { ca: Some(load(&other)), ..world.request(&file, None) };
+    assert!(matches!(
+        restore(mismatched, &mut seeded_rng()).await,
+        Err(BackupError::Corrupt { .. })
+    ));
+    let with_own_ca = Request { ca: Some(load(&world.ca)), ..world.request(&file, None) };
+    let restored = restore(with_own_ca, &mut seeded_rng()).await.unwrap();
     assert_eq!((restored.cluster, restored.operator), (CLUSTER, None));
 }
 
 #[tokio::test]
 async fn ca_key_requires_passphrase() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(Some(SECRET));
-    let none = restore(world.request(&file, None), &mut chance()).await.unwrap_err();
+    let none = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap_err();
     assert!(matches!(none, BackupError::Sealed { given: false }), "{none}");
-    let wrong =
-        restore(world.request(&file, Some("another passphrase")), &mut chance()).await.unwrap_err();
-    assert!(matches!(wrong, BackupError::Sealed { given: true }), "{wrong}");
+    let invalid = restore(world.request(&file, Some("another passphrase")), &mut seeded_rng())
+        .await
+        .unwrap_err();
+    assert!(matches!(invalid, BackupError::Sealed { given: true }), "{invalid}");
     assert!(!world.path("restored").exists(), "nothing is created");
     assert!(Passphrase::new("short").is_err());
     // The file contains neither the key nor the passphrase.
     let bytes = fs::read(&file).unwrap();
-    let pem = world.authority.to_pem();
+    let pem = world.ca.to_pem();
     for secret in [SECRET.as_bytes(), b"PRIVATE KEY", &pem.as_bytes()[pem.len() - 80..]] {
         assert!(!bytes.windows(secret.len()).any(|window| window == secret));
     }
     // A lost passphrase can be worked around with a new CA.
-    let forgotten = Request { new_authority: true, ..world.request(&file, None) };
-    assert!(restore(forgotten, &mut chance()).await.unwrap().operator.is_some());
+    let forgotten = Request { new_ca: true, ..world.request(&file, None) };
+    assert!(restore(forgotten, &mut seeded_rng()).await.unwrap().operator.is_some());
 }
 
 #[tokio::test]
 async fn encrypted_backup_is_unreadable_without_passphrase() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(Some(SECRET));
     let has_caller = |bytes: &[u8]| bytes.windows(CALLER.len()).any(|at| at == CALLER.as_bytes());
     let plain = fs::read(&file).unwrap();
@@ -287,44 +299,45 @@ async fn encrypted_backup_is_unreadable_without_passphrase() {
     assert!(!has_caller(&bytes));
     fs::write(&file, &bytes).unwrap();
     for passphrase in [None, Some("another passphrase")] {
-        let refused = restore(world.request(&file, passphrase), &mut chance()).await.unwrap_err();
-        let is_it =
+        let refused =
+            restore(world.request(&file, passphrase), &mut seeded_rng()).await.unwrap_err();
+        let is_match =
             |given: bool| matches!(refused, BackupError::Encrypted { given: is } if is == given);
-        assert!(is_it(passphrase.is_some()), "{refused}");
+        assert!(is_match(passphrase.is_some()), "{refused}");
     }
     assert!(!world.path("restored").exists(), "nothing is created");
-    let restored = restore(world.request(&file, Some(SECRET)), &mut chance()).await.unwrap();
+    let restored = restore(world.request(&file, Some(SECRET)), &mut seeded_rng()).await.unwrap();
     assert_eq!(restored.state_hash, centre().0.state_hash());
 }
 
 #[tokio::test]
 async fn truncated_or_modified_backup_restores_nothing() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(None);
     let whole = fs::read(&file).unwrap();
     for part in 0..50 {
         let bad = world.path("bad");
         let length = whole.len() * part / 50;
         fs::write(&bad, &whole[..length]).unwrap();
-        let refused = restore(world.request(&bad, None), &mut chance()).await.unwrap_err();
-        assert!(matches!(refused, BackupError::Bad { .. }), "{length}: {refused}");
+        let refused = restore(world.request(&bad, None), &mut seeded_rng()).await.unwrap_err();
+        assert!(matches!(refused, BackupError::Corrupt { .. }), "{length}: {refused}");
         let mut changed = whole.clone();
         changed[length] ^= 4;
         fs::write(&bad, &changed).unwrap();
-        let refused = restore(world.request(&bad, None), &mut chance()).await.unwrap_err();
-        assert!(matches!(refused, BackupError::Bad { .. }), "{length}: {refused}");
+        let refused = restore(world.request(&bad, None), &mut seeded_rng()).await.unwrap_err();
+        assert!(matches!(refused, BackupError::Corrupt { .. }), "{length}: {refused}");
         assert!(!world.path("restored").exists());
     }
 }
 
 #[tokio::test]
 async fn non_empty_directory_is_rejected_unless_left_by_restore() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(None);
     let data = world.path("restored");
     fs::create_dir_all(&data).unwrap();
     fs::write(data.join("marker"), "somebody's").unwrap();
-    let refused = restore(world.request(&file, None), &mut chance()).await.unwrap_err();
+    let refused = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap_err();
     assert!(matches!(refused, BackupError::NotEmpty { .. }), "{refused}");
     assert_eq!(fs::read(data.join("marker")).unwrap(), b"somebody's");
     // An interrupted restore.
@@ -333,23 +346,23 @@ async fn non_empty_directory_is_rejected_unless_left_by_restore() {
     fs::create_dir_all(data.join("log")).unwrap();
     fs::write(data.join("log/r-half"), "half").unwrap();
     fs::write(data.join("node.toml"), "half").unwrap();
-    restore(world.request(&file, None), &mut chance()).await.unwrap();
-    assert_eq!(survey(&data, NOW_MS).unwrap().report.findings, []);
+    restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
+    assert_eq!(inspect_dir(&data, NOW_MS).unwrap().report.findings, []);
 }
 
 #[tokio::test]
 async fn restore_interrupted_at_last_step_is_completed() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(None);
     let data = world.path("restored");
-    let first = restore(world.request(&file, None), &mut chance()).await.unwrap();
+    let first = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
     fs::write(data.join("restoring"), "").unwrap();
     let marker = fs::read(data.join("marker")).unwrap();
     let another = world.save_as(None, LogId::new(at().leader_id, 41), |_| true);
-    let refused = restore(world.request(&another, None), &mut chance()).await.unwrap_err();
+    let refused = restore(world.request(&another, None), &mut seeded_rng()).await.unwrap_err();
     assert!(matches!(refused, BackupError::NotEmpty { .. }), "{refused}");
     let file = world.save(None);
-    let again = restore(world.request(&file, None), &mut chance()).await.unwrap();
+    let again = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap();
     assert_eq!(again, first);
     assert!(!data.join("restoring").exists());
     assert_eq!(fs::read(data.join("marker")).unwrap(), marker);
@@ -357,7 +370,7 @@ async fn restore_interrupted_at_last_step_is_completed() {
 
 #[tokio::test]
 async fn backup_at_maximum_log_id_or_with_gap_is_rejected() {
-    let world = World::new();
+    let world = Fixture::new();
     let last_index = LogId::new(at().leader_id, u64::MAX);
     let last_term = LogId::new(LeaderId { term: u64::MAX, node_id: 2 }, 40);
     let without_some = |from| from != 21;
@@ -366,31 +379,34 @@ async fn backup_at_maximum_log_id_or_with_gap_is_rejected() {
         world.save_as(None, last_term, |_| true),
         world.save_as(None, at(), without_some),
     ] {
-        let refused = restore(world.request(&file, None), &mut chance()).await.unwrap_err();
-        assert!(matches!(refused, BackupError::Bad { .. }), "{refused}");
+        let refused = restore(world.request(&file, None), &mut seeded_rng()).await.unwrap_err();
+        assert!(matches!(refused, BackupError::Corrupt { .. }), "{refused}");
         assert!(!world.path("restored/marker").exists());
     }
 }
 
 #[tokio::test]
 async fn customer_erased_after_backup_stays_erased() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(None);
     // A recording that a connector has yet to delete must stay on the list.
     let recording = "kyiv:2026-12-21/c-1-*";
-    let caller = hashed(KEY, CALLER);
+    let caller = hashed(ERASURE_KEY, CALLER);
     let erased = ErasedList {
-        key: Some(KEY),
+        key: Some(ERASURE_KEY),
         epoch: Some(FIRST_EPOCH),
         customers: [(caller, Some(50))].into(),
         recordings: [recording.to_owned()].into(),
     };
     let request = Request { erased, ..world.request(&file, None) };
-    restore(request, &mut chance()).await.unwrap();
+    restore(request, &mut seeded_rng()).await.unwrap();
     let data = world.path("restored");
-    let survey = survey(&data, NOW_MS).unwrap();
+    let survey = inspect_dir(&data, NOW_MS).unwrap();
     let centre = survey.replay.as_ref().unwrap().centre();
-    assert_eq!((centre.erasures().key(), centre.erasures().of(caller)), (Some(KEY), Some(41)));
+    assert_eq!(
+        (centre.erasures().key(), centre.erasures().of(caller)),
+        (Some(ERASURE_KEY), Some(41))
+    );
     let mut named = centre.erasures().iter().flat_map(|erasure| &erasure.recordings);
     assert!(named.any(|reference| reference.as_str() == recording));
     assert!(centre.contact(&callback()).is_none(), "the customer is not called back");
@@ -402,18 +418,18 @@ async fn customer_erased_after_backup_stays_erased() {
 
 #[tokio::test]
 async fn customer_who_returned_after_erasure_is_restored() {
-    let world = World::new();
+    let world = Fixture::new();
     let file = world.save(None);
     let erased = ErasedList {
-        key: Some(KEY),
+        key: Some(ERASURE_KEY),
         epoch: Some(FIRST_EPOCH),
-        customers: [(hashed(KEY, CALLER), Some(1))].into(),
+        customers: [(hashed(ERASURE_KEY, CALLER), Some(1))].into(),
         ..ErasedList::default()
     };
     let request = Request { erased, ..world.request(&file, None) };
-    restore(request, &mut chance()).await.unwrap();
+    restore(request, &mut seeded_rng()).await.unwrap();
     let data = world.path("restored");
-    let survey = survey(&data, NOW_MS).unwrap();
+    let survey = inspect_dir(&data, NOW_MS).unwrap();
     assert!(survey.replay.as_ref().unwrap().centre().contact(&callback()).is_some());
     let store = RecordStore::open(Arc::new(RealDisk::new(&data)), Box::new(MemoryIndex::default()));
     assert_eq!(store.unwrap().records(0..=40).unwrap(), centre().1);

@@ -45,7 +45,7 @@ use acd::ids::{NodeId, SiteId};
 use language::tr;
 pub use limits::{EventSettings, Limits, LogSettings};
 use openraft::SnapshotPolicy;
-pub(crate) use parse::{Source, read_file};
+pub(crate) use parse::{ConfigSource, read_file};
 pub use parse::{is_address, is_unspecified};
 pub use threads::threads;
 pub use timing::{Profile, SiteDelays, Timing, TimingError};

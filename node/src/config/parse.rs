@@ -9,7 +9,7 @@ use language::tr;
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::limits::{self, Bound};
+use super::limits::{self, SettingRange};
 use super::threads;
 use super::{
     ADDRESS_BYTES_MAX, ConfigError, EventSettings, Limits, LogSettings, MetricsSettings,
@@ -21,7 +21,7 @@ const FILE_BYTES_MAX: u64 = 1 << 20;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct RawNodeConfig {
     node: Spanned<u64>,
     site: Spanned<String>,
     listen: Spanned<String>,
@@ -80,7 +80,7 @@ struct RawMetrics {
 }
 
 /// The contents and path of a configuration file.
-pub(crate) struct Source<'a> {
+pub(crate) struct ConfigSource<'a> {
     pub(crate) text: &'a str,
     pub(crate) path: &'a Path,
 }
@@ -116,13 +116,13 @@ pub fn is_unspecified(address: &str) -> bool {
     bare.parse::<std::net::IpAddr>().is_ok_and(|ip| ip.is_unspecified())
 }
 
-impl Source<'_> {
+impl ConfigSource<'_> {
     /// Returns the 1-based line number of a byte offset.
     fn line(&self, at: usize) -> usize {
         1 + self.text.bytes().take(at).filter(|b| *b == b'\n').count()
     }
 
-    pub(crate) fn read<T: serde::de::DeserializeOwned>(&self) -> Result<T, ConfigError> {
+    pub(crate) fn deserialise<T: serde::de::DeserializeOwned>(&self) -> Result<T, ConfigError> {
         toml::from_str(self.text).map_err(|error| ConfigError::Syntax {
             path: self.path.to_owned(),
             line: error.span().map(|span| self.line(span.start)),
@@ -190,25 +190,29 @@ impl Source<'_> {
         }
     }
 
-    fn bounded(&self, value: Option<Spanned<u64>>, bound: &Bound) -> Result<u64, ConfigError> {
+    fn bounded(
+        &self,
+        value: Option<Spanned<u64>>,
+        bound: &SettingRange,
+    ) -> Result<u64, ConfigError> {
         let Some(value) = value else { return Ok(bound.default) };
-        let Bound { key, least, most, default } = *bound;
+        let SettingRange { key, min, max, default } = *bound;
         let number = *value.as_ref();
-        if (least..=most).contains(&number) {
+        if (min..=max).contains(&number) {
             return Ok(number);
         }
         Err(self.refuse(
             Some(value.span()),
             key,
-            tr!("node-config-range-cause", least, most, number),
+            tr!("node-config-range-cause", least = min, most = max, number),
             tr!("node-config-range-remedy", default),
         ))
     }
 }
 
 pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> {
-    let source = Source { text, path };
-    let written: Written = source.read()?;
+    let source = ConfigSource { text, path };
+    let written: RawNodeConfig = source.deserialise()?;
     if *written.node.as_ref() == 0 {
         return Err(source.refuse(
             Some(written.node.span()),
@@ -217,18 +221,18 @@ pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> 
             "use the id that the cluster assigned to this node",
         ));
     }
-    let folder = path.parent().unwrap_or(Path::new(""));
+    let dir = path.parent().unwrap_or(Path::new(""));
     Ok(NodeConfig {
         node: NodeId(*written.node.as_ref()),
         site: source.site(&written.site)?,
         listen: source.address("listen", &written.listen, true)?,
         address: source.address("address", &written.address, false)?,
         source: written.source.map(|ip| source.ip("source", &ip)).transpose()?,
-        data: folder.join(written.data.as_deref().unwrap_or("")),
-        timing: timing(&source, written.profile, written.timing)?,
+        data: dir.join(written.data.as_deref().unwrap_or("")),
+        timing: read_timing(&source, written.profile, written.timing)?,
         threads: match written.threads {
             None => None,
-            told => Some(source.bounded(told, &threads::bound())? as usize),
+            configured => Some(source.bounded(configured, &threads::allowed_range())? as usize),
         },
         log: LogSettings {
             snapshot_after_bytes: source
@@ -250,8 +254,8 @@ pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> 
     })
 }
 
-fn timing(
-    source: &Source<'_>,
+fn read_timing(
+    source: &ConfigSource<'_>,
     profile: Option<Spanned<Profile>>,
     written: Option<Spanned<RawTiming>>,
 ) -> Result<Timing, ConfigError> {
@@ -292,7 +296,7 @@ fn timing(
     })
 }
 
-fn read_limits(source: &Source<'_>, written: RawLimits) -> Result<Limits, ConfigError> {
+fn read_limits(source: &ConfigSource<'_>, written: RawLimits) -> Result<Limits, ConfigError> {
     // All limits fit into a usize.
     let read = |value, bound| source.bounded(value, bound).map(|number| number as usize);
     Ok(Limits {

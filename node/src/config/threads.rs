@@ -1,6 +1,6 @@
 //! The number of threads for connections, Raft and the state machine.
 
-use super::limits::Bound;
+use super::limits::SettingRange;
 
 /// The default on machines of any size. On two cores, cross-thread hand-offs usually cost more than
 /// a second thread gains (`docs/benchmarks.md`). The log and expensive reads have their own
@@ -10,11 +10,11 @@ const THREADS_DEFAULT: usize = 1;
 /// Upper bound, well above what any machine needs.
 const THREADS_MAX: u64 = 64;
 
-pub(super) fn bound() -> Bound {
-    Bound { key: "threads", least: 1, most: THREADS_MAX, default: THREADS_DEFAULT as u64 }
+pub(super) fn allowed_range() -> SettingRange {
+    SettingRange { key: "threads", min: 1, max: THREADS_MAX, default: THREADS_DEFAULT as u64 }
 }
 
 /// Returns the configured number of threads, or the default.
-pub fn threads(told: Option<usize>) -> usize {
-    told.unwrap_or(THREADS_DEFAULT)
+pub fn threads(configured: Option<usize>) -> usize {
+    configured.unwrap_or(THREADS_DEFAULT)
 }

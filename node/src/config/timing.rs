@@ -81,7 +81,7 @@ impl Profile {
         }
     }
 
-    pub const fn word(self) -> &'static str {
+    pub const fn keyword(self) -> &'static str {
         match self {
             Self::City => "city",
             Self::Metro => "metro",
@@ -205,8 +205,8 @@ mod tests {
         assert_eq!(delays(Profile::Metro.timing()), (500, 3_000));
         assert_eq!(delays(Profile::Wan.timing()), (1_250, 3_000));
         // A satellite link.
-        let far = Timing { rtt_ms: 600, heartbeat_ms: 1_200, election_ms: (4_000, 6_000) };
-        assert_eq!(delays(far), (6_000, 12_000));
+        let high_latency = Timing { rtt_ms: 600, heartbeat_ms: 1_200, election_ms: (4_000, 6_000) };
+        assert_eq!(delays(high_latency), (6_000, 12_000));
     }
 
     #[test]

@@ -42,7 +42,7 @@ fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
             out,
             "profile = {} # for round-trip times of up to {rtt_ms} ms; must be the same on all \
              nodes",
-            quoted(profile.word())
+            quoted(profile.keyword())
         )?,
         None => writeln!(
             out,

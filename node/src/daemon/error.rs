@@ -6,7 +6,7 @@ use crate::StartError;
 use crate::explain::{Explain, Explanation};
 use crate::identity::IdentityError;
 use crate::recovery::RecoveryError;
-use crate::replica::Halt;
+use crate::replica::HaltReason;
 use crate::storage::StorageError;
 use language::tr;
 
@@ -16,7 +16,7 @@ pub enum DaemonError {
     Storage(#[from] StorageError),
     Identity(#[from] IdentityError),
     /// Neither the log nor a bootstrap configuration lists any members.
-    Alone {
+    NoMembers {
         folder: String,
     },
     /// The metrics address cannot be bound.
@@ -39,8 +39,8 @@ impl From<StartError> for DaemonError {
     fn from(error: StartError) -> Self {
         match error {
             StartError::Storage(error) => Self::Storage(error),
-            StartError::Halted(Halt::VersionUnknown { version, known }) => {
-                Self::Storage(StorageError::RulesUnknown { version, known })
+            StartError::Halted(HaltReason::VersionUnknown { version, known }) => {
+                Self::Storage(StorageError::UnknownFeatureLevel { version, known })
             }
             StartError::Halted(halt) => Self::Halted { why: halt.to_string() },
             other => Self::Raft { why: other.to_string() },
@@ -54,10 +54,10 @@ impl Explain for DaemonError {
             Self::Storage(error) => error.explain(),
             Self::Identity(error) => error.explain(),
             Self::Recovery(error) => error.explain(),
-            Self::Alone { folder } => Explanation::new(
+            Self::NoMembers { folder: dir } => Explanation::new(
                 "E-NO-MEMBERS",
                 "the node has no cluster membership",
-                tr!("node-no-members-cause", file = folder),
+                tr!("node-no-members-cause", file = dir),
                 "if this cluster has never run, restore founding.toml as written by \
                  `quorumcall-node bootstrap`; otherwise rejoin the node with an empty data \
                  directory",

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use std::{fs, io, thread};
 
-use crate::seams::{Disk as _, RealDisk};
+use crate::environment::{Disk as _, RealDisk};
 use crate::storage::disk_identity::MARKER;
 use crate::storage::records::{MemoryIndex, RecordIndex};
 use crate::storage::{FileLog, LogSettings, RecordStore, SortedIndex, StorageError};
-use crate::{IslandDir, IslandDirs, TokioRuntime, folder};
+use crate::{IslandDir, IslandDirs, TokioRuntime, dir};
 
 /// Name of the staging directory.
 const STAGING_DIR: &str = "new";
@@ -21,30 +21,30 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 type Log = FileLog<TokioRuntime>;
 
 /// The islands of a data directory.
-pub struct Islands {
-    folder: PathBuf,
+pub struct FileIslandDirs {
+    dir: PathBuf,
 }
 
-impl Islands {
+impl FileIslandDirs {
     /// Returns the islands of the data directory `data`.
     pub fn of(data: &Path) -> Self {
-        Self { folder: data.join(folder::ISLANDS) }
+        Self { dir: data.join(dir::ISLANDS) }
     }
 
     fn disk_for_epoch(&self, epoch: u64) -> RealDisk {
-        RealDisk::new(self.folder.join(format!("{epoch:016x}")))
+        RealDisk::new(self.dir.join(format!("{epoch:016x}")))
     }
 }
 
-impl IslandDirs<Log> for Islands {
+impl IslandDirs<Log> for FileIslandDirs {
     fn epochs(&self) -> Result<Vec<u64>, StorageError> {
-        let entries = match fs::read_dir(&self.folder) {
+        let entries = match fs::read_dir(&self.dir) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-            entries => entries.map_err(map_io_error("read", &self.folder))?,
+            entries => entries.map_err(map_io_error("read", &self.dir))?,
         };
         let mut epochs = Vec::new();
         for entry in entries {
-            let path = entry.map_err(map_io_error("read", &self.folder))?.path();
+            let path = entry.map_err(map_io_error("read", &self.dir))?.path();
             let name = path.file_name().unwrap_or_default();
             let epoch = name.to_str().and_then(epoch_of);
             if epoch.is_none() && name != STAGING_DIR {
@@ -53,30 +53,30 @@ impl IslandDirs<Log> for Islands {
             let is_whole = path.join(MARKER).try_exists().map_err(map_io_error("read", &path))?;
             match epoch {
                 Some(epoch) if is_whole => epochs.push(epoch),
-                _ => remove(&path)?,
+                _ => remove_dir_if_exists(&path)?,
             }
         }
         epochs.sort_unstable();
         Ok(epochs)
     }
 
-    fn make(&self) -> Result<IslandDir<Log>, StorageError> {
-        let new = self.folder.join(STAGING_DIR);
-        remove(&new)?;
-        folder::make(&new).map_err(map_io_error("create", &new))?;
+    fn create_staging(&self) -> Result<IslandDir<Log>, StorageError> {
+        let new = self.dir.join(STAGING_DIR);
+        remove_dir_if_exists(&new)?;
+        dir::create_private(&new).map_err(map_io_error("create", &new))?;
         let disk = RealDisk::new(new);
         let log = FileLog::open_or_create(&disk, LogSettings::default())?;
         // Nothing is recorded until the island is reopened under its final name.
         open_island_dir(disk, log, Box::new(MemoryIndex::default()))
     }
 
-    fn keep(&self, epoch: u64) -> Result<(), StorageError> {
-        let (new, disk) = (self.folder.join(STAGING_DIR), self.disk_for_epoch(epoch));
-        sync(&new)?;
+    fn commit_staging(&self, epoch: u64) -> Result<(), StorageError> {
+        let (new, disk) = (self.dir.join(STAGING_DIR), self.disk_for_epoch(epoch));
+        sync_dir(&new)?;
         fs::rename(&new, disk.root()).map_err(map_io_error("rename", &new))?;
-        sync(&self.folder)?;
+        sync_dir(&self.dir)?;
         // The `island` directory itself may be new.
-        self.folder.parent().map_or(Ok(()), sync)
+        self.dir.parent().map_or(Ok(()), sync_dir)
     }
 
     fn open(&self, epoch: u64) -> Result<IslandDir<Log>, StorageError> {
@@ -92,8 +92,8 @@ impl IslandDirs<Log> for Islands {
         // errors no longer matter.
         let _ = retry_while_locked(|| Log::verify(&disk));
         disk.remove(MARKER).map_err(map_io_error("delete", &disk.root().join(MARKER)))?;
-        sync(disk.root())?;
-        remove(disk.root())
+        sync_dir(disk.root())?;
+        remove_dir_if_exists(disk.root())
     }
 }
 
@@ -115,10 +115,10 @@ fn epoch_of(name: &str) -> Option<u64> {
 
 /// Retries `attempt` while a previous node in this process still has the log open.
 fn retry_while_locked<T>(attempt: impl Fn() -> Result<T, StorageError>) -> Result<T, StorageError> {
-    let began = Instant::now();
+    let started = Instant::now();
     loop {
         match attempt() {
-            Err(StorageError::LogInUse { .. }) if began.elapsed() < LOG_CLOSE_TIMEOUT => {
+            Err(StorageError::LogInUse { .. }) if started.elapsed() < LOG_CLOSE_TIMEOUT => {
                 thread::sleep(POLL_INTERVAL);
             }
             done => return done,
@@ -127,18 +127,18 @@ fn retry_while_locked<T>(attempt: impl Fn() -> Result<T, StorageError>) -> Resul
 }
 
 /// Removes a directory if it exists.
-fn remove(folder: &Path) -> Result<(), StorageError> {
-    match fs::remove_dir_all(folder) {
+fn remove_dir_if_exists(dir: &Path) -> Result<(), StorageError> {
+    match fs::remove_dir_all(dir) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {
-            Err(map_io_error("delete", folder)(error))
+            Err(map_io_error("delete", dir)(error))
         }
         _ => Ok(()),
     }
 }
 
 /// Makes a directory's entries durable.
-fn sync(folder: &Path) -> Result<(), StorageError> {
-    RealDisk::new(folder).sync_folder("").map_err(map_io_error("sync", folder))
+fn sync_dir(dir: &Path) -> Result<(), StorageError> {
+    RealDisk::new(dir).sync_dir("").map_err(map_io_error("sync", dir))
 }
 
 fn map_io_error(action: &'static str, file: &Path) -> impl FnOnce(io::Error) -> StorageError {
@@ -153,10 +153,10 @@ mod tests {
     #[test]
     fn island_exists_from_rename_until_marker_removal() {
         let data = tempfile::tempdir().unwrap();
-        let islands = Islands::of(data.path());
+        let islands = FileIslandDirs::of(data.path());
         assert!(islands.epochs().unwrap().is_empty());
         let make = || {
-            let IslandDir { disk, log, records, .. } = islands.make().unwrap();
+            let IslandDir { disk, log, records, .. } = islands.create_staging().unwrap();
             drop((log, records));
             let site = "kyiv".to_owned();
             DiskIdentity { cluster: 1, node: 2, incarnation: 3, site }.create(&*disk).unwrap();
@@ -169,17 +169,17 @@ mod tests {
         assert!(!data.path().join("island/new").exists());
 
         make();
-        islands.keep(0x2a).unwrap();
+        islands.commit_staging(0x2a).unwrap();
         make();
-        islands.keep(7).unwrap();
+        islands.commit_staging(7).unwrap();
         assert_eq!(islands.epochs().unwrap(), [7, 0x2a]);
         assert!(islands.open(7).is_ok(), "the island reopens right after being closed");
         islands.delete(7).unwrap();
         assert!(!data.path().join("island/0000000000000007").exists());
 
-        let folder = data.path().join("island/000000000000002a");
-        fs::remove_file(folder.join(MARKER)).unwrap();
+        let dir = data.path().join("island/000000000000002a");
+        fs::remove_file(dir.join(MARKER)).unwrap();
         assert!(islands.epochs().unwrap().is_empty());
-        assert!(!folder.exists(), "the process died during the deletion");
+        assert!(!dir.exists(), "the process died during the deletion");
     }
 }

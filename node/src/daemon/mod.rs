@@ -9,9 +9,9 @@
 
 mod error;
 mod islands;
-mod keeper;
 mod old_index;
 mod open;
+mod secret_store;
 mod upkeep;
 
 use std::net::SocketAddr;
@@ -24,20 +24,20 @@ use openraft_rt::AsyncRuntime;
 use tokio::task::JoinHandle;
 
 pub use self::error::DaemonError;
-pub use self::islands::Islands;
-pub use self::keeper::FileSecretStore;
-use self::open::Opened;
+pub use self::islands::FileIslandDirs;
+use self::open::OpenedDataDir;
+pub use self::secret_store::FileSecretStore;
 use crate::config::{MetricsSettings, NodeConfig};
-use crate::identity::Credentials;
-use crate::metrics::{About, Endpoint, MetricSources};
-use crate::seams::{
+use crate::environment::{
     Connector, RealDisk, SystemClock, TcpAcceptor, TcpConnector, TcpConnectorFrom, WallClock,
 };
-use crate::setup::Setup;
+use crate::identity::Credentials;
+use crate::metric_types::Counter;
+use crate::metrics::{DaemonInfo, Endpoint, MetricSources};
+use crate::setup::NodeSetup;
 use crate::ssh_login::{LocalAcceptor, SOCKET, Socket};
 use crate::storage::disk_identity::MARKER;
 use crate::storage::{DiskIdentity, FileLog, StorageError};
-use crate::tally::Counter;
 use crate::{Deps, Node, TokioRuntime};
 
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(30);
@@ -46,12 +46,12 @@ pub struct Daemon {
     node: Node<TokioRuntime>,
     log: FileLog<TokioRuntime>,
     metrics: Option<SocketAddr>,
-    upkeep: Vec<JoinHandle<()>>,
+    background_tasks: Vec<JoinHandle<()>>,
 }
 
 /// The final state of a stopped node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Last {
+pub struct FinalState {
     /// The last applied log index.
     pub applied: u64,
     pub state_hash: u128,
@@ -72,7 +72,7 @@ pub async fn create_data_dir(
     let disk = RealDisk::new(&config.data);
     match DiskIdentity::open(&disk) {
         Err(StorageError::NoMarker { .. }) => open::create(&disk, marker).await.map(drop),
-        Ok(there) if there == *marker => Ok(()),
+        Ok(on_disk) if on_disk == *marker => Ok(()),
         Ok(_) => {
             let what =
                 "the data belongs to another node, or to a different disk of this node".to_owned();
@@ -90,8 +90,8 @@ impl Daemon {
     /// # Errors
     ///
     /// Returns the reason why the node cannot start, with a remedy.
-    pub async fn start(setup: Setup, listener: TcpAcceptor) -> Result<Self, DaemonError> {
-        Self::start_knowing(setup, listener, CLUSTER_VERSION_MAX).await
+    pub async fn start(setup: NodeSetup, listener: TcpAcceptor) -> Result<Self, DaemonError> {
+        Self::start_at_feature_level(setup, listener, CLUSTER_VERSION_MAX).await
     }
 
     /// Like [`start`](Self::start), but supports feature levels only up to `rules`. Used to test
@@ -100,10 +100,10 @@ impl Daemon {
     /// # Errors
     ///
     /// See [`Daemon::start`].
-    pub async fn start_knowing(
-        setup: Setup,
+    pub async fn start_at_feature_level(
+        setup: NodeSetup,
         listener: TcpAcceptor,
-        rules: u32,
+        max_feature_level: u32,
     ) -> Result<Self, DaemonError> {
         let endpoint = match &setup.config.metrics {
             None => None,
@@ -113,14 +113,15 @@ impl Daemon {
                 Some(bound.map_err(refused)?)
             }
         };
-        let Opened { disk, marker, log, records, last_stamp, members } = open::open(&setup).await?;
-        let Setup { folder, config, identity, founding, .. } = setup;
-        let keeper = Arc::new(FileSecretStore::new(&folder));
+        let OpenedDataDir { disk, disk_identity, log, records, last_timestamp, members } =
+            open::open(&setup).await?;
+        let NodeSetup { folder: dir, config, identity, bootstrap, .. } = setup;
+        let secret_store = Arc::new(FileSecretStore::new(&dir));
         let clock = Arc::new(SystemClock);
-        let p256 = keeper.p256(&identity);
+        let p256 = secret_store.load_p256(&identity);
         let credentials = Credentials::new(identity, clock.clone())?.with_p256(p256)?;
-        let about = About {
-            cluster: credentials.held().identity.cluster().to_string(),
+        let info = DaemonInfo {
+            cluster: credentials.current().identity.cluster().to_string(),
             node: config.node.0.to_string(),
             site: config.site.to_string(),
             data: config.data.clone(),
@@ -132,51 +133,52 @@ impl Daemon {
             Some(source) => Arc::new(TcpConnectorFrom { source }),
         };
         let data = config.data.clone();
-        let islands = Arc::new(Islands::of(&data));
-        let to_close = founding.as_ref().map(|founding| (folder, founding.members.len()));
+        let islands = Arc::new(FileIslandDirs::of(&data));
+        let to_close = bootstrap.as_ref().map(|bootstrap| (dir, bootstrap.members.len()));
         let node = Node::start(Deps {
             config,
-            marker,
+            disk_identity,
             members,
-            founding,
+            bootstrap,
             credentials: credentials.clone(),
-            keeper,
+            secret_store,
             log: log.clone(),
-            last_stamp,
+            last_timestamp,
             disk: Arc::new(disk),
             records,
-            wall: clock,
+            wall_clock: clock,
             connector,
             listener: Box::new(listener),
-            threshold: threshold(),
+            local_acceptor: bind_login_socket(),
             islands: Some(islands),
-            checkpoint_every: CHECKPOINT_INTERVAL,
-            rules,
+            checkpoint_interval: CHECKPOINT_INTERVAL,
+            max_feature_level,
             observer: None,
         })
         .await?;
-        let leaders = Arc::new(Counter::default());
-        let mut upkeep = vec![
-            TokioRuntime::spawn(upkeep::log_leader_changes(node.clone(), leaders.clone())),
+        let leader_changes = Arc::new(Counter::default());
+        let mut background_tasks = vec![
+            TokioRuntime::spawn(upkeep::log_leader_changes(node.clone(), leader_changes.clone())),
             TokioRuntime::spawn(upkeep::save_durable_position(node.clone(), log.clone())),
             TokioRuntime::spawn(upkeep::log_process_stalls()),
             TokioRuntime::spawn(upkeep::warn_if_unreachable(node.clone())),
             TokioRuntime::spawn(old_index::remove_when_obsolete(node.clone(), data)),
         ];
-        if let Some((folder, founders)) = to_close {
-            upkeep.push(TokioRuntime::spawn(upkeep::finish_bootstrap(
+        if let Some((dir, founders)) = to_close {
+            background_tasks.push(TokioRuntime::spawn(upkeep::finish_bootstrap(
                 node.clone(),
-                folder,
+                dir,
                 founders,
             )));
         }
         let metrics = endpoint.as_ref().map(Endpoint::address);
         if let Some(endpoint) = endpoint {
             tracing::info!(address = %endpoint.address(), "serving metrics without TLS");
-            let sources = MetricSources { node: node.clone(), log: log.clone(), leaders, about };
-            upkeep.push(TokioRuntime::spawn(endpoint.serve(sources)));
+            let sources =
+                MetricSources { node: node.clone(), log: log.clone(), leader_changes, info };
+            background_tasks.push(TokioRuntime::spawn(endpoint.serve(sources)));
         }
-        Ok(Self { node, log, metrics, upkeep })
+        Ok(Self { node, log, metrics, background_tasks })
     }
 
     /// Returns the bound metrics address, including the assigned port if port 0 was configured.
@@ -189,24 +191,24 @@ impl Daemon {
     }
 
     /// Stops the node, saves the durable position of its log, and returns its final state.
-    pub async fn stop(self) -> Last {
+    pub async fn stop(self) -> FinalState {
         let leader = self.node.raft().current_leader().await;
         self.node.stop().await;
-        for task in self.upkeep {
+        for task in self.background_tasks {
             task.abort();
         }
-        upkeep::mark(&self.log).await;
+        upkeep::store_durable_mark(&self.log).await;
         let view = self.node.state().view();
         let applied = view.applied().map_or(0, |id| id.index);
-        Last { applied, state_hash: view.centre().state_hash(), leader }
+        FinalState { applied, state_hash: view.centre().state_hash(), leader }
     }
 }
 
 /// Binds the socket for SSH logins, if the system provides a runtime directory for this service.
 /// Without it the node still runs, but SSH login is unavailable.
-fn threshold() -> Option<Box<dyn LocalAcceptor>> {
-    let folders = std::env::var("RUNTIME_DIRECTORY").ok()?;
-    let path = Path::new(folders.split(':').next()?).join(SOCKET);
+fn bind_login_socket() -> Option<Box<dyn LocalAcceptor>> {
+    let dirs = std::env::var("RUNTIME_DIRECTORY").ok()?;
+    let path = Path::new(dirs.split(':').next()?).join(SOCKET);
     match Socket::bind(&path) {
         Ok(socket) => Some(Box::new(socket)),
         Err(error) => {

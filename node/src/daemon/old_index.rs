@@ -16,14 +16,14 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Removes the old index from the data directory once no release can need it.
 pub(super) async fn remove_when_obsolete(node: Node<TokioRuntime>, data: PathBuf) {
-    let folder = data.join(OLD_INDEX_DIR);
-    if !folder.exists() {
+    let dir = data.join(OLD_INDEX_DIR);
+    if !dir.exists() {
         return;
     }
     while node.state().view().centre().version() < OBSOLETE_SINCE_LEVEL {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    match tokio::task::spawn_blocking(move || fs::remove_dir_all(&folder)).await {
+    match tokio::task::spawn_blocking(move || fs::remove_dir_all(&dir)).await {
         Ok(Ok(())) => tracing::info!("removed the legacy record index"),
         Ok(Err(error)) => {
             tracing::warn!(%error, "failed to remove the legacy record index");

@@ -10,40 +10,40 @@ use openraft::storage::{RaftLogReader, RaftLogStorage};
 
 use super::DaemonError;
 use crate::TokioRuntime;
-use crate::founding::FOUNDING_FILE;
+use crate::environment::RealDisk;
+use crate::founding::BOOTSTRAP_FILE;
 use crate::raft::{LogId, Member, NodeId, scan_log_backwards};
 use crate::recovery::{self, RecoveryError};
-use crate::seams::RealDisk;
-use crate::setup::Setup;
+use crate::setup::NodeSetup;
 use crate::storage::disk_identity::MARKER;
 use crate::storage::log::LOG_DIR;
 use crate::storage::{
     DiskIdentity, FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex, StorageError,
 };
 
-pub(super) struct Opened {
+pub(super) struct OpenedDataDir {
     pub disk: RealDisk,
-    pub marker: DiskIdentity,
+    pub disk_identity: DiskIdentity,
     pub log: FileLog<TokioRuntime>,
     pub records: RecordStore,
-    pub last_stamp: LogTime,
+    pub last_timestamp: LogTime,
     pub members: BTreeMap<NodeId, Member>,
 }
 
 /// Opens a node's data directory, or creates it for a bootstrap node.
-pub(super) async fn open(setup: &Setup) -> Result<Opened, DaemonError> {
+pub(super) async fn open(setup: &NodeSetup) -> Result<OpenedDataDir, DaemonError> {
     let disk = RealDisk::new(&setup.config.data);
     if recovery::is_unfinished(disk.root()) {
         return Err(RecoveryError::Unfinished { folder: disk.root().to_owned() }.into());
     }
-    let (marker, mut log) = match DiskIdentity::open(&disk) {
-        Err(StorageError::NoMarker { .. }) if setup.founding.is_some() => {
-            make(setup, &disk).await?
+    let (disk_identity, mut log) = match DiskIdentity::open(&disk) {
+        Err(StorageError::NoMarker { .. }) if setup.bootstrap.is_some() => {
+            initialise_dir(setup, &disk).await?
         }
-        marker => {
-            let marker = marker?;
-            check_marker(setup, &marker)?;
-            (marker, open_log(&disk, FileLog::open).await?)
+        disk_identity => {
+            let disk_identity = disk_identity?;
+            check_disk_identity(setup, &disk_identity)?;
+            (disk_identity, open_log(&disk, FileLog::open).await?)
         }
     };
     let records = {
@@ -63,28 +63,29 @@ pub(super) async fn open(setup: &Setup) -> Result<Opened, DaemonError> {
         let members = snapshot?.last_membership;
         Some(members.membership().nodes().map(|(node, member)| (*node, member.clone())).collect())
     });
-    let founders = || setup.founding.as_ref().map(|founding| founding.raft_members());
-    let told = || setup.joined.as_ref().map(|joined| joined.raft_members());
+    let founders = || setup.bootstrap.as_ref().map(|bootstrap| bootstrap.raft_members());
+    let joined_members = || setup.joined.as_ref().map(|joined| joined.raft_members());
     let own = setup.config.node.0;
     let stored = stored.filter(|members| !members.is_empty()).map(|mut members| {
         // A membership that predates this node may list only nodes that no longer exist.
         if !members.contains_key(&own) {
-            members.extend(told().into_iter().flatten());
+            members.extend(joined_members().into_iter().flatten());
         }
         members
     });
-    let members = stored.or_else(founders).or_else(told);
-    let members =
-        members.ok_or_else(|| DaemonError::Alone { folder: disk.root().display().to_string() })?;
-    Ok(Opened { disk, marker, log, records, last_stamp: end.stamp, members })
+    let members = stored.or_else(founders).or_else(joined_members);
+    let members = members
+        .ok_or_else(|| DaemonError::NoMembers { folder: disk.root().display().to_string() })?;
+    Ok(OpenedDataDir { disk, disk_identity, log, records, last_timestamp: end.timestamp, members })
 }
 
-async fn make(
-    setup: &Setup,
+async fn initialise_dir(
+    setup: &NodeSetup,
     disk: &RealDisk,
 ) -> Result<(DiskIdentity, FileLog<TokioRuntime>), DaemonError> {
     let no_marker = || StorageError::NoMarker { file: MARKER.into() };
-    let founder = setup.founding.as_ref().and_then(|founding| founding.member(setup.config.node));
+    let founder =
+        setup.bootstrap.as_ref().and_then(|bootstrap| bootstrap.member(setup.config.node));
     // The setup has been validated, so the bootstrap configuration includes this node.
     let founder = founder.ok_or_else(no_marker)?;
     let marker = DiskIdentity {
@@ -116,9 +117,10 @@ pub(super) async fn create(
 }
 
 /// Checks that the marker matches the configured node.
-fn check_marker(setup: &Setup, marker: &DiskIdentity) -> Result<(), StorageError> {
+fn check_disk_identity(setup: &NodeSetup, marker: &DiskIdentity) -> Result<(), StorageError> {
     let DiskIdentity { cluster, node, incarnation, site } = marker;
-    let founder = setup.founding.as_ref().and_then(|founding| founding.member(setup.config.node));
+    let founder =
+        setup.bootstrap.as_ref().and_then(|bootstrap| bootstrap.member(setup.config.node));
     let what = if *cluster != setup.identity.cluster().0 {
         format!(
             "the data belongs to cluster {cluster:032x}, but node.identity specifies {}",
@@ -131,7 +133,7 @@ fn check_marker(setup: &Setup, marker: &DiskIdentity) -> Result<(), StorageError
     } else if founder.is_some_and(|founder| founder.incarnation != *incarnation) {
         format!(
             "the data belongs to a different disk of node {node} than the one recorded in \
-                 {FOUNDING_FILE}"
+                 {BOOTSTRAP_FILE}"
         )
     } else {
         return Ok(());
@@ -190,15 +192,15 @@ mod tests {
 
     #[tokio::test]
     async fn log_ending_before_snapshot_is_purged() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = RealDisk::new(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let disk = RealDisk::new(dir.path());
         let mut log = open_log(&disk, FileLog::open_or_create).await.unwrap();
         let id = |term, index| LogId::new(LeaderId { term, node_id: 1 }, index);
         // The last two entries were written in term 3 and never replicated.
         let ids = [id(1, 0), id(3, 1), id(3, 2)];
         let entries = ids.map(|log_id| Entry { log_id, payload: Payload::Blank });
-        let (tell, flushed) = Types::<TokioRuntime>::oneshot();
-        log.append(entries, IOFlushed::signal(tell)).await.unwrap();
+        let (sender, flushed) = Types::<TokioRuntime>::oneshot();
+        log.append(entries, IOFlushed::signal(sender)).await.unwrap();
         flushed.await.unwrap().unwrap();
         log.save_committed(Some(id(1, 0))).await.unwrap();
 
@@ -215,11 +217,11 @@ mod tests {
 
     #[tokio::test]
     async fn log_tail_yields_timestamp_and_members() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = RealDisk::new(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let disk = RealDisk::new(dir.path());
         let mut log = open_log(&disk, FileLog::open_or_create).await.unwrap();
         let empty = scan_log_backwards(&mut log).await.unwrap();
-        assert_eq!((empty.stamp, empty.members), (LogTime(0), None));
+        assert_eq!((empty.timestamp, empty.members), (LogTime(0), None));
 
         // Two memberships, the later one far from the end, and a last entry without a timestamp.
         let first = Membership::new_with_defaults(vec![[1].into()], []);
@@ -236,10 +238,10 @@ mod tests {
         };
         let leader = LeaderId { term: 1, node_id: 1 };
         let entry = |index| Entry { log_id: LogId::new(leader, index), payload: payload(index) };
-        let (tell, flushed) = Types::<TokioRuntime>::oneshot();
-        log.append((0..310).map(entry), IOFlushed::signal(tell)).await.unwrap();
+        let (sender, flushed) = Types::<TokioRuntime>::oneshot();
+        log.append((0..310).map(entry), IOFlushed::signal(sender)).await.unwrap();
         flushed.await.unwrap().unwrap();
         let end = scan_log_backwards(&mut log).await.unwrap();
-        assert_eq!((end.stamp, end.members), (LogTime(299), Some(members)));
+        assert_eq!((end.timestamp, end.members), (LogTime(299), Some(members)));
     }
 }

@@ -7,8 +7,8 @@ use std::time::Duration;
 use openraft_rt::watch::WatchReceiver;
 use tokio::time::Instant;
 
+use crate::metric_types::Counter;
 use crate::storage::FileLog;
-use crate::tally::Counter;
 use crate::{Node, TokioRuntime, founding};
 
 /// Polling interval for bootstrap completion and new snapshots.
@@ -35,7 +35,7 @@ pub(super) async fn log_leader_changes(node: Node<TokioRuntime>, leaders: Arc<Co
             last = Some((leader, term));
             if leader.is_some() && last_with_leader != last {
                 last_with_leader = last;
-                leaders.count();
+                leaders.increment();
             }
             match leader {
                 Some(leader) if leader == node.number() => {
@@ -68,19 +68,19 @@ pub(super) async fn log_process_stalls() {
 
 /// Logs a warning when peers cannot reach this node at its advertised address.
 pub(super) async fn warn_if_unreachable(node: Node<TokioRuntime>) {
-    let (mut before, mut told) = (None, None);
+    let (mut before, mut last_logged) = (None, None);
     loop {
         tokio::time::sleep(REACHABILITY_CHECK_INTERVAL).await;
         let (own, directory) = (node.number(), node.directory());
         let Some(member) = directory.get(own) else { continue };
-        let is_unreached = node.neighbours().unreached(own).contains(&own);
-        let says = directory.own_address().unwrap_or(&member.address);
-        let wrong = (says != member.address || is_unreached)
+        let is_unreached = node.peer_probes().unreachable_nodes(own).contains(&own);
+        let advertised = directory.own_address().unwrap_or(&member.address);
+        let mismatch = (advertised != member.address || is_unreached)
             .then(|| (member.address.clone(), is_unreached));
-        if wrong == before && wrong != told {
-            if let Some((at, is_unreached)) = &wrong {
+        if mismatch == before && mismatch != last_logged {
+            if let Some((at, is_unreached)) = &mismatch {
                 tracing::warn!(
-                    address = says,
+                    address = advertised,
                     called_at = at,
                     is_unreached,
                     "peers cannot reach this node at its address: check firewalls and NAT, \
@@ -88,9 +88,9 @@ pub(super) async fn warn_if_unreachable(node: Node<TokioRuntime>) {
                      node address`"
                 );
             }
-            told.clone_from(&wrong);
+            last_logged.clone_from(&mismatch);
         }
-        before = wrong;
+        before = mismatch;
     }
 }
 
@@ -105,7 +105,7 @@ pub(super) async fn save_durable_position(node: Node<TokioRuntime>, log: FileLog
         let snapshot = metrics.borrow_watched().snapshot;
         if snapshot != last {
             last = snapshot;
-            mark(&log).await;
+            store_durable_mark(&log).await;
         }
     }
 }
@@ -114,9 +114,9 @@ pub(super) async fn save_durable_position(node: Node<TokioRuntime>, log: FileLog
 ///
 /// A failure only weakens the detection of later data loss; errors that affect the log itself are
 /// reported through Raft.
-pub(super) async fn mark(log: &FileLog<TokioRuntime>) {
+pub(super) async fn store_durable_mark(log: &FileLog<TokioRuntime>) {
     let log = log.clone();
-    match tokio::task::spawn_blocking(move || log.mark()).await {
+    match tokio::task::spawn_blocking(move || log.save_mark()).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::error!(%error, "failed to record the durable log position"),
         Err(error) => tracing::error!(%error, "failed to record the durable log position"),
@@ -127,7 +127,7 @@ pub(super) async fn mark(log: &FileLog<TokioRuntime>) {
 ///
 /// The first command is not enough: if the cluster stopped at that point, no node would write the
 /// rest.
-pub(super) async fn finish_bootstrap(node: Node<TokioRuntime>, folder: PathBuf, founders: usize) {
+pub(super) async fn finish_bootstrap(node: Node<TokioRuntime>, dir: PathBuf, founders: usize) {
     let state = node.state();
     loop {
         let applied = state.next_applied();
@@ -143,7 +143,7 @@ pub(super) async fn finish_bootstrap(node: Node<TokioRuntime>, folder: PathBuf, 
         // Also poll, because installing a snapshot applies no entries.
         let _ = tokio::time::timeout(POLL_INTERVAL, applied).await;
     }
-    match tokio::task::spawn_blocking(move || founding::close(&folder)).await {
+    match tokio::task::spawn_blocking(move || founding::mark_complete(&dir)).await {
         Ok(Ok(())) => tracing::info!("cluster bootstrap complete"),
         Ok(Err(error)) => tracing::error!(
             %error,

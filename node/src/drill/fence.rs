@@ -19,13 +19,13 @@ use crate::stopwatch::Stopwatch;
 pub struct ActiveFence {
     pub drill: DrillId,
     /// The maximum remaining time.
-    pub left: Duration,
+    pub remaining: Duration,
 }
 
 impl fmt::Display for ActiveFence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { drill, left } = self;
-        let seconds = left.as_millis().div_ceil(1_000);
+        let Self { drill, remaining } = self;
+        let seconds = remaining.as_millis().div_ceil(1_000);
         write!(
             f,
             "drill {drill} is in progress: this node is deliberately offline for up to {seconds} \
@@ -48,8 +48,8 @@ struct FenceShared {
     /// Set once the state machine exists.
     applied: OnceLock<LastApplied>,
     /// Lock-free fast path for per-call checks. `false` while the fence is down.
-    may_be_up: AtomicBool,
-    known: Mutex<FenceState>,
+    maybe_raised: AtomicBool,
+    state: Mutex<FenceState>,
     /// Notified when the fence is raised, to close open connections.
     raised: Arc<Notify>,
     changed: Notify,
@@ -60,9 +60,9 @@ struct FenceState {
     /// The drill and expiry time of the raised fence.
     up: Option<(DrillId, Duration)>,
     /// All drills up to this id have ended.
-    over: u64,
+    ended_up_to: u64,
     /// The last fenced drill, and the last entry applied before its fence was lifted.
-    cut_off: Option<(DrillId, Option<LogId>)>,
+    last_fenced: Option<(DrillId, Option<LogId>)>,
 }
 
 impl Fence {
@@ -71,8 +71,8 @@ impl Fence {
         let shared = FenceShared {
             now,
             applied: OnceLock::new(),
-            may_be_up: AtomicBool::new(false),
-            known: Mutex::default(),
+            maybe_raised: AtomicBool::new(false),
+            state: Mutex::default(),
             raised: Arc::default(),
             changed: Notify::new(),
         };
@@ -81,14 +81,14 @@ impl Fence {
 
     /// Sets the callback that reads the last applied entry when the fence expires. Only the first
     /// call has an effect.
-    pub fn begin(&self, applied: impl Fn() -> Option<LogId> + Send + Sync + 'static) {
+    pub fn set_last_applied(&self, applied: impl Fn() -> Option<LogId> + Send + Sync + 'static) {
         // A later callback would read the same state.
         let _ = self.shared.applied.set(Box::new(applied));
     }
 
-    fn known(&self) -> MutexGuard<'_, FenceState> {
+    fn lock_state(&self) -> MutexGuard<'_, FenceState> {
         // Poisoning is harmless: no code panics midway under this lock.
-        self.shared.known.lock().unwrap_or_else(PoisonError::into_inner)
+        self.shared.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Raises the fence for `left`, unless the drill has already ended. Safe to call while an entry
@@ -100,17 +100,17 @@ impl Fence {
         }
         let until = (self.shared.now)() + left;
         {
-            let mut known = self.known();
-            if known.over >= drill.0 {
+            let mut state = self.lock_state();
+            if state.ended_up_to >= drill.0 {
                 return;
             }
             // A repeated call must not extend the original deadline.
-            let until = match known.up {
+            let until = match state.up {
                 Some((up, first)) if up == drill => first.min(until),
                 _ => until,
             };
-            known.up = Some((drill, until));
-            self.shared.may_be_up.store(true, Ordering::Release);
+            state.up = Some((drill, until));
+            self.shared.maybe_raised.store(true, Ordering::Release);
         }
         let left_ms = left.as_millis() as u64;
         tracing::warn!(%drill, left_ms, "drill started at this site; fencing this node");
@@ -121,10 +121,10 @@ impl Fence {
     /// Lifts the fence of this drill or any earlier one. `applied` is the last applied entry. Safe
     /// to call while an entry is being applied.
     pub fn lift(&self, drill: DrillId, applied: Option<LogId>) {
-        let mut known = self.known();
-        known.over = known.over.max(drill.0);
-        if known.up.is_some_and(|(up, _)| up <= drill) {
-            self.lift_locked(&mut known, applied);
+        let mut state = self.lock_state();
+        state.ended_up_to = state.ended_up_to.max(drill.0);
+        if state.up.is_some_and(|(up, _)| up <= drill) {
+            self.lift_locked(&mut state, applied);
         }
     }
 
@@ -134,16 +134,16 @@ impl Fence {
         // before locking `known`, because the state machine reports drills while it holds the
         // state.
         let applied = self.shared.applied.get().and_then(|applied| applied());
-        let mut known = self.known();
-        if known.up == Some(up) {
-            self.lift_locked(&mut known, applied);
+        let mut state = self.lock_state();
+        if state.up == Some(up) {
+            self.lift_locked(&mut state, applied);
         }
     }
 
-    fn lift_locked(&self, known: &mut FenceState, applied: Option<LogId>) {
-        if let Some((drill, _)) = known.up.take() {
-            known.cut_off = Some((drill, applied));
-            self.shared.may_be_up.store(false, Ordering::Release);
+    fn lift_locked(&self, state: &mut FenceState, applied: Option<LogId>) {
+        if let Some((drill, _)) = state.up.take() {
+            state.last_fenced = Some((drill, applied));
+            self.shared.maybe_raised.store(false, Ordering::Release);
             tracing::warn!(%drill, "failure ended: drill fence lifted; rejoining the cluster");
             self.shared.changed.notify_waiters();
         }
@@ -151,19 +151,19 @@ impl Fence {
 
     /// Returns the active fence, or `None` if the node is not isolated. Must not be called while an
     /// entry is being applied.
-    pub fn standing(&self) -> Option<ActiveFence> {
-        if !self.shared.may_be_up.load(Ordering::Acquire) {
+    pub fn active(&self) -> Option<ActiveFence> {
+        if !self.shared.maybe_raised.load(Ordering::Acquire) {
             return None;
         }
-        let up = self.known().up;
+        let up = self.lock_state().up;
         let (drill, until) = up?;
-        let left = until.saturating_sub((self.shared.now)());
-        if left.is_zero() {
+        let remaining = until.saturating_sub((self.shared.now)());
+        if remaining.is_zero() {
             // The first caller after expiry lifts the fence.
             self.expire((drill, until));
             return None;
         }
-        Some(ActiveFence { drill, left })
+        Some(ActiveFence { drill, remaining })
     }
 
     /// Returns the last entry applied before a drill's fence was lifted.
@@ -171,8 +171,8 @@ impl Fence {
     /// Nothing arrives from peers while the fence is up, so this entry covers every operation that
     /// the node can have acknowledged. Returns `None` if the node was not isolated, still is, or
     /// has restarted since.
-    pub fn cut_off_at(&self, drill: DrillId) -> Option<LogId> {
-        self.known().cut_off.filter(|(last, _)| *last == drill)?.1
+    pub fn last_applied_at_lift(&self, drill: DrillId) -> Option<LogId> {
+        self.lock_state().last_fenced.filter(|(last, _)| *last == drill)?.1
     }
 
     /// Returns a future that completes the next time the fence is raised.
@@ -186,11 +186,11 @@ impl Fence {
     }
 
     /// Lifts the fence on expiry, even if no caller checks it.
-    pub async fn watch<RT: AsyncRuntime>(self) {
+    pub async fn run_expiry<RT: AsyncRuntime>(self) {
         loop {
             let mut changed = pin!(self.shared.changed.notified());
             changed.as_mut().enable();
-            let up = self.known().up;
+            let up = self.lock_state().up;
             match up {
                 None => changed.await,
                 Some((drill, until)) => {
@@ -230,22 +230,30 @@ mod tests {
     #[test]
     fn fence_expires_on_its_own() {
         let (fence, clock) = fence();
-        assert_eq!(fence.standing(), None);
-        fence.begin(|| id(9));
+        assert_eq!(fence.active(), None);
+        fence.set_last_applied(|| id(9));
         fence.raise(DrillId(1), 10 * SECOND);
-        assert_eq!(fence.standing(), Some(ActiveFence { drill: DrillId(1), left: 10 * SECOND }));
-        assert_eq!(fence.cut_off_at(DrillId(1)), None, "more entries may still be applied");
-        clock.store(109, Ordering::Relaxed);
-        assert_eq!(fence.standing().map(|up| up.left), Some(SECOND));
-        clock.store(110, Ordering::Relaxed);
-        assert_eq!(fence.standing(), None);
+        assert_eq!(fence.active(), Some(ActiveFence { drill: DrillId(1), remaining: 10 * SECOND }));
         assert_eq!(
-            fence.cut_off_at(DrillId(1)),
+            fence.last_applied_at_lift(DrillId(1)),
+            None,
+            "more entries may still be applied"
+        );
+        clock.store(109, Ordering::Relaxed);
+        assert_eq!(fence.active().map(|up| up.remaining), Some(SECOND));
+        clock.store(110, Ordering::Relaxed);
+        assert_eq!(fence.active(), None);
+        assert_eq!(
+            fence.last_applied_at_lift(DrillId(1)),
             id(9),
             "the position is the one before any entry was received"
         );
         fence.lift(DrillId(1), id(20));
-        assert_eq!(fence.cut_off_at(DrillId(1)), id(9), "entries received later are ignored");
+        assert_eq!(
+            fence.last_applied_at_lift(DrillId(1)),
+            id(9),
+            "entries received later are ignored"
+        );
     }
 
     #[test]
@@ -254,7 +262,7 @@ mod tests {
         fence.raise(DrillId(1), 10 * SECOND);
         clock.store(105, Ordering::Relaxed);
         fence.raise(DrillId(1), 10 * SECOND);
-        assert_eq!(fence.standing().map(|up| up.left), Some(5 * SECOND));
+        assert_eq!(fence.active().map(|up| up.remaining), Some(5 * SECOND));
     }
 
     #[test]
@@ -262,14 +270,14 @@ mod tests {
         let (fence, _) = fence();
         fence.raise(DrillId(1), 10 * SECOND);
         fence.lift(DrillId(1), id(7));
-        assert_eq!((fence.standing(), fence.cut_off_at(DrillId(1))), (None, id(7)));
+        assert_eq!((fence.active(), fence.last_applied_at_lift(DrillId(1))), (None, id(7)));
         // The end of the drill arrives before its start is applied.
         fence.lift(DrillId(2), id(8));
         fence.raise(DrillId(2), 10 * SECOND);
-        assert_eq!((fence.standing(), fence.cut_off_at(DrillId(2))), (None, None));
+        assert_eq!((fence.active(), fence.last_applied_at_lift(DrillId(2))), (None, None));
         fence.raise(DrillId(3), 10 * SECOND);
         fence.lift(DrillId(2), id(9));
-        assert!(fence.standing().is_some(), "the end of another drill does not lift the fence");
+        assert!(fence.active().is_some(), "the end of another drill does not lift the fence");
     }
 
     #[test]
@@ -282,6 +290,6 @@ mod tests {
         // No time is left, so open connections stay open.
         fence.lift(DrillId(1), None);
         fence.raise(DrillId(2), Duration::ZERO);
-        assert_eq!(fence.standing(), None);
+        assert_eq!(fence.active(), None);
     }
 }

@@ -29,7 +29,7 @@ use crate::raft::LogId;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DrillTransition {
     /// The simulated loss of a site has started.
-    Begun {
+    Started {
         drill: DrillId,
         site: SiteId,
         /// The maximum duration.
@@ -37,37 +37,37 @@ pub enum DrillTransition {
         until: LogTime,
     },
     /// The simulated failure has ended.
-    Over { drill: DrillId, applied: Option<LogId> },
+    Ended { drill: DrillId, applied: Option<LogId> },
 }
 
 impl DrillTransition {
     /// Extracts the transition from an event, or returns `None` for other events.
     pub fn of(event: &Event, applied: LogId) -> Option<Self> {
         match event {
-            Event::DrillStarted { drill, site, duration, until } => Some(Self::Begun {
+            Event::DrillStarted { drill, site, duration, until } => Some(Self::Started {
                 drill: *drill,
                 site: site.clone(),
                 duration: *duration,
                 until: *until,
             }),
             Event::DrillAborted { drill } | Event::DrillEnded { drill } => {
-                Some(Self::Over { drill: *drill, applied: Some(applied) })
+                Some(Self::Ended { drill: *drill, applied: Some(applied) })
             }
             _ => None,
         }
     }
 
     /// Derives the status of the latest drill from a restored state.
-    pub fn in_state(centre: &Centre, applied: Option<LogId>) -> Option<Self> {
+    pub fn latest_in(centre: &Centre, applied: Option<LogId>) -> Option<Self> {
         let drill = centre.drills().last()?;
         Some(match drill.phase(centre.now()) {
-            Phase::Failing => Self::Begun {
+            Phase::Failing => Self::Started {
                 drill: drill.id,
                 site: drill.site().clone(),
                 duration: drill.plan.duration,
                 until: drill.until,
             },
-            Phase::Recovering | Phase::Over => Self::Over { drill: drill.id, applied },
+            Phase::Recovering | Phase::Over => Self::Ended { drill: drill.id, applied },
         })
     }
 }

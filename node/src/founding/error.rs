@@ -18,7 +18,7 @@ pub enum BootstrapError {
     NotEmpty {
         path: PathBuf,
     },
-    Folder {
+    Dir {
         path: PathBuf,
         error: io::Error,
     },
@@ -35,7 +35,7 @@ impl Explain for BootstrapError {
                 "the directory is not empty and may hold the only copy of another cluster's key",
                 "specify a directory that is empty or does not exist",
             ),
-            Self::Folder { path, error } => Explanation::new(
+            Self::Dir { path, error } => Explanation::new(
                 "E-FOUND-FOLDER",
                 tr!("file-unusable", file = path.display()),
                 error.to_string(),

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
 use super::InitialMember;
-use crate::config::{ConfigError, Source};
+use crate::config::{ConfigError, ConfigSource};
 use crate::identity::parse_hex;
 
 #[derive(Serialize)]
@@ -36,14 +36,14 @@ impl MemberToml {
     /// Validates the member. `remedy` is the repair advice included in errors.
     pub(crate) fn read(
         &self,
-        source: &Source<'_>,
+        source: &ConfigSource<'_>,
         remedy: &str,
     ) -> Result<InitialMember, ConfigError> {
         Ok(InitialMember {
             node: NodeId(*self.node.as_ref()),
             site: source.site(&self.site)?,
             address: source.address("address", &self.address, false)?,
-            incarnation: read_number(source, "incarnation", &self.incarnation, remedy)?,
+            incarnation: read_hex_id(source, "incarnation", &self.incarnation, remedy)?,
         })
     }
 }
@@ -53,8 +53,8 @@ pub(crate) fn format_hex_id(number: u128) -> String {
     format!("{number:032x}")
 }
 
-pub(crate) fn read_number(
-    source: &Source<'_>,
+pub(crate) fn read_hex_id(
+    source: &ConfigSource<'_>,
     key: &'static str,
     text: &Spanned<String>,
     remedy: &str,

@@ -21,7 +21,7 @@ use language::tr;
 use serde::Deserialize;
 use toml::Spanned;
 
-use crate::config::{ConfigError, Profile, Source, read_file};
+use crate::config::{ConfigError, ConfigSource, Profile, read_file};
 use crate::identity::node_of;
 
 /// Maximum number of initial members. Five voters tolerate two simultaneous failures and more would
@@ -30,7 +30,7 @@ pub const VOTERS_MAX: usize = 5;
 
 /// The plan of a new cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Plan {
+pub struct ClusterPlan {
     /// The cluster's display name.
     pub cluster: Label,
     /// The first operator.
@@ -53,7 +53,7 @@ pub struct PlannedNode {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct RawPlan {
     cluster: Spanned<String>,
     admin: Spanned<String>,
     profile: Profile,
@@ -70,15 +70,15 @@ struct PlanNodeToml {
     listen: Option<Spanned<String>>,
 }
 
-impl Plan {
+impl ClusterPlan {
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         Self::parse(&read_file(path)?, path)
     }
 
     /// Parses a plan. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
-        let source = Source { text, path };
-        let written: Written = source.read()?;
+        let source = ConfigSource { text, path };
+        let written: RawPlan = source.deserialise()?;
         let count = written.nodes.as_ref().len();
         if !(1..=VOTERS_MAX).contains(&count) {
             return Err(source.refuse(
@@ -121,8 +121,10 @@ impl Plan {
         let total = self.nodes.len();
         let mut warnings: Vec<_> = sites
             .iter()
-            .filter(|(_, here)| (total - **here) * 2 <= total)
-            .map(|(site, here)| tr!("bootstrap-warning-critical-site", site, here, total))
+            .filter(|(_, site_nodes)| (total - **site_nodes) * 2 <= total)
+            .map(|(site, site_nodes)| {
+                tr!("bootstrap-warning-critical-site", site, here = site_nodes, total)
+            })
             .collect();
         if total.is_multiple_of(2) {
             warnings.push(tr!("bootstrap-warning-even-count", total, fewer = total - 1));
@@ -131,7 +133,7 @@ impl Plan {
     }
 }
 
-impl Source<'_> {
+impl ConfigSource<'_> {
     pub(super) fn label(
         &self,
         key: &'static str,

@@ -10,8 +10,8 @@ use language::tr;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
-use super::members::{MemberToml, MemberTomlRef, read_number};
-use crate::config::{ConfigError, Source, read_file};
+use super::members::{MemberToml, MemberTomlRef, read_hex_id};
+use crate::config::{ConfigError, ConfigSource, read_file};
 use crate::identity::ClusterId;
 use crate::raft::Member;
 
@@ -50,7 +50,7 @@ struct BootstrapTomlRef<'a> {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct RawBootstrapConfig {
     cluster: Spanned<String>,
     name: Spanned<String>,
     admin: Spanned<String>,
@@ -81,7 +81,7 @@ impl BootstrapConfig {
     /// members are added in order by commands submitted as the admin.
     ///
     /// `rules` is the initial feature level, the highest that this binary supports.
-    pub fn init_command(&self, rules: u32) -> Option<Command> {
+    pub fn init_command(&self, feature_level: u32) -> Option<Command> {
         let first = self.members.first()?;
         Some(Command::Cluster(ClusterCommand::Init {
             cluster: self.name.clone(),
@@ -89,7 +89,7 @@ impl BootstrapConfig {
             admin: self.admin.clone(),
             replay: self.replay,
             // Omitted for level 1, for compatibility with releases that support no other level.
-            rules: Some(rules).filter(|rules| *rules > 1),
+            rules: Some(feature_level).filter(|feature_level| *feature_level > 1),
         }))
     }
 
@@ -119,8 +119,8 @@ impl BootstrapConfig {
     /// Parses `founding.toml`. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
         const REMEDY: &str = "restore the file as written by `quorumcall-node bootstrap`";
-        let source = Source { text, path };
-        let written: Written = source.read()?;
+        let source = ConfigSource { text, path };
+        let written: RawBootstrapConfig = source.deserialise()?;
         let mut members = Vec::new();
         for (expected, member) in (1..).zip(&written.members) {
             if *member.node.as_ref() != expected {
@@ -137,7 +137,7 @@ impl BootstrapConfig {
             return Err(source.refuse(None, "members", "the list is empty", REMEDY));
         }
         Ok(Self {
-            cluster: ClusterId(read_number(&source, "cluster", &written.cluster, REMEDY)?),
+            cluster: ClusterId(read_hex_id(&source, "cluster", &written.cluster, REMEDY)?),
             name: source.label("name", &written.name)?,
             admin: source.admin(&written.admin)?,
             replay: written.replay,

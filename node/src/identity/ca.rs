@@ -19,23 +19,23 @@ use super::request::{NewKey, SigningRequest, Subject, fingerprint};
 use super::{Identity, IdentityError, KeyKind, Validity};
 
 /// Prefix of the CA's common name, followed by the cluster id.
-const AUTHORITY: &str = "Quorumcall ";
+const CA_NAME_PREFIX: &str = "Quorumcall ";
 const CLUSTER_DIGITS: usize = 32;
 
 /// A cluster's CA certificate and key. The key allows impersonating any principal in the cluster.
-pub struct Authority {
+pub struct CertificateAuthority {
     cluster: ClusterId,
     certificate: CertificateDer<'static>,
     issuer: Issuer<'static, KeyPair>,
 }
 
-impl fmt::Debug for Authority {
+impl fmt::Debug for CertificateAuthority {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Authority").field("cluster", &self.cluster).finish_non_exhaustive()
     }
 }
 
-impl Authority {
+impl CertificateAuthority {
     /// Creates a cluster's CA. The key comes from system entropy; `rng` generates only the serial
     /// number.
     pub fn create(
@@ -101,7 +101,7 @@ impl Authority {
     ///
     /// # Errors
     ///
-    /// See [`Authority::sign`].
+    /// See [`CertificateAuthority::sign`].
     pub fn issue(
         &self,
         key: &NewKey,
@@ -122,7 +122,7 @@ impl Authority {
     /// # Errors
     ///
     /// Returns [`IdentityError::BadValidity`] if the clock is far off.
-    pub fn certify(
+    pub fn certify_node(
         &self,
         node: NodeId,
         request: &SigningRequest,
@@ -143,7 +143,7 @@ impl Authority {
     ///
     /// # Errors
     ///
-    /// Returns [`IdentityError::ReservedName`] as [`Authority::issue_to`] does, or
+    /// Returns [`IdentityError::ReservedName`] as [`CertificateAuthority::issue_to`] does, or
     /// [`IdentityError::BadValidity`].
     pub fn sign(
         &self,
@@ -194,7 +194,7 @@ impl Authority {
         ])
     }
 
-    /// Loads a file written by [`Authority::save`].
+    /// Loads a file written by [`CertificateAuthority::save`].
     ///
     /// # Errors
     ///
@@ -204,7 +204,7 @@ impl Authority {
         Self::from_pem(path, &read_private(path)?)
     }
 
-    /// Parses the output of [`Authority::to_pem`]. `path` is used in error messages.
+    /// Parses the output of [`CertificateAuthority::to_pem`]. `path` is used in error messages.
     ///
     /// # Errors
     ///
@@ -235,19 +235,19 @@ impl Authority {
 
 /// Returns the cluster id in a CA certificate, or `None` for any other certificate. Does not verify
 /// the certificate.
-pub fn authority_cluster(certificate: &CertificateDer<'_>) -> Option<ClusterId> {
+pub fn ca_cluster_id(certificate: &CertificateDer<'_>) -> Option<ClusterId> {
     cluster_from_subject(anchor_from_trusted_cert(certificate).ok()?.subject.as_ref())
 }
 
 fn ca_name(cluster: ClusterId) -> String {
-    format!("{AUTHORITY}{cluster}")
+    format!("{CA_NAME_PREFIX}{cluster}")
 }
 
 /// Extracts the cluster id from the end of a CA's encoded subject.
 fn cluster_from_subject(subject: &[u8]) -> Option<ClusterId> {
     let at = subject.len().checked_sub(CLUSTER_DIGITS)?;
     let (before, digits) = subject.split_at(at);
-    let digits = before.ends_with(AUTHORITY.as_bytes()).then_some(digits)?;
+    let digits = before.ends_with(CA_NAME_PREFIX.as_bytes()).then_some(digits)?;
     std::str::from_utf8(digits).ok()?.parse().ok()
 }
 

@@ -7,18 +7,18 @@ use rustls::{ClientConfig, ServerConfig};
 
 use super::tls::{client_config, joining_config, server_config};
 use super::{Identity, IdentityError, KeyKind};
-use crate::seams::WallClock;
+use crate::environment::WallClock;
 
 /// A node's current identities, shared between clones.
 #[derive(Clone)]
 pub struct Credentials {
     clock: Arc<dyn WallClock>,
     kinds: &'static [KeyKind],
-    held: Arc<RwLock<Arc<Held>>>,
+    current: Arc<RwLock<Arc<ActiveIdentities>>>,
 }
 
 /// A node's identities and the TLS configurations that present them.
-pub struct Held {
+pub struct ActiveIdentities {
     pub identity: Identity,
     /// The identity for clients without Ed25519, if it has been issued.
     pub p256: Option<Identity>,
@@ -28,7 +28,7 @@ pub struct Held {
     pub joining: Arc<ServerConfig>,
 }
 
-impl Held {
+impl ActiveIdentities {
     fn new(
         identity: Identity,
         p256: Option<Identity>,
@@ -65,7 +65,7 @@ impl Held {
 impl fmt::Debug for Credentials {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Credentials")
-            .field("identity", &self.held().identity)
+            .field("identity", &self.current().identity)
             .finish_non_exhaustive()
     }
 }
@@ -77,8 +77,8 @@ impl Credentials {
     ///
     /// Returns [`IdentityError::Crypto`] if the TLS configuration cannot be built.
     pub fn new(identity: Identity, clock: Arc<dyn WallClock>) -> Result<Self, IdentityError> {
-        let held = Arc::new(Held::new(identity, None, &clock)?);
-        Ok(Self { clock, kinds: &[KeyKind::Ed25519], held: Arc::new(RwLock::new(held)) })
+        let held = Arc::new(ActiveIdentities::new(identity, None, &clock)?);
+        Ok(Self { clock, kinds: &[KeyKind::Ed25519], current: Arc::new(RwLock::new(held)) })
     }
 
     /// Enables a second identity for clients without Ed25519, using `p256` if it already exists.
@@ -96,8 +96,8 @@ impl Credentials {
         Ok(self)
     }
 
-    pub fn held(&self) -> Arc<Held> {
-        self.held.read().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn current(&self) -> Arc<ActiveIdentities> {
+        self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Returns the key kinds for which the node needs an identity.
@@ -113,12 +113,12 @@ impl Credentials {
     /// Returns [`IdentityError::Crypto`] if the TLS configuration cannot be built; the old identity
     /// stays in use.
     pub fn replace(&self, identity: Identity) -> Result<(), IdentityError> {
-        let mut held = self.held.write().unwrap_or_else(PoisonError::into_inner);
+        let mut held = self.current.write().unwrap_or_else(PoisonError::into_inner);
         let (identity, p256) = match identity.key_kind() {
             KeyKind::Ed25519 => (identity, held.p256.clone()),
             KeyKind::P256 => (held.identity.clone(), Some(identity)),
         };
-        *held = Arc::new(Held::new(identity, p256, &self.clock)?);
+        *held = Arc::new(ActiveIdentities::new(identity, p256, &self.clock)?);
         Ok(())
     }
 }

@@ -19,7 +19,7 @@ use super::{Credentials, Validity};
 /// How long an expired credential is still reported, unless calls depend on it.
 const EXPIRED_REPORTED_FOR: Millis = Millis::days(30);
 /// The age at which an HTTPS report yields to those of the principal's other gateways. Gateways report once a minute.
-const REPORT_STALE_AFTER: Millis = Millis::minutes(5);
+const REPORT_STALE_AGE: Millis = Millis::minutes(5);
 /// The most gateways per principal whose HTTPS reports are kept.
 const REPORTS_PER_PRINCIPAL_MAX: usize = 16;
 
@@ -83,20 +83,20 @@ pub fn expiries(
             all.push(Expiry { kind, principal: Some(principal.clone()), expires, is_essential });
         }
     };
-    for holder in centre.holders() {
-        for old in holder.certificates.iter().filter(|listed| listed.expires < until) {
-            let mut others = holder.certificates.iter();
+    for subject in centre.subjects() {
+        for old in subject.certificates.iter().filter(|listed| listed.expires < until) {
+            let mut others = subject.certificates.iter();
             if !others
                 .any(|new| is_replacement((new.issued, new.expires), (old.issued, old.expires)))
             {
-                add(CredentialKind::Certificate, &holder.id, old.expires);
+                add(CredentialKind::Certificate, &subject.id, old.expires);
             }
         }
     }
     for key in centre.ssh_keys().iter() {
         if let Some(expires) = key.expires.filter(|expires| *expires < until) {
             let kind =
-                if key.key.is_program() { CredentialKind::ApiKey } else { CredentialKind::SshKey };
+                if key.key.is_api_key() { CredentialKind::ApiKey } else { CredentialKind::SshKey };
             add(kind, &key.principal, expires);
         }
     }
@@ -104,7 +104,7 @@ pub fn expiries(
         add(CredentialKind::HttpsCertificate, &principal, expires);
     }
     // The node has verified its CA certificate at its start.
-    if let Ok(validity) = Validity::of(own.held().identity.authority())
+    if let Ok(validity) = Validity::of(own.current().identity.authority())
         && validity.not_after_ms < until.0
     {
         let (kind, expires) = (CredentialKind::CaCertificate, LogTime(validity.not_after_ms));
@@ -151,7 +151,7 @@ impl HttpsReports {
     ) {
         let mut all = self.lock();
         let reports = all.entry(principal).or_default();
-        reports.retain(|old| old.from != from && now.since(old.received) < REPORT_STALE_AFTER);
+        reports.retain(|old| old.from != from && now.since(old.received) < REPORT_STALE_AGE);
         reports.insert(0, HttpsReport { from, received: now, expires });
         reports.truncate(REPORTS_PER_PRINCIPAL_MAX);
     }

@@ -33,7 +33,7 @@ pub struct Identity {
     cluster: ClusterId,
     principal: PrincipalId,
     certificate: CertificateDer<'static>,
-    authority: CertificateDer<'static>,
+    ca_certificate: CertificateDer<'static>,
     key: Arc<PrivatePkcs8KeyDer<'static>>,
     kind: KeyKind,
 }
@@ -52,11 +52,11 @@ impl Identity {
         cluster: ClusterId,
         principal: PrincipalId,
         certificate: CertificateDer<'static>,
-        authority: CertificateDer<'static>,
+        ca_certificate: CertificateDer<'static>,
         key: PrivatePkcs8KeyDer<'static>,
         kind: KeyKind,
     ) -> Self {
-        Self { cluster, principal, certificate, authority, key: Arc::new(key), kind }
+        Self { cluster, principal, certificate, ca_certificate, key: Arc::new(key), kind }
     }
 
     pub fn cluster(&self) -> ClusterId {
@@ -82,7 +82,7 @@ impl Identity {
 
     /// Returns the cluster's CA certificate.
     pub fn authority(&self) -> &CertificateDer<'static> {
-        &self.authority
+        &self.ca_certificate
     }
 
     pub(super) fn key(&self) -> PrivatePkcs8KeyDer<'static> {
@@ -100,14 +100,14 @@ impl Identity {
         self.verify(now)?.map_err(|error| match error {
             webpki::Error::CertExpired { time, not_after } => IdentityError::OutOfDate {
                 principal: self.principal.clone(),
-                limit: written(not_after),
-                now: written(time),
+                limit: format_time(not_after),
+                now: format_time(time),
                 over: true,
             },
             webpki::Error::CertNotValidYet { time, not_before } => IdentityError::OutOfDate {
                 principal: self.principal.clone(),
-                limit: written(not_before),
-                now: written(time),
+                limit: format_time(not_before),
+                now: format_time(time),
                 over: false,
             },
             _ => IdentityError::NotSigned { principal: self.principal.clone() },
@@ -128,7 +128,7 @@ impl Identity {
     /// # Errors
     ///
     /// Returns [`IdentityError::BadCertificate`] if the certificate cannot be parsed.
-    pub fn begins_s(&self) -> Result<u64, IdentityError> {
+    pub fn not_before_s(&self) -> Result<u64, IdentityError> {
         Ok(Validity::of(&self.certificate)?.not_before_ms / 1_000)
     }
 
@@ -136,8 +136,8 @@ impl Identity {
     fn verify(&self, at: UnixTime) -> Result<Result<(), webpki::Error>, IdentityError> {
         let certificate = EndEntityCert::try_from(&self.certificate)
             .map_err(|_| IdentityError::BadCertificate)?;
-        let anchor =
-            anchor_from_trusted_cert(&self.authority).map_err(|_| IdentityError::BadCertificate)?;
+        let anchor = anchor_from_trusted_cert(&self.ca_certificate)
+            .map_err(|_| IdentityError::BadCertificate)?;
         let verified = certificate
             .verify_for_usage(
                 &[webpki::ring::ED25519],
@@ -173,7 +173,7 @@ impl Identity {
             endpoints.iter().map(|endpoint| format!("endpoint: {endpoint}\n")).collect();
         text += &to_pem(&[
             (CERTIFICATE, self.certificate.as_ref()),
-            (CERTIFICATE, self.authority.as_ref()),
+            (CERTIFICATE, self.ca_certificate.as_ref()),
             (PRIVATE_KEY, self.key.secret_pkcs8_der()),
         ]);
         text
@@ -190,7 +190,7 @@ impl Identity {
         let mut parts = parse_pem(path, &read_private(path)?)?.into_iter();
         let (
             Some((CERTIFICATE, certificate)),
-            Some((CERTIFICATE, authority)),
+            Some((CERTIFICATE, ca_certificate)),
             Some((PRIVATE_KEY, key)),
             None,
         ) = (parts.next(), parts.next(), parts.next(), parts.next())
@@ -200,20 +200,20 @@ impl Identity {
                  key, in that order",
             ));
         };
-        let (certificate, authority) =
-            (CertificateDer::from(certificate), CertificateDer::from(authority));
-        let (cluster, principal) = names::named_in(&certificate)
+        let (certificate, ca_certificate) =
+            (CertificateDer::from(certificate), CertificateDer::from(ca_certificate));
+        let (cluster, principal) = names::parse_subject(&certificate)
             .map_err(|_| malformed("the certificate is unreadable or has no subject name"))?;
         let key = PrivatePkcs8KeyDer::from(key);
         let unknown = || malformed("the key type is not supported");
         let pair = KeyPair::try_from(&key).map_err(|_| unknown())?;
         let kind = KeyKind::of(&pair).ok_or_else(unknown)?;
-        let holder =
+        let subject =
             EndEntityCert::try_from(&certificate).map_err(|_| IdentityError::BadCertificate)?;
-        if holder.subject_public_key_info().as_ref() != pair.subject_public_key_info() {
+        if subject.subject_public_key_info().as_ref() != pair.subject_public_key_info() {
             return Err(malformed("the private key does not match the certificate"));
         }
-        Ok(Self::from_parts(cluster, principal, certificate, authority, key, kind))
+        Ok(Self::from_parts(cluster, principal, certificate, ca_certificate, key, kind))
     }
 }
 
@@ -281,8 +281,8 @@ pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), IdentityError> {
 }
 
 fn replace_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let folder = match path.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
+    let dir = match path.parent() {
+        Some(dir) if !dir.as_os_str().is_empty() => dir.to_owned(),
         _ => PathBuf::from("."),
     };
     let mut unfinished = path.as_os_str().to_owned();
@@ -297,11 +297,11 @@ fn replace_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
     file.write_all(bytes)?;
     file.sync_all()?;
     fs::rename(&unfinished, path)?;
-    File::open(folder)?.sync_all()
+    File::open(dir)?.sync_all()
 }
 
 /// Formats a time as RFC 3339.
-pub(super) fn written(time: UnixTime) -> String {
+pub(super) fn format_time(time: UnixTime) -> String {
     let seconds = time.as_secs();
     let Some(at) =
         i64::try_from(seconds).ok().and_then(|s| OffsetDateTime::from_unix_timestamp(s).ok())

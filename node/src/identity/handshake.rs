@@ -5,16 +5,16 @@ use std::io;
 use rustls::{AlertDescription, CertificateError, Error, OtherError};
 
 use super::ClusterId;
-use super::files::written;
+use super::files::format_time;
 use super::pin::ForeignCa;
 use crate::explain::{Explain, Explanation};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.line())]
 pub enum HandshakeError {
-    Nameless,
+    NoPrincipal,
     /// The peer's certificate was issued by another CA.
-    OtherAuthority,
+    OtherCa,
     /// The peer belongs to another cluster.
     OtherCluster {
         theirs: ClusterId,
@@ -36,7 +36,7 @@ pub enum HandshakeError {
     /// The peer does not support TLS 1.3, or does not use TLS.
     ProtocolMismatch,
     /// The peer rejected the handshake.
-    Refused {
+    Rejected {
         reason: &'static str,
     },
     /// The connection failed, or an uncommon error occurred.
@@ -59,7 +59,7 @@ impl HandshakeError {
 
     fn classify_tls_error(error: &Error) -> Self {
         match error {
-            Error::NoCertificatesPresented => Self::Nameless,
+            Error::NoCertificatesPresented => Self::NoPrincipal,
             Error::InvalidCertificate(error) => Self::classify_certificate_error(error),
             Error::PeerIncompatible(_) | Error::InvalidMessage(_) => Self::ProtocolMismatch,
             Error::AlertReceived(alert) => Self::classify_alert(*alert),
@@ -70,9 +70,7 @@ impl HandshakeError {
     fn classify_certificate_error(error: &CertificateError) -> Self {
         let unknown = || "an unknown time".to_owned();
         match error {
-            CertificateError::UnknownIssuer | CertificateError::BadSignature => {
-                Self::OtherAuthority
-            }
+            CertificateError::UnknownIssuer | CertificateError::BadSignature => Self::OtherCa,
             CertificateError::NotValidForNameContext { expected, presented } => {
                 Self::NameMismatch {
                     dialled: expected.to_str().into_owned(),
@@ -83,12 +81,16 @@ impl HandshakeError {
                     },
                 }
             }
-            CertificateError::ExpiredContext { time, not_after } => {
-                Self::OutOfDate { limit: written(*not_after), now: written(*time), over: true }
-            }
-            CertificateError::NotValidYetContext { time, not_before } => {
-                Self::OutOfDate { limit: written(*not_before), now: written(*time), over: false }
-            }
+            CertificateError::ExpiredContext { time, not_after } => Self::OutOfDate {
+                limit: format_time(*not_after),
+                now: format_time(*time),
+                over: true,
+            },
+            CertificateError::NotValidYetContext { time, not_before } => Self::OutOfDate {
+                limit: format_time(*not_before),
+                now: format_time(*time),
+                over: false,
+            },
             CertificateError::Expired => {
                 Self::OutOfDate { limit: unknown(), now: unknown(), over: true }
             }
@@ -96,7 +98,7 @@ impl HandshakeError {
                 Self::OutOfDate { limit: unknown(), now: unknown(), over: false }
             }
             CertificateError::Other(OtherError(other)) => match other.downcast_ref() {
-                Some(ForeignCa(theirs)) => Self::OtherCluster { theirs: *theirs },
+                Some(ForeignCa(peer_cluster)) => Self::OtherCluster { theirs: *peer_cluster },
                 None => Self::Broken { reason: other.to_string() },
             },
             other => Self::Broken { reason: other.to_string() },
@@ -123,7 +125,7 @@ impl HandshakeError {
             AlertDescription::NoApplicationProtocol => "the peer does not support HTTP/2",
             other => return Self::Broken { reason: format!("the peer sent TLS alert {other:?}") },
         };
-        Self::Refused { reason }
+        Self::Rejected { reason }
     }
 }
 
@@ -131,23 +133,23 @@ impl Explain for HandshakeError {
     fn explain(&self) -> Explanation {
         let what = "the TLS peer was rejected";
         match self {
-            Self::Nameless => Explanation::new(
+            Self::NoPrincipal => Explanation::new(
                 "E-PEER-NAMELESS",
                 what,
                 "the peer presented no certificate",
                 "configure the peer with an identity issued by this cluster",
             ),
-            Self::OtherAuthority => Explanation::new(
+            Self::OtherCa => Explanation::new(
                 "E-PEER-FOREIGN",
                 what,
                 "the peer's certificate was not issued by this cluster's CA",
                 "check the peer's address, and configure it with an identity issued by this \
                  cluster",
             ),
-            Self::OtherCluster { theirs } => Explanation::new(
+            Self::OtherCluster { theirs: peer_cluster } => Explanation::new(
                 "E-PEER-CLUSTER",
                 what,
-                format!("the peer belongs to cluster {theirs}"),
+                format!("the peer belongs to cluster {peer_cluster}"),
                 "check the peer's address",
             ),
             Self::NameMismatch { dialled, shown } => Explanation::new(
@@ -171,7 +173,7 @@ impl Explain for HandshakeError {
                 "the peer does not support TLS 1.3",
                 "check what is connecting to this address; clients must support TLS 1.3",
             ),
-            Self::Refused { reason } => Explanation::new(
+            Self::Rejected { reason } => Explanation::new(
                 "E-PEER-REFUSES",
                 "the peer rejected the connection",
                 *reason,

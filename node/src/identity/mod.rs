@@ -1,7 +1,7 @@
 //! Identities: the cluster's certificate authority (CA), the certificates it issues, and mutual
 //! TLS.
 //!
-//! Each cluster has its own CA ([`Authority`]), so certificates of other clusters are never
+//! Each cluster has its own CA ([`CertificateAuthority`]), so certificates of other clusters are never
 //! trusted. A certificate names exactly one principal in one cluster ([`principal_of`]).
 //! Permissions are replicated state and are not part of the certificate. Peers check separately
 //! whether a node is still a member.
@@ -25,35 +25,35 @@
 //! and about 1 KiB of traffic.
 
 mod ca;
+mod ca_key_presence;
 mod credentials;
 mod error;
 mod expiry;
+mod external_tls;
 mod files;
 mod handshake;
-mod keeper;
-mod key_kept;
 mod key_kind;
 mod names;
-mod outside;
 mod pin;
 mod request;
+mod secret_store;
 mod tls;
 mod validity;
 
-pub use ca::{Authority, authority_cluster, serial};
-pub use credentials::{Credentials, Held};
+pub use ca::{CertificateAuthority, ca_cluster_id, serial};
+pub use ca_key_presence::CaKeyPresence;
+pub use credentials::{ActiveIdentities, Credentials};
 pub use error::IdentityError;
 pub use expiry::{CredentialKind, Expiry, HttpsReports, expiries, utc_date};
+#[cfg(test)]
+pub(crate) use external_tls::config_with_roots;
+pub(crate) use external_tls::external_tls_config;
 pub use files::{Identity, read_private, write_private};
 pub use handshake::HandshakeError;
-pub use keeper::SecretStore;
-pub use key_kept::CaKeyPresence;
 pub use key_kind::KeyKind;
-pub use names::{ClusterId, Signed, join_name, node_name, principal_of};
+pub use names::{CertificateInfo, ClusterId, join_name, node_name, principal_of};
 pub(crate) use names::{is_join_name, node_of, node_principal, parse_hex};
-pub(crate) use outside::external_tls_config;
-#[cfg(test)]
-pub(crate) use outside::trusting;
 pub use request::{NewKey, SigningRequest, Subject, fingerprint, sha256};
+pub use secret_store::SecretStore;
 pub use tls::{ALPN, client_config, joining_config, peer_principal, pinned_config, server_config};
-pub use validity::{SKEW, Validity};
+pub use validity::{CLOCK_SKEW, Validity};

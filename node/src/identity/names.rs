@@ -30,7 +30,7 @@ use super::{IdentityError, Validity};
 const DOMAIN: &str = "quorumcall.internal";
 
 /// Prefix of the server name used for joining.
-const JOIN: &str = "join.";
+const JOIN_PREFIX: &str = "join.";
 
 /// A cluster id, generated randomly at bootstrap and formatted as 32 hex digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -104,25 +104,25 @@ pub fn join_name(cluster: ClusterId) -> ServerName<'static> {
 }
 
 fn join_dns_name(cluster: ClusterId) -> String {
-    format!("{JOIN}{cluster}.{DOMAIN}")
+    format!("{JOIN_PREFIX}{cluster}.{DOMAIN}")
 }
 
 /// Returns whether `name` is the join name of any cluster. A joiner with a wrong address may name
 /// another cluster.
 pub(crate) fn is_join_name(name: &str) -> bool {
-    name.starts_with(JOIN) && name.ends_with(DOMAIN)
+    name.starts_with(JOIN_PREFIX) && name.ends_with(DOMAIN)
 }
 
 /// A certificate's serial number and signing time. The time keeps a reused principal name from
 /// inheriting its predecessor's certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Signed {
+pub struct CertificateInfo {
     pub serial: u128,
     /// The signing time, by the issuer's clock. Meaningless for node certificates.
     pub at: LogTime,
 }
 
-impl Signed {
+impl CertificateInfo {
     /// Extracts the fields from a certificate issued by this cluster's CA.
     ///
     /// # Errors
@@ -137,7 +137,7 @@ impl Signed {
         let Some(start) = number.len().checked_sub(bytes.len()) else { return Err(bad) };
         number[start..].copy_from_slice(bytes);
         let serial = u128::from_be_bytes(number);
-        Ok(Self { serial, at: Validity::of(certificate)?.signed() })
+        Ok(Self { serial, at: Validity::of(certificate)?.signed_at() })
     }
 }
 
@@ -165,7 +165,7 @@ fn parse_uri(uri: &str) -> Option<(ClusterId, PrincipalId)> {
 }
 
 /// Returns the cluster and principal that a certificate names.
-pub(super) fn named_in(
+pub(super) fn parse_subject(
     certificate: &CertificateDer<'_>,
 ) -> Result<(ClusterId, PrincipalId), IdentityError> {
     let parsed = EndEntityCert::try_from(certificate).map_err(|_| IdentityError::BadCertificate)?;
@@ -188,9 +188,9 @@ pub fn principal_of(
     certificate: &CertificateDer<'_>,
     cluster: ClusterId,
 ) -> Result<PrincipalId, IdentityError> {
-    let (theirs, principal) = named_in(certificate)?;
-    if theirs != cluster {
-        return Err(IdentityError::OtherCluster { ours: cluster, theirs });
+    let (peer_cluster, principal) = parse_subject(certificate)?;
+    if peer_cluster != cluster {
+        return Err(IdentityError::OtherCluster { ours: cluster, theirs: peer_cluster });
     }
     Ok(principal)
 }

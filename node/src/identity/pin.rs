@@ -9,7 +9,7 @@ use rustls::pki_types::{CertificateDer, DnsName, ServerName, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, Error, OtherError, SignatureScheme};
 use webpki::{EndEntityCert, KeyUsage, anchor_from_trusted_cert};
 
-use super::ca::authority_cluster;
+use super::ca::ca_cluster_id;
 use super::names::{self, ClusterId};
 use super::request::sha256;
 
@@ -22,7 +22,7 @@ pub(super) struct ForeignCa(pub ClusterId);
 #[derive(Clone)]
 pub(super) struct PinnedCaVerifier {
     pub cluster: ClusterId,
-    pub authority: [u8; 32],
+    pub ca_hash: [u8; 32],
     pub algorithms: WebPkiSupportedAlgorithms,
 }
 
@@ -42,8 +42,8 @@ impl ServerCertVerifier for PinnedCaVerifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let refused = |error| Error::InvalidCertificate(error);
-        let pinned = intermediates.iter().find(|shown| sha256(&[shown]) == self.authority);
-        let shown = intermediates.iter().find_map(authority_cluster);
+        let pinned = intermediates.iter().find(|shown| sha256(&[shown]) == self.ca_hash);
+        let shown = intermediates.iter().find_map(ca_cluster_id);
         if let Some(other) = shown.filter(|cluster| *cluster != self.cluster) {
             let other = OtherError(Arc::new(ForeignCa(other)));
             return Err(refused(CertificateError::Other(other)));

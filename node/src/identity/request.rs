@@ -91,17 +91,17 @@ impl NewKey {
     pub fn identity(
         &self,
         certificate: CertificateDer<'static>,
-        authority: CertificateDer<'static>,
+        ca_certificate: CertificateDer<'static>,
     ) -> Result<Identity, IdentityError> {
-        let (cluster, principal) = names::named_in(&certificate)?;
-        let holder =
+        let (cluster, principal) = names::parse_subject(&certificate)?;
+        let subject =
             EndEntityCert::try_from(&certificate).map_err(|_| IdentityError::BadCertificate)?;
-        if holder.subject_public_key_info().as_ref() != self.0.subject_public_key_info() {
+        if subject.subject_public_key_info().as_ref() != self.0.subject_public_key_info() {
             return Err(IdentityError::BadCertificate);
         }
         let kind = KeyKind::of(&self.0).ok_or(IdentityError::BadCertificate)?;
         let key = PrivatePkcs8KeyDer::from(self.0.serialize_der());
-        Ok(Identity::from_parts(cluster, principal, certificate, authority, key, kind))
+        Ok(Identity::from_parts(cluster, principal, certificate, ca_certificate, key, kind))
     }
 }
 

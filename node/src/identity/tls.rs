@@ -16,10 +16,10 @@ use rustls::time_provider::TimeProvider;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore, ServerConfig, SignatureScheme};
 
-use super::names::{self, ClusterId, Signed};
+use super::names::{self, CertificateInfo, ClusterId};
 use super::pin::PinnedCaVerifier;
 use super::{Identity, IdentityError};
-use crate::seams::WallClock;
+use crate::environment::WallClock;
 
 /// The ALPN identifier of HTTP/2, the only supported protocol.
 pub const ALPN: &[u8] = b"h2";
@@ -53,7 +53,7 @@ fn roots(identity: &Identity) -> Result<Arc<RootCertStore>, IdentityError> {
 /// A server's default certificate, and its fallback for clients without Ed25519.
 #[derive(Debug)]
 struct ServerCertResolver {
-    usual: Arc<CertifiedKey>,
+    primary: Arc<CertifiedKey>,
     p256: Option<Arc<CertifiedKey>>,
 }
 
@@ -61,7 +61,7 @@ impl ResolvesServerCert for ServerCertResolver {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let is_usual = hello.signature_schemes().contains(&SignatureScheme::ED25519);
         let p256 = self.p256.as_ref().filter(|_| !is_usual);
-        Some(p256.unwrap_or(&self.usual).clone())
+        Some(p256.unwrap_or(&self.primary).clone())
     }
 }
 
@@ -83,8 +83,10 @@ pub fn server_config(
         let key = PrivateKeyDer::Pkcs8(identity.key());
         CertifiedKey::from_der(chain, key, &provider).map(Arc::new)
     };
-    let shown =
-        ServerCertResolver { usual: certified(identity)?, p256: p256.map(certified).transpose()? };
+    let shown = ServerCertResolver {
+        primary: certified(identity)?,
+        p256: p256.map(certified).transpose()?,
+    };
     let mut config =
         ServerConfig::builder_with_details(provider.clone(), Arc::new(WallClockProvider(clock)))
             .with_protocol_versions(&[&TLS13])?
@@ -121,12 +123,12 @@ pub fn joining_config(
 /// whose CA certificate has the SHA-256 hash `authority`.
 pub fn pinned_config(
     cluster: ClusterId,
-    authority: [u8; 32],
+    ca_hash: [u8; 32],
     clock: Arc<dyn WallClock>,
 ) -> Result<Arc<ClientConfig>, IdentityError> {
     let provider = provider();
     let algorithms = provider.signature_verification_algorithms;
-    let verifier = Arc::new(PinnedCaVerifier { cluster, authority, algorithms });
+    let verifier = Arc::new(PinnedCaVerifier { cluster, ca_hash, algorithms });
     let mut config =
         ClientConfig::builder_with_details(provider, Arc::new(WallClockProvider(clock)))
             .with_protocol_versions(&[&TLS13])?
@@ -173,7 +175,7 @@ pub fn client_config(
 pub fn peer_principal(
     certificates: Option<&[CertificateDer<'_>]>,
     cluster: ClusterId,
-) -> Result<(PrincipalId, Signed), IdentityError> {
+) -> Result<(PrincipalId, CertificateInfo), IdentityError> {
     let first = certificates.and_then(<[_]>::first).ok_or(IdentityError::NoCertificate)?;
-    Ok((names::principal_of(first, cluster)?, Signed::of(first)?))
+    Ok((names::principal_of(first, cluster)?, CertificateInfo::of(first)?))
 }

@@ -10,13 +10,13 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 use super::IdentityError;
 
 /// How far certificates are backdated to allow for clock skew.
-pub const SKEW: Duration = Duration::from_secs(3_600);
+pub const CLOCK_SKEW: Duration = Duration::from_secs(3_600);
 /// How far node certificates are backdated. This keeps a wrong clock at the issuer from locking out
 /// a node, which needs a valid certificate to obtain a new one.
 const NODE_BACKDATE: Duration = Duration::from_secs(30 * 86_400);
 /// Lifetime of a node certificate: 90 days. Renewal starts 30 days before expiry, giving the
 /// operator time to fix failures.
-const NODE: Duration = Duration::from_secs(90 * 86_400);
+const NODE_LIFETIME: Duration = Duration::from_secs(90 * 86_400);
 /// Lifetime of all other certificates: ten years. Every certificate depends on the CA's, and those
 /// of users and ingresses are renewed only by their owners.
 const LONG_LIFETIME: Duration = Duration::from_secs(3_650 * 86_400);
@@ -34,12 +34,12 @@ impl Validity {
     /// Returns the validity of an automatically renewed node certificate: from 30 days before
     /// `now_ms` to 90 days after.
     pub fn of_node(now_ms: u64) -> Self {
-        Self::from(now_ms, NODE_BACKDATE, NODE)
+        Self::from(now_ms, NODE_BACKDATE, NODE_LIFETIME)
     }
 
     /// Returns the ten-year validity of certificates that are not renewed automatically.
-    pub fn lasting(now_ms: u64) -> Self {
-        Self::from(now_ms, SKEW, LONG_LIFETIME)
+    pub fn long_lived(now_ms: u64) -> Self {
+        Self::from(now_ms, CLOCK_SKEW, LONG_LIFETIME)
     }
 
     fn from(now_ms: u64, before: Duration, lifetime: Duration) -> Self {
@@ -61,9 +61,9 @@ impl Validity {
         })
     }
 
-    /// Returns the signing time of a [long-lived](Self::lasting) certificate.
-    pub(super) fn signed(self) -> LogTime {
-        LogTime(self.not_before_ms.saturating_add(SKEW.as_millis() as u64))
+    /// Returns the signing time of a [long-lived](Self::long_lived) certificate.
+    pub(super) fn signed_at(self) -> LogTime {
+        LogTime(self.not_before_ms.saturating_add(CLOCK_SKEW.as_millis() as u64))
     }
 
     pub(super) fn bounds(self) -> Result<(OffsetDateTime, OffsetDateTime), IdentityError> {

@@ -11,8 +11,8 @@ use openraft_rt::AsyncRuntime;
 
 use crate::node::Node;
 use crate::raft::LogId;
-use crate::replica::State;
-use crate::rpc::Door;
+use crate::replica::ReplicaState;
+use crate::rpc::IslandRouter;
 use crate::storage::records::RecordStore;
 
 /// An error while creating an island's directory or starting its node.
@@ -24,12 +24,12 @@ pub trait IslandHost<RT: AsyncRuntime>: Send + Sync + 'static {
     fn epochs(self: Arc<Self>) -> BoxFuture<'static, Result<Vec<u64>, IslandHostError>>;
 
     /// Durably creates an island's directory.
-    fn make(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), IslandHostError>>;
+    fn create(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), IslandHostError>>;
 
     /// Starts the node of an existing island.
     fn open(
         self: Arc<Self>,
-        beside: Beside,
+        island_host: HostResources,
     ) -> BoxFuture<'static, Result<Node<RT>, IslandHostError>>;
 
     /// Deletes the directory of an island whose node has stopped.
@@ -38,12 +38,12 @@ pub trait IslandHost<RT: AsyncRuntime>: Send + Sync + 'static {
 
 /// The resources that an island node gets from its host node.
 #[derive(Clone)]
-pub struct Beside {
+pub struct HostResources {
     pub epoch: u64,
     /// The router through which the host's server forwards calls to the island.
-    pub door: Door,
+    pub router: IslandRouter,
     /// The host's state, for data recorded before the island began.
-    pub state: State,
+    pub state: ReplicaState,
     pub records: Arc<RecordStore>,
 }
 
@@ -55,9 +55,9 @@ pub struct NewIsland {
     /// The last entry applied to `centre`.
     pub at: LogId,
     /// The log time of the island's first entry.
-    pub stamp: LogTime,
+    pub start_time: LogTime,
     /// The command of the island's first entry.
-    pub isolated: Submission,
+    pub first_command: Submission,
 }
 
 impl NewIsland {
@@ -68,10 +68,10 @@ impl NewIsland {
     ///
     /// Returns a human-readable reason if no island can start from this state.
     pub(super) fn prepare(
-        base: &State,
+        base: &ReplicaState,
         epoch: u64,
         stamp: LogTime,
-        isolated: Submission,
+        first_command: Submission,
     ) -> Result<Self, String> {
         let (centre, at) = {
             let view = base.view();
@@ -80,9 +80,9 @@ impl NewIsland {
         let at = at.ok_or("this node has no cluster state yet")?;
         let mut copy = centre.clone();
         copy.begin(at.index + 1, stamp);
-        let tried = copy.execute(isolated.clone(), &mut Vec::new());
-        tried.map_err(|refusal| refusal.to_string())?;
+        let dry_run = copy.execute(first_command.clone(), &mut Vec::new());
+        dry_run.map_err(|rejection| rejection.to_string())?;
         // Use the copy's time, since log time never decreases.
-        Ok(Self { epoch, centre, at, stamp: copy.now(), isolated })
+        Ok(Self { epoch, centre, at, start_time: copy.now(), first_command })
     }
 }

@@ -21,7 +21,7 @@ use crate::raft::{Member, NodeId};
 /// Interval between quorum probes.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Probe timeout, covering the follower's request to the leader and the leader's round to a quorum.
-const ANSWER_WITHIN: Duration = Duration::from_secs(2);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for querying the islands of the other nodes at this site.
 const SITE_PEERS_TIMEOUT: Duration = Duration::from_secs(1);
 /// The quorum counts as lost if it has not been confirmed for this long.
@@ -31,24 +31,29 @@ pub(super) const QUORUM_LOSS_TIMEOUT: Duration = Duration::from_secs(3);
 pub(super) struct QuorumTracker<RT: AsyncRuntime>(Mutex<QuorumProbes<RT::Instant>>);
 
 struct QuorumProbes<I> {
-    heard: Option<I>,
+    last_confirmed: Option<I>,
     /// The start of the current uninterrupted period with a quorum.
-    since: Option<I>,
+    quorum_since: Option<I>,
     /// When this node was last caught up with the commit index.
-    caught_up: Option<I>,
+    caught_up_at: Option<I>,
     /// Whether probes are being sent. They are only while island mode is in use.
     is_running: bool,
 }
 
 impl<RT: AsyncRuntime> Default for QuorumTracker<RT> {
     fn default() -> Self {
-        let probes = QuorumProbes { heard: None, since: None, caught_up: None, is_running: false };
+        let probes = QuorumProbes {
+            last_confirmed: None,
+            quorum_since: None,
+            caught_up_at: None,
+            is_running: false,
+        };
         Self(Mutex::new(probes))
     }
 }
 
 impl<RT: AsyncRuntime> QuorumTracker<RT> {
-    fn signs(&self) -> MutexGuard<'_, QuorumProbes<RT::Instant>> {
+    fn lock_probes(&self) -> MutexGuard<'_, QuorumProbes<RT::Instant>> {
         // Poisoning is harmless: each update is one or two assignments.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -62,75 +67,76 @@ impl<RT: AsyncRuntime> QuorumTracker<RT> {
         if let Some(age) = freshness.age {
             self.record(RT::Instant::now() - age, freshness.lag <= NORMAL_LAG_MAX);
         }
-        self.signs().is_running = true;
+        self.lock_probes().is_running = true;
     }
 
     /// Returns whether probes are being sent, so that their results are current.
     pub fn is_running(&self) -> bool {
-        self.signs().is_running
+        self.lock_probes().is_running
     }
 
     /// Probes for a quorum and records the result.
-    pub async fn ask(&self, node: &Node<RT>) {
+    pub async fn probe(&self, node: &Node<RT>) {
         let asked = RT::Instant::now();
-        let committed = RT::timeout(ANSWER_WITHIN, node.committed()).await;
+        let committed = RT::timeout(PROBE_TIMEOUT, node.commit_index()).await;
         let Ok(Ok(committed)) = committed else { return };
         self.record(asked, node.state().last_applied() + NORMAL_LAG_MAX >= committed);
     }
 
     /// Records that a quorum existed at `asked`, and whether this node had caught up with it.
     fn record(&self, asked: RT::Instant, has_all: bool) {
-        let mut signs = self.signs();
-        let is_known =
-            |heard: RT::Instant| asked.saturating_duration_since(heard) <= QUORUM_LOSS_TIMEOUT;
-        if !signs.heard.is_some_and(is_known) {
-            signs.since = Some(asked);
+        let mut signs = self.lock_probes();
+        let is_known = |confirmed: RT::Instant| {
+            asked.saturating_duration_since(confirmed) <= QUORUM_LOSS_TIMEOUT
+        };
+        if !signs.last_confirmed.is_some_and(is_known) {
+            signs.quorum_since = Some(asked);
         }
-        signs.heard = Some(asked);
+        signs.last_confirmed = Some(asked);
         if has_all {
-            signs.caught_up = Some(asked);
+            signs.caught_up_at = Some(asked);
         }
     }
 
     /// Returns the time since a quorum was last confirmed, or `None` if none has been since
     /// startup.
-    pub fn heard(&self) -> Option<Duration> {
-        let heard = self.signs().heard?;
-        Some(RT::Instant::now().saturating_duration_since(heard))
+    pub fn quorum_age(&self) -> Option<Duration> {
+        let confirmed = self.lock_probes().last_confirmed?;
+        Some(RT::Instant::now().saturating_duration_since(confirmed))
     }
 
     /// Returns how long the quorum has been continuously available, or `None` if it is lost.
-    pub fn lasts(&self) -> Option<Duration> {
-        let QuorumProbes { heard, since, .. } = *self.signs();
+    pub fn quorum_duration(&self) -> Option<Duration> {
+        let QuorumProbes { last_confirmed, quorum_since, .. } = *self.lock_probes();
         let now = RT::Instant::now();
-        let is_there = now.saturating_duration_since(heard?) <= QUORUM_LOSS_TIMEOUT;
-        Some(now.saturating_duration_since(since?)).filter(|_| is_there)
+        let has_quorum = now.saturating_duration_since(last_confirmed?) <= QUORUM_LOSS_TIMEOUT;
+        Some(now.saturating_duration_since(quorum_since?)).filter(|_| has_quorum)
     }
 
     /// Returns whether a quorum was confirmed after `moment`.
-    pub fn is_confirmed_since(&self, moment: RT::Instant) -> bool {
-        self.signs().heard.is_some_and(|heard| heard > moment)
+    pub fn is_confirmed_since(&self, instant: RT::Instant) -> bool {
+        self.lock_probes().last_confirmed.is_some_and(|confirmed| confirmed > instant)
     }
 
     /// Returns how stale this node's state was when it last confirmed a quorum, or `None` if it has
     /// not caught up since startup.
-    pub fn behind(&self) -> Option<Duration> {
-        let QuorumProbes { heard, caught_up, .. } = *self.signs();
-        Some(heard?.saturating_duration_since(caught_up?))
+    pub fn staleness(&self) -> Option<Duration> {
+        let QuorumProbes { last_confirmed, caught_up_at, .. } = *self.lock_probes();
+        Some(last_confirmed?.saturating_duration_since(caught_up_at?))
     }
 }
 
 impl<RT: AsyncRuntime> Islands<RT> {
     /// Probes for a quorum until the future is dropped.
-    pub(super) async fn listen(&self, node: &Node<RT>) {
+    pub(super) async fn run_quorum_probes(&self, node: &Node<RT>) {
         loop {
             // Skip probing unless island mode is in use somewhere.
             if self.is_island_possible(node) {
-                self.shared.majority.resume(node);
-                self.shared.majority.ask(node).await;
-                self.look_around(node).await;
+                self.shared.quorum.resume(node);
+                self.shared.quorum.probe(node).await;
+                self.refresh_peer_islands(node).await;
             } else {
-                self.shared.majority.signs().is_running = false;
+                self.shared.quorum.lock_probes().is_running = false;
             }
             RT::sleep(PROBE_INTERVAL).await;
         }
@@ -138,22 +144,23 @@ impl<RT: AsyncRuntime> Islands<RT> {
 
     /// Refreshes the list of islands on other nodes at this site. The list is empty while there is
     /// a quorum.
-    pub(super) async fn look_around(&self, node: &Node<RT>) {
-        let is_lost = self.shared.majority.heard().is_none_or(|heard| heard > QUORUM_LOSS_TIMEOUT);
+    pub(super) async fn refresh_peer_islands(&self, node: &Node<RT>) {
+        let is_lost =
+            self.shared.quorum.quorum_age().is_none_or(|confirmed| confirmed > QUORUM_LOSS_TIMEOUT);
         let islands = if is_lost { query_peer_islands(node).await } else { Vec::new() };
-        *self.shared.neighbours.lock().unwrap_or_else(PoisonError::into_inner) = islands;
+        *self.shared.peer_islands.lock().unwrap_or_else(PoisonError::into_inner) = islands;
     }
 }
 
 /// Returns the reachable nodes at this site that have an island, each with its island.
 async fn query_peer_islands<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId, Island)> {
-    let (peers, directory) = (&node.lead().peers, node.directory());
+    let (peers, directory) = (&node.leadership().peers, node.directory());
     let mut others = directory.others();
     others.retain(|(_, member)| member.site == directory.own().site);
-    let ask = |(number, member): (NodeId, Member)| async move {
+    let query = |(number, member): (NodeId, Member)| async move {
         let mut islands = peers.islands(number, &member);
-        let asked = islands.get_island(GetIslandRequest {});
-        let answer = RT::timeout(SITE_PEERS_TIMEOUT, asked).await.ok()?.ok()?;
+        let probe = islands.get_island(GetIslandRequest {});
+        let answer = RT::timeout(SITE_PEERS_TIMEOUT, probe).await.ok()?.ok()?;
         let status = answer.into_inner().island?;
         // An ended but unmerged island counts too: only that node has its data, so it resumes there
         // in a new partition.
@@ -161,5 +168,5 @@ async fn query_peer_islands<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId, I
         // Nodes send only validated islands, so decoding does not fail.
         Some((number, island_from_stored(status.island?).ok()?))
     };
-    join_all(others.into_iter().map(ask)).await.into_iter().flatten().collect()
+    join_all(others.into_iter().map(query)).await.into_iter().flatten().collect()
 }

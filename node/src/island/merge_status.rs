@@ -7,7 +7,7 @@ use openraft_rt::AsyncRuntime;
 
 use super::Islands;
 use crate::peers::MergeStatus;
-use crate::replica::State;
+use crate::replica::ReplicaState;
 
 /// The earliest time that a record of this island may have. Events between the partition and its start are backdated.
 pub fn earliest_record(island: &Island) -> LogTime {
@@ -17,16 +17,15 @@ pub fn earliest_record(island: &Island) -> LogTime {
 impl<RT: AsyncRuntime> Islands<RT> {
     /// The merge status of the node whose replica is `cluster`. `confirmed` is the log time of its last quorum confirmation;
     /// a future island has no earlier records.
-    pub fn merge_status(&self, cluster: &State, confirmed: Option<LogTime>) -> MergeStatus {
-        if !self.have_begun() {
+    pub fn merge_status(&self, cluster: &ReplicaState, confirmed: Option<LogTime>) -> MergeStatus {
+        if !self.is_loaded() {
             return MergeStatus::default();
         }
-        let is_merged = |epoch: u64| {
-            cluster.view().centre().given_back_by(epoch).is_some_and(|given| given.whole)
-        };
-        let unmerged = self.all().into_iter().filter(|kept| !is_merged(kept.epoch));
-        let earliest = unmerged.filter_map(|kept| {
-            let view = kept.node.state().view();
+        let is_merged =
+            |epoch: u64| cluster.view().centre().merge_of(epoch).is_some_and(|given| given.whole);
+        let unmerged = self.all().into_iter().filter(|hosted| !is_merged(hosted.epoch));
+        let earliest = unmerged.filter_map(|hosted| {
+            let view = hosted.node.state().view();
             view.centre().island().map(|own| earliest_record(&own.island))
         });
         let earliest = earliest.min();

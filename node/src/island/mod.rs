@@ -20,12 +20,12 @@
 //! - Finished work is merged as soon as there is a quorum, while the island is still serving, so
 //!   that little remains when it ends.
 
-mod hand_back;
 mod land;
 mod majority;
+mod merge;
 mod merge_status;
-mod pace;
-mod standing;
+mod pacing;
+mod preconditions;
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,17 +40,17 @@ use futures::future;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::{Mutex as Turn, Notify, OnceCell};
 
-use self::hand_back::Places;
-pub use self::land::{Beside, IslandHost, IslandHostError, NewIsland};
+pub use self::land::{HostResources, IslandHost, IslandHostError, NewIsland};
 use self::majority::QuorumTracker;
+use self::merge::PartCursors;
 pub use self::merge_status::earliest_record;
-pub use self::standing::is_back;
-use self::standing::{Standing, is_left, is_past_merge_retention};
+pub use self::preconditions::has_rejoined;
+use self::preconditions::{StartConditions, is_island_abandoned, is_past_merge_retention};
 use crate::identity::node_principal;
 use crate::node::Node;
 use crate::raft::NodeId;
-use crate::replica::Halt;
-use crate::rpc::Door;
+use crate::replica::HaltReason;
+use crate::rpc::IslandRouter;
 use crate::submit::Answer;
 
 /// Minimum delay between a site being declared lost and the start of its island. By then the
@@ -59,7 +59,7 @@ const START_DELAY_MIN: Duration = Duration::from_secs(5);
 /// Timeout for an island node to become leader, which normally takes about 0.2 s.
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for confirming a quorum before an island ends.
-const MAJORITY_WITHIN: Duration = Duration::from_secs(2);
+const QUORUM_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum time to wait for the merge to complete. The gateway then retries.
 const MERGE_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -68,75 +68,75 @@ const MERGE_TIMEOUT: Duration = Duration::from_secs(30);
 pub enum IslandError {
     /// The request was rejected for the given reason.
     #[error("{0}")]
-    Refused(String),
+    Rejected(String),
     /// The request failed temporarily and is safe to retry.
     #[error("{0}")]
     Unavailable(String),
     /// There is no such island.
     #[error("this node has no such island")]
-    Unknown,
+    NotFound,
 }
 
 /// A node's islands, shared between clones.
 pub struct Islands<RT: AsyncRuntime> {
-    shared: Arc<Shared<RT>>,
+    shared: Arc<IslandsInner<RT>>,
 }
 
-struct Shared<RT: AsyncRuntime> {
-    land: Arc<dyn IslandHost<RT>>,
-    door: Door,
+struct IslandsInner<RT: AsyncRuntime> {
+    host: Arc<dyn IslandHost<RT>>,
+    router: IslandRouter,
     /// How long a site must be unreachable before the cluster declares it lost.
-    lost_after: Duration,
+    lost_delay: Duration,
     /// The unmerged islands, oldest first. Only the last can be active.
-    kept: Mutex<Vec<Arc<Kept<RT>>>>,
+    unmerged: Mutex<Vec<Arc<UnmergedIsland<RT>>>>,
     /// Whether the islands from the previous run have been loaded.
-    has_begun: AtomicBool,
+    is_loaded: AtomicBool,
     /// Serialises starting and ending islands.
-    turn: Turn<()>,
-    majority: QuorumTracker<RT>,
+    transition_lock: Turn<()>,
+    quorum: QuorumTracker<RT>,
     /// The islands of the other reachable nodes at this site.
-    neighbours: Mutex<Vec<(NodeId, Island)>>,
+    peer_islands: Mutex<Vec<(NodeId, Island)>>,
     /// Notified when there is data to merge.
-    due: Notify,
+    merge_due: Notify,
 }
 
 /// An island that has not been fully merged.
-struct Kept<RT: AsyncRuntime> {
+struct UnmergedIsland<RT: AsyncRuntime> {
     epoch: u64,
     node: Node<RT>,
     /// When the island was first observed to have ended.
-    over: OnceLock<RT::Instant>,
+    ended_at: OnceLock<RT::Instant>,
     /// Whether the island's node is being stopped deliberately.
     is_stopping: AtomicBool,
     stopped: OnceCell<()>,
     /// Cursors of the next parts to merge.
-    places: Mutex<Places>,
+    cursors: Mutex<PartCursors>,
 }
 
-impl<RT: AsyncRuntime> Kept<RT> {
+impl<RT: AsyncRuntime> UnmergedIsland<RT> {
     /// Returns when this process first observed that the island had ended, or `None` while it is
     /// active.
-    fn over(&self) -> Option<RT::Instant> {
+    fn ended_at(&self) -> Option<RT::Instant> {
         let view = self.node.state().view();
         let is_over = view.centre().island().is_some_and(|own| own.over.is_some());
-        is_over.then(|| *self.over.get_or_init(RT::Instant::now))
+        is_over.then(|| *self.ended_at.get_or_init(RT::Instant::now))
     }
 
     /// Returns whether the island has calls that the cluster lacks and that the next island must
     /// continue.
     fn has_calls_to_continue(&self, node: &Node<RT>) -> bool {
-        !is_whole(node, self.epoch) && !self.is_passed_over(node)
+        !is_fully_merged(node, self.epoch) && !self.is_superseded(node)
     }
 
     /// Returns whether, according to the host node, the site has operated without this island.
-    fn is_passed_over(&self, node: &Node<RT>) -> bool {
+    fn is_superseded(&self, node: &Node<RT>) -> bool {
         self.node.state().view().centre().is_passed_over(node.state().view().centre())
     }
 }
 
 /// Returns whether an island is fully merged according to `node`.
-fn is_whole<RT: AsyncRuntime>(node: &Node<RT>, epoch: u64) -> bool {
-    node.state().view().centre().given_back_by(epoch).is_some_and(|given| given.whole)
+fn is_fully_merged<RT: AsyncRuntime>(node: &Node<RT>, epoch: u64) -> bool {
+    node.state().view().centre().merge_of(epoch).is_some_and(|given| given.whole)
 }
 
 impl<RT: AsyncRuntime> Clone for Islands<RT> {
@@ -146,26 +146,26 @@ impl<RT: AsyncRuntime> Clone for Islands<RT> {
 }
 
 impl<RT: AsyncRuntime> Islands<RT> {
-    /// Creates the island manager. `lost_after` is how long a site must be unreachable before the
+    /// Creates the island manager. `lost_delay` is how long a site must be unreachable before the
     /// cluster declares it lost.
-    pub fn new(land: Arc<dyn IslandHost<RT>>, lost_after: Duration) -> Self {
-        let shared = Shared {
-            land,
-            door: Door::default(),
-            lost_after,
-            kept: Mutex::default(),
-            has_begun: AtomicBool::new(false),
-            turn: Turn::default(),
-            majority: QuorumTracker::default(),
-            neighbours: Mutex::default(),
-            due: Notify::new(),
+    pub fn new(host: Arc<dyn IslandHost<RT>>, lost_delay: Duration) -> Self {
+        let shared = IslandsInner {
+            host,
+            router: IslandRouter::default(),
+            lost_delay,
+            unmerged: Mutex::default(),
+            is_loaded: AtomicBool::new(false),
+            transition_lock: Turn::default(),
+            quorum: QuorumTracker::default(),
+            peer_islands: Mutex::default(),
+            merge_due: Notify::new(),
         };
         Self { shared: Arc::new(shared) }
     }
 
     /// Returns the router that forwards calls to the active island.
-    pub fn door(&self) -> &Door {
-        &self.shared.door
+    pub fn router(&self) -> &IslandRouter {
+        &self.shared.router
     }
 
     /// Resumes the islands from the previous run and manages all islands until the node shuts down.
@@ -173,28 +173,28 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let (islands, node) = (self.clone(), node.clone());
         let held_up = node.shutdown().delay_exit();
         drop(RT::spawn(async move {
-            islands.go_on(&node).await;
-            let work = future::join(islands.listen(&node), islands.hand_back(&node));
+            islands.load_existing(&node).await;
+            let work = future::join(islands.run_quorum_probes(&node), islands.run_merge(&node));
             RT::select2(pin!(node.shutdown().wait()), pin!(work)).await;
-            let _turn = islands.shared.turn.lock().await;
-            for kept in islands.all() {
-                islands.stop(&kept).await;
+            let _turn = islands.shared.transition_lock.lock().await;
+            for unmerged in islands.all() {
+                islands.stop(&unmerged).await;
             }
             drop(held_up);
         }));
     }
 
-    fn kept(&self) -> MutexGuard<'_, Vec<Arc<Kept<RT>>>> {
+    fn lock_unmerged(&self) -> MutexGuard<'_, Vec<Arc<UnmergedIsland<RT>>>> {
         // Poisoning is harmless: each update is a single insertion or removal.
-        self.shared.kept.lock().unwrap_or_else(PoisonError::into_inner)
+        self.shared.unmerged.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn all(&self) -> Vec<Arc<Kept<RT>>> {
-        self.kept().clone()
+    fn all(&self) -> Vec<Arc<UnmergedIsland<RT>>> {
+        self.lock_unmerged().clone()
     }
 
-    fn find(&self, epoch: u64) -> Option<Arc<Kept<RT>>> {
-        self.kept().iter().find(|kept| kept.epoch == epoch).cloned()
+    fn find(&self, epoch: u64) -> Option<Arc<UnmergedIsland<RT>>> {
+        self.lock_unmerged().iter().find(|unmerged| unmerged.epoch == epoch).cloned()
     }
 
     /// Returns the node of an unmerged island.
@@ -203,13 +203,13 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 
     /// Returns the node of the latest island, or `None` if all are merged.
-    pub fn last(&self) -> Option<Node<RT>> {
-        Some(self.kept().last()?.node.clone())
+    pub fn latest(&self) -> Option<Node<RT>> {
+        Some(self.lock_unmerged().last()?.node.clone())
     }
 
     /// Returns whether the islands from the previous run have been loaded.
-    pub fn have_begun(&self) -> bool {
-        self.shared.has_begun.load(Ordering::Acquire)
+    pub fn is_loaded(&self) -> bool {
+        self.shared.is_loaded.load(Ordering::Acquire)
     }
 
     /// Returns how long the node's site must be without a quorum before it enters island mode, or
@@ -219,14 +219,14 @@ impl<RT: AsyncRuntime> Islands<RT> {
             let view = node.state().view();
             view.centre().site(&site_of(node)?)?.options.island?
         };
-        Some(Duration::from_millis(set).max(self.shared.lost_after + START_DELAY_MIN))
+        Some(Duration::from_millis(set).max(self.shared.lost_delay + START_DELAY_MIN))
     }
 
     /// Returns the time since the node last confirmed a quorum, or `None` if it has not done so
     /// since startup.
-    pub fn heard(&self, node: &Node<RT>) -> Option<Duration> {
-        match self.shared.majority.is_running() {
-            true => self.shared.majority.heard(),
+    pub fn quorum_age(&self, node: &Node<RT>) -> Option<Duration> {
+        match self.shared.quorum.is_running() {
+            true => self.shared.quorum.quorum_age(),
             false => node.freshness().age,
         }
     }
@@ -234,7 +234,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     /// Returns whether island mode is enabled at any site or this node has an island. Gateways then
     /// query every node for its quorum status.
     fn is_island_possible(&self, node: &Node<RT>) -> bool {
-        let has_one = self.last().is_some();
+        let has_one = self.latest().is_some();
         let view = node.state().view();
         let mut sites = view.centre().tables().sites();
         has_one || sites.any(|site| site.options.island.is_some())
@@ -243,16 +243,16 @@ impl<RT: AsyncRuntime> Islands<RT> {
     // -- Starting an island -----------------------------------------------------------------------
 
     /// Opens the island directories left by the previous run.
-    async fn go_on(&self, node: &Node<RT>) {
-        let _turn = self.shared.turn.lock().await;
-        let epochs = self.shared.land.clone().epochs().await.unwrap_or_else(|error| {
+    async fn load_existing(&self, node: &Node<RT>) {
+        let _turn = self.shared.transition_lock.lock().await;
+        let epochs = self.shared.host.clone().epochs().await.unwrap_or_else(|error| {
             tracing::error!(%error, "failed to list the islands on disk");
             Vec::new()
         });
         let mut found = Vec::new();
         for epoch in epochs {
             match self.open(node, epoch).await {
-                Ok(kept) => found.push(kept),
+                Ok(unmerged) => found.push(unmerged),
                 Err(error) => tracing::error!(
                     epoch = format!("{epoch:016x}"),
                     %error,
@@ -261,110 +261,121 @@ impl<RT: AsyncRuntime> Islands<RT> {
                 ),
             }
         }
-        let began = |kept: &Arc<Kept<RT>>| {
-            let view = kept.node.state().view();
-            (view.centre().island().map(|own| own.island.began), kept.epoch)
+        let started = |unmerged: &Arc<UnmergedIsland<RT>>| {
+            let view = unmerged.node.state().view();
+            (view.centre().island().map(|own| own.island.began), unmerged.epoch)
         };
-        found.sort_by_key(began);
-        let last = found.last().map(|kept| kept.epoch);
-        for kept in &found {
+        found.sort_by_key(started);
+        let last = found.last().map(|unmerged| unmerged.epoch);
+        for unmerged in &found {
             // An island can be active despite having a successor if it could not be opened when the
             // successor began. The successor is merged after it.
-            let has_next = Some(kept.epoch) != last;
-            let is_former_nodes = kept.node.number() != node.number();
-            if kept.over().is_none()
+            let has_next = Some(unmerged.epoch) != last;
+            let is_former_nodes = unmerged.node.number() != node.number();
+            if unmerged.ended_at().is_none()
                 && (has_next || is_former_nodes)
-                && let Some(end) = end_command(&kept.node)
+                && let Some(end) = end_command(&unmerged.node)
             {
-                let (epoch, answer) = (format!("{:016x}", kept.epoch), kept.node.call(&end).await);
+                let (epoch, answer) =
+                    (format!("{:016x}", unmerged.epoch), unmerged.node.call(&end).await);
                 tracing::warn!(epoch, ?answer, "island resumed for merging only");
             }
-            if kept.over().is_some() {
-                self.stop(kept).await;
+            if unmerged.ended_at().is_some() {
+                self.stop(unmerged).await;
             }
         }
-        self.kept().extend(found);
-        self.shared.has_begun.store(true, Ordering::Release);
+        self.lock_unmerged().extend(found);
+        self.shared.is_loaded.store(true, Ordering::Release);
     }
 
     /// Starts an island's node and waits until it is the leader.
-    async fn open(&self, node: &Node<RT>, epoch: u64) -> Result<Arc<Kept<RT>>, IslandHostError> {
-        let beside = Beside {
+    async fn open(
+        &self,
+        node: &Node<RT>,
+        epoch: u64,
+    ) -> Result<Arc<UnmergedIsland<RT>>, IslandHostError> {
+        let island_host = HostResources {
             epoch,
-            door: self.shared.door.clone(),
+            router: self.shared.router.clone(),
             state: node.state().clone(),
             records: node.records().clone(),
         };
-        let island = self.shared.land.clone().open(beside).await?;
-        let kept = Arc::new(Kept {
+        let island = self.shared.host.clone().open(island_host).await?;
+        let unmerged = Arc::new(UnmergedIsland {
             epoch,
             node: island,
-            over: OnceLock::new(),
+            ended_at: OnceLock::new(),
             is_stopping: AtomicBool::new(false),
             stopped: OnceCell::new(),
-            places: Mutex::default(),
+            cursors: Mutex::default(),
         });
-        let leads = RT::timeout(ELECTION_TIMEOUT, kept.node.streams().begun()).await.is_ok();
-        let (known, over) = {
-            let view = kept.node.state().view();
+        let leads =
+            RT::timeout(ELECTION_TIMEOUT, unmerged.node.streams().wait_admitting()).await.is_ok();
+        let (existing, over) = {
+            let view = unmerged.node.state().view();
             let own = view.centre().island();
             (own.map(|own| own.island.epoch), own.and_then(|own| own.over))
         };
-        let why = if !leads || known != Some(epoch) {
+        let why = if !leads || existing != Some(epoch) {
             "the island's node is not the leader, or its log is not an island log"
         } else if over.is_some_and(|over| is_past_merge_retention(over, node.wall_ms())) {
             "the island ended more than a year ago: the cluster may already have merged it and \
              no longer have a record of that"
         } else {
-            self.supervise(node, &kept);
-            return Ok(kept);
+            self.supervise(node, &unmerged);
+            return Ok(unmerged);
         };
-        self.stop(&kept).await;
+        self.stop(&unmerged).await;
         Err(why.into())
     }
 
     /// Halts the host node if the island's node fails. The island resumes on the next start.
-    fn supervise(&self, node: &Node<RT>, kept: &Arc<Kept<RT>>) {
-        let (state, kept) = (node.state().clone(), kept.clone());
+    fn supervise(&self, node: &Node<RT>, unmerged: &Arc<UnmergedIsland<RT>>) {
+        let (state, unmerged) = (node.state().clone(), unmerged.clone());
         drop(RT::spawn(async move {
-            let why = kept.node.failed().await;
-            if !kept.is_stopping.load(Ordering::Acquire) {
+            let why = unmerged.node.wait_for_failure().await;
+            if !unmerged.is_stopping.load(Ordering::Acquire) {
                 tracing::error!(why, "the island node failed");
-                state.halt(Halt::TaskEnded { task: "the island node" });
+                state.halt(HaltReason::TaskEnded { task: "the island node" });
             }
         }));
     }
 
     /// Returns why this node would currently reject `asker`'s request to start an island, or `None`
     /// if it would accept.
-    pub fn refuses(&self, node: &Node<RT>, asker: &PrincipalId, by_person: bool) -> Option<String> {
-        let last = self.kept().last().cloned();
-        let goes_on = last
+    pub fn rejection_reason(
+        &self,
+        node: &Node<RT>,
+        requester: &PrincipalId,
+        by_operator: bool,
+    ) -> Option<String> {
+        let last = self.lock_unmerged().last().cloned();
+        let has_unmerged_calls = last
             .as_ref()
-            .is_some_and(|last| last.over().is_some() && last.has_calls_to_continue(node));
+            .is_some_and(|last| last.ended_at().is_some() && last.has_calls_to_continue(node));
         let ended_by = last.and_then(|last| {
-            let at = last.over()?;
+            let at = last.ended_at()?;
             let by = last.node.state().view().centre().island()?.ended_by.clone()?;
-            (!self.shared.majority.is_confirmed_since(at)).then(|| by.to_string())
+            (!self.shared.quorum.is_confirmed_since(at)).then(|| by.to_string())
         });
-        let neighbours =
-            self.shared.neighbours.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let heard = self.heard(node);
+        let peer_islands =
+            self.shared.peer_islands.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let quorum_age = self.quorum_age(node);
         let view = node.state().view();
-        let standing = Standing {
+        let conditions = StartConditions {
             centre: view.centre(),
             node: acd::ids::NodeId(node.number()),
-            has_halted: node.state().halted().is_some(),
-            heard,
-            behind: self.shared.majority.behind(),
+            has_halted: node.state().halt_reason().is_some(),
+            quorum_age,
+            staleness: self.shared.quorum.staleness(),
             wall_ms: node.wall_ms(),
-            asker: asker.as_str(),
-            by_person,
+            requester: requester.as_str(),
+            by_operator,
             ended_by,
-            goes_on,
-            neighbours,
+            has_unmerged_calls,
+            peer_islands,
         };
-        standing.refusal()
+        conditions.refusal()
     }
 
     /// Starts an island unless one is already active, and returns the active island's epoch.
@@ -373,47 +384,47 @@ impl<RT: AsyncRuntime> Islands<RT> {
     ///
     /// # Errors
     ///
-    /// Returns [`IslandError::Refused`] or [`IslandError::Unavailable`].
+    /// Returns [`IslandError::Rejected`] or [`IslandError::Unavailable`].
     pub async fn begin(
         &self,
         node: &Node<RT>,
-        asker: PrincipalId,
+        requester: PrincipalId,
         epoch: u64,
         isolated: Submission,
     ) -> Result<u64, IslandError> {
         let (islands, node) = (self.clone(), node.clone());
         // Spawn a task so that cancellation cannot leave a half-created island.
-        let begun =
-            RT::spawn(async move { islands.begin_now(&node, &asker, epoch, isolated).await });
-        begun.await.unwrap_or_else(|_| Err(unavailable("this node is stopping")))
+        let started =
+            RT::spawn(async move { islands.begin_now(&node, &requester, epoch, isolated).await });
+        started.await.unwrap_or_else(|_| Err(unavailable("this node is stopping")))
     }
 
     async fn begin_now(
         &self,
         node: &Node<RT>,
-        asker: &PrincipalId,
+        requester: &PrincipalId,
         epoch: u64,
         isolated: Submission,
     ) -> Result<u64, IslandError> {
-        let _turn = self.shared.turn.lock().await;
-        if node.shutdown().has_come() {
+        let _turn = self.shared.transition_lock.lock().await;
+        if node.shutdown().is_triggered() {
             return Err(unavailable("this node is stopping"));
         }
-        let last = self.kept().last().cloned();
-        if let Some(serves) = last.as_ref().filter(|last| last.over().is_none()) {
-            if serves.is_passed_over(node) {
-                self.shared.due.notify_one();
+        let last = self.lock_unmerged().last().cloned();
+        if let Some(serves) = last.as_ref().filter(|last| last.ended_at().is_none()) {
+            if serves.is_superseded(node) {
+                self.shared.merge_due.notify_one();
                 return Err(unavailable("an outdated island must end first"));
             }
             return Ok(serves.epoch);
         }
         // Refresh the cached status, which may be a second old or not yet probed.
-        if self.shared.majority.heard().is_none() {
-            self.shared.majority.ask(node).await;
+        if self.shared.quorum.quorum_age().is_none() {
+            self.shared.quorum.probe(node).await;
         }
-        self.look_around(node).await;
-        if let Some(why) = self.refuses(node, asker, isolated.request.is_some()) {
-            return Err(IslandError::Refused(why));
+        self.refresh_peer_islands(node).await;
+        if let Some(why) = self.rejection_reason(node, requester, isolated.request.is_some()) {
+            return Err(IslandError::Rejected(why));
         }
         let before = last.filter(|last| last.has_calls_to_continue(node));
         let base = before.map_or_else(|| node.state().clone(), |last| last.node.state().clone());
@@ -421,10 +432,10 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let prepared =
             RT::spawn_blocking(move || NewIsland::prepare(&base, epoch, stamp, isolated));
         let prepared = prepared.await.map_err(|error| unavailable(&error.to_string()))?;
-        let new = prepared.map_err(IslandError::Refused)?;
-        let began = RT::Instant::now();
+        let new = prepared.map_err(IslandError::Rejected)?;
+        let started = RT::Instant::now();
         let opened = async {
-            self.shared.land.clone().make(new).await?;
+            self.shared.host.clone().create(new).await?;
             let opened = self.open(node, epoch).await;
             if opened.is_err() {
                 // The island has served no calls, and the next attempt creates a new one.
@@ -432,17 +443,17 @@ impl<RT: AsyncRuntime> Islands<RT> {
             }
             opened
         };
-        let kept = opened.await.map_err(|error| {
+        let unmerged = opened.await.map_err(|error| {
             tracing::error!(%error, "failed to enter island mode");
             unavailable(&format!("failed to enter island mode: {error}"))
         })?;
-        let took_ms = RT::Instant::now().saturating_duration_since(began).as_millis() as u64;
+        let took_ms = RT::Instant::now().saturating_duration_since(started).as_millis() as u64;
         tracing::warn!(
             epoch = format!("{epoch:016x}"),
             took_ms,
             "site is partitioned from the quorum; entered island mode to serve local callers"
         );
-        self.kept().push(kept);
+        self.lock_unmerged().push(unmerged);
         Ok(epoch)
     }
 
@@ -474,17 +485,17 @@ impl<RT: AsyncRuntime> Islands<RT> {
         epoch: u64,
         end: Submission,
     ) -> Result<(), IslandError> {
-        let _turn = self.shared.turn.lock().await;
-        let Some(kept) = self.find(epoch) else { return Err(IslandError::Unknown) };
-        if kept.over().is_none() {
+        let _turn = self.shared.transition_lock.lock().await;
+        let Some(unmerged) = self.find(epoch) else { return Err(IslandError::NotFound) };
+        if unmerged.ended_at().is_none() {
             // Skip the check if the site has operated without this island: it has been back since,
             // but may be partitioned again.
-            if end.request.is_none() && !kept.is_passed_over(node) {
+            if end.request.is_none() && !unmerged.is_superseded(node) {
                 self.check_site_restored(node).await?;
             }
-            match kept.node.call(&end).await {
+            match unmerged.node.call(&end).await {
                 Answer::Committed { .. } => {}
-                Answer::Refused { message, .. } => return Err(IslandError::Refused(message)),
+                Answer::Rejected { message, .. } => return Err(IslandError::Rejected(message)),
                 Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
                     return Err(IslandError::Unavailable(message));
                 }
@@ -493,22 +504,22 @@ impl<RT: AsyncRuntime> Islands<RT> {
             tracing::warn!(epoch, "left island mode");
         }
         // Also do this on a retry, in case the earlier attempt got no answer.
-        self.shared.due.notify_one();
-        self.stop(&kept).await;
+        self.shared.merge_due.notify_one();
+        self.stop(&unmerged).await;
         Ok(())
     }
 
     /// Ends an island that is overdue because its gateways are gone or never connected.
-    async fn end_abandoned(&self, node: &Node<RT>, kept: &Kept<RT>) {
+    async fn end_abandoned(&self, node: &Node<RT>, unmerged: &UnmergedIsland<RT>) {
         let is_left = {
             let (view, site) = (node.state().view(), site_of(node));
             let site = site.as_ref().and_then(|site| view.centre().site(site));
-            site.is_some_and(|site| is_left(site, self.shared.majority.lasts()))
+            site.is_some_and(|site| is_island_abandoned(site, self.shared.quorum.quorum_duration()))
         };
-        if (is_left || kept.is_passed_over(node))
-            && kept.over().is_none()
-            && let Some(end) = end_command(&kept.node)
-            && let Err(error) = self.end(node, kept.epoch, end).await
+        if (is_left || unmerged.is_superseded(node))
+            && unmerged.ended_at().is_none()
+            && let Some(end) = end_command(&unmerged.node)
+            && let Err(error) = self.end(node, unmerged.epoch, end).await
         {
             tracing::warn!(%error, "failed to leave island mode");
         }
@@ -516,12 +527,12 @@ impl<RT: AsyncRuntime> Islands<RT> {
 
     /// Checks with the quorum that the site is back in service.
     async fn check_site_restored(&self, node: &Node<RT>) -> Result<(), IslandError> {
-        let refused = |why: &str| Err(IslandError::Refused(why.to_owned()));
+        let refused = |why: &str| Err(IslandError::Rejected(why.to_owned()));
         let Some(site) = site_of(node) else {
             return refused("this node does not belong to a site yet");
         };
-        let is_active = match RT::timeout(MAJORITY_WITHIN, node.catch_up()).await {
-            Ok(Ok(view)) => view.centre().site(&site).is_some_and(is_back),
+        let is_active = match RT::timeout(QUORUM_TIMEOUT, node.catch_up()).await {
+            Ok(Ok(view)) => view.centre().site(&site).is_some_and(has_rejoined),
             _ => return refused("this node cannot reach a quorum: island mode continues"),
         };
         match is_active {
@@ -535,28 +546,28 @@ impl<RT: AsyncRuntime> Islands<RT> {
     /// # Errors
     ///
     /// Returns `IslandError::Unavailable` on timeout.
-    pub async fn given_back(&self, node: &Node<RT>, epoch: u64) -> Result<(), IslandError> {
-        let given_back = async {
+    pub async fn wait_merged(&self, node: &Node<RT>, epoch: u64) -> Result<(), IslandError> {
+        let merged = async {
             loop {
                 let mut applied = pin!(node.state().next_applied());
                 applied.as_mut().enable();
-                if is_whole(node, epoch) {
+                if is_fully_merged(node, epoch) {
                     return;
                 }
                 applied.await;
             }
         };
-        let in_time = RT::timeout(MERGE_TIMEOUT, given_back).await;
+        let in_time = RT::timeout(MERGE_TIMEOUT, merged).await;
         in_time
             .map_err(|_| unavailable("the island has not been fully merged into the cluster yet"))
     }
 
     /// Stops an island's node. Its state and records remain readable.
-    async fn stop(&self, kept: &Kept<RT>) {
-        let stopping = kept.stopped.get_or_init(|| async {
-            kept.is_stopping.store(true, Ordering::Release);
-            self.shared.door.close(kept.epoch);
-            kept.node.stop().await;
+    async fn stop(&self, unmerged: &UnmergedIsland<RT>) {
+        let stopping = unmerged.stopped.get_or_init(|| async {
+            unmerged.is_stopping.store(true, Ordering::Release);
+            self.shared.router.close(unmerged.epoch);
+            unmerged.node.stop().await;
         });
         stopping.await;
     }

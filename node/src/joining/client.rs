@@ -13,20 +13,20 @@ use proto::api::v1::joining_client::JoiningClient;
 use rustls::pki_types::CertificateDer;
 use tonic::Status;
 
-use super::token::fixed;
-use super::{JoinError, Joined, Pending, Token};
+use super::token::fixed_bytes;
+use super::{JoinError, JoinGrant, PendingJoin, Token};
 use crate::config::{Timing, is_address};
+use crate::environment::{Connector, WallClock};
 use crate::identity::{HandshakeError, join_name, pinned_config};
 use crate::raft::{Member, NodeId as Number};
-use crate::rpc::{Channel, Dial, RpcError, Timer};
-use crate::seams::{Connector, WallClock};
+use crate::rpc::{Channel, DialConfig, RpcError, Timer};
 
 /// Timeout for one node's response, which involves a request to the leader and a write.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// Delay between rounds of requests.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// Overall timeout for joining. A cluster that has lost a site elects a new leader within seconds.
-const PATIENCE: Duration = Duration::from_secs(60);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Number of consecutive rounds in which all nodes report the joiner unreachable before it gives
 /// up.
 const UNREACHABLE_ROUNDS: u32 = 2;
@@ -40,19 +40,19 @@ const MEMBERS_MAX: usize = 1_024;
 ///
 /// # Errors
 ///
-/// - [`JoinError::Refused`]: the cluster rejected the node and has no record of it.
-/// - [`JoinError::NoAnswer`]: the node may have become a member; retry with the same [`Pending`].
+/// - [`JoinError::Rejected`]: the cluster rejected the node and has no record of it.
+/// - [`JoinError::NoResponse`]: the node may have become a member; retry with the same [`PendingJoin`].
 /// - [`JoinError::Unreachable`]: no node can reach the joiner.
-/// - [`JoinError::OtherAuthority`], [`JoinError::OtherCluster`]: the contacted nodes are not in the
+/// - [`JoinError::OtherCa`], [`JoinError::OtherCluster`]: the contacted nodes are not in the
 ///   token's cluster.
-pub async fn ask<RT: AsyncRuntime>(
+pub async fn request_join<RT: AsyncRuntime>(
     connector: Arc<dyn Connector>,
     clock: Arc<dyn WallClock>,
     token: &Token,
-    pending: &Pending,
+    pending: &PendingJoin,
     address: &str,
-) -> Result<Joined, JoinError> {
-    let tls = pinned_config(token.cluster, token.authority, clock)?;
+) -> Result<JoinGrant, JoinError> {
+    let tls = pinned_config(token.cluster, token.ca_hash, clock)?;
     let timer = Timer::<RT>::start();
     let mut request = api::JoinRequest {
         cluster: token.cluster.0.to_be_bytes().to_vec().into(),
@@ -64,7 +64,7 @@ pub async fn ask<RT: AsyncRuntime>(
     };
     token.key().prove(&mut request);
     let channel = |address: &str| {
-        let dial = Dial {
+        let dial = DialConfig {
             connector: connector.clone(),
             address: address.to_owned(),
             server_name: join_name(token.cluster),
@@ -75,16 +75,16 @@ pub async fn ask<RT: AsyncRuntime>(
         };
         Channel::<RT>::new(dial, timer.clone())
     };
-    let give_up = RT::Instant::now() + PATIENCE;
+    let give_up = RT::Instant::now() + JOIN_TIMEOUT;
     let mut known: Vec<String> = token.addresses.clone();
-    let mut said: Vec<(String, String)> = Vec::new();
+    let mut failures: Vec<(String, String)> = Vec::new();
     let mut rounds_unreachable = 0;
     loop {
-        let mut strangers = Vec::new();
+        let mut foreign_errors = Vec::new();
         let mut cannot_reach = 0;
         let mut round: VecDeque<String> = known.iter().cloned().collect();
         while let Some(next) = round.pop_front() {
-            if RT::Instant::now() >= give_up && !said.is_empty() {
+            if RT::Instant::now() >= give_up && !failures.is_empty() {
                 break;
             }
             let origin = Uri::from_static("https://quorumcall");
@@ -92,10 +92,10 @@ pub async fn ask<RT: AsyncRuntime>(
             let answer = RT::timeout(REQUEST_TIMEOUT, node.join(request.clone())).await;
             let words = match answer {
                 Err(_) => "no response before the timeout".to_owned(),
-                Ok(Err(status)) => match stranger(&status, &next) {
-                    Some(stranger) => {
-                        let words = stranger.to_string();
-                        strangers.push(stranger);
+                Ok(Err(status)) => match foreign_cluster_error(&status, &next) {
+                    Some(foreign_error) => {
+                        let words = foreign_error.to_string();
+                        foreign_errors.push(foreign_error);
                         words
                     }
                     None => status.message().to_owned(),
@@ -103,10 +103,10 @@ pub async fn ask<RT: AsyncRuntime>(
                 Ok(Ok(response)) => match response.into_inner().result {
                     Some(Outcome::Joined(joined)) => return parse_joined(joined),
                     Some(Outcome::Refused(api::JoinRefused { code, message })) => {
-                        return Err(JoinError::Refused { code, message });
+                        return Err(JoinError::Rejected { code, message });
                     }
-                    Some(Outcome::Elsewhere(elsewhere)) => {
-                        let api::JoinElsewhere { addresses, why, unreachable } = elsewhere;
+                    Some(Outcome::Elsewhere(redirect)) => {
+                        let api::JoinElsewhere { addresses, why, unreachable } = redirect;
                         cannot_reach += usize::from(unreachable);
                         for address in addresses.into_iter().rev() {
                             let is_new = !known.contains(&address);
@@ -121,22 +121,23 @@ pub async fn ask<RT: AsyncRuntime>(
                     None => "the response is empty".to_owned(),
                 },
             };
-            said.retain(|(who, _)| *who != next);
-            said.push((next, words));
+            failures.retain(|(who, _)| *who != next);
+            failures.push((next, words));
         }
         // Give up if every known address belongs to another cluster.
-        if strangers.len() == known.len()
-            && let Some(first) = strangers.into_iter().next()
+        if foreign_errors.len() == known.len()
+            && let Some(first) = foreign_errors.into_iter().next()
         {
             return Err(first);
         }
         rounds_unreachable = if cannot_reach == known.len() { rounds_unreachable + 1 } else { 0 };
         let is_unreachable = rounds_unreachable == UNREACHABLE_ROUNDS;
         if is_unreachable || RT::Instant::now() >= give_up {
-            let said = said.into_iter().map(|(who, words)| format!("{who}: {words}")).collect();
+            let failures =
+                failures.into_iter().map(|(who, words)| format!("{who}: {words}")).collect();
             return Err(match is_unreachable {
-                true => JoinError::Unreachable { address: address.to_owned(), said },
-                false => JoinError::NoAnswer { said },
+                true => JoinError::Unreachable { address: address.to_owned(), said: failures },
+                false => JoinError::NoResponse { said: failures },
             });
         }
         RT::sleep(RETRY_DELAY).await;
@@ -145,11 +146,11 @@ pub async fn ask<RT: AsyncRuntime>(
 
 /// Returns the join error if a call failed because the node at `address` is not in the token's
 /// cluster.
-fn stranger(status: &Status, address: &str) -> Option<JoinError> {
+fn foreign_cluster_error(status: &Status, address: &str) -> Option<JoinError> {
     let Some(RpcError::Connect { source, .. }) = RpcError::of(status) else { return None };
     let address = address.to_owned();
     match HandshakeError::of(source) {
-        HandshakeError::OtherAuthority => Some(JoinError::OtherAuthority { address }),
+        HandshakeError::OtherCa => Some(JoinError::OtherCa { address }),
         HandshakeError::OtherCluster { theirs } => {
             Some(JoinError::OtherCluster { address, theirs })
         }
@@ -157,36 +158,38 @@ fn stranger(status: &Status, address: &str) -> Option<JoinError> {
     }
 }
 
-fn parse_joined(joined: api::Joined) -> Result<Joined, JoinError> {
-    let odd = |what| JoinError::Answer { what };
+fn parse_joined(joined: api::Joined) -> Result<JoinGrant, JoinError> {
+    let bad_response = |what| JoinError::Answer { what };
     let api::Joined { node, site, role: _, certificate, authority, timing, members } = joined;
-    let timing = timing.ok_or_else(|| odd("the response contains no Raft timing settings"))?;
+    let timing =
+        timing.ok_or_else(|| bad_response("the response contains no Raft timing settings"))?;
     let timing = Timing {
         rtt_ms: timing.rtt_ms,
         heartbeat_ms: timing.heartbeat_ms,
         election_ms: (timing.election_min_ms, timing.election_max_ms),
     };
     if members.is_empty() || members.len() > MEMBERS_MAX {
-        return Err(odd("the response lists no members, or too many"));
+        return Err(bad_response("the response lists no members, or too many"));
     }
     let members = members.into_iter().map(|member| {
-        let incarnation = fixed(&member.incarnation).map(u128::from_be_bytes);
-        let incarnation = incarnation.ok_or_else(|| odd("a member has no disk id"))?;
+        let incarnation = fixed_bytes(&member.incarnation).map(u128::from_be_bytes);
+        let incarnation = incarnation.ok_or_else(|| bad_response("a member has no disk id"))?;
         let is_usual = is_address(&member.address, false) && SiteId::new(&member.site).is_ok();
         if !is_usual {
-            return Err(odd("a member has an invalid address or site"));
+            return Err(bad_response("a member has an invalid address or site"));
         }
         let (address, site) = (member.address, member.site);
         Ok((member.node as Number, Member { address, site, incarnation }))
     });
-    Ok(Joined {
+    Ok(JoinGrant {
         node: NodeId(node),
-        site: SiteId::new(&site).map_err(|_| odd("the response has an invalid site name"))?,
+        site: SiteId::new(&site)
+            .map_err(|_| bad_response("the response has an invalid site name"))?,
         certificate: CertificateDer::from(certificate.to_vec()),
-        authority: CertificateDer::from(authority.to_vec()),
-        timing: timing
-            .check()
-            .map_err(|_| odd("the timing settings in the response could not sustain a leader"))?,
+        ca_certificate: CertificateDer::from(authority.to_vec()),
+        timing: timing.check().map_err(|_| {
+            bad_response("the timing settings in the response could not sustain a leader")
+        })?,
         members: members.collect::<Result<_, _>>()?,
     })
 }

@@ -24,15 +24,15 @@ pub enum JoinError {
         theirs: ClusterId,
     },
     /// The responding node's CA does not match the token.
-    OtherAuthority {
+    OtherCa {
         /// The node's address, as `host:port`.
         address: String,
     },
-    Refused {
+    Rejected {
         code: String,
         message: String,
     },
-    NoAnswer {
+    NoResponse {
         /// Each node's last response, as `host:port: message`.
         said: Vec<String>,
     },
@@ -48,7 +48,7 @@ pub enum JoinError {
         what: &'static str,
     },
     /// The directory cannot be used for joining.
-    Folder {
+    Dir {
         path: PathBuf,
         what: &'static str,
         remedy: &'static str,
@@ -78,14 +78,14 @@ impl Explain for JoinError {
                 "use a token from the intended cluster; if the token is correct, the address now \
                  belongs to another cluster",
             ),
-            Self::OtherAuthority { address } => Explanation::new(
+            Self::OtherCa { address } => Explanation::new(
                 "E-JOIN-AUTHORITY",
                 what,
                 tr!("join-other-ca-cause", address),
                 "do not join: either the connection is being intercepted, or the cluster's CA \
                  changed after the token was created; find out which, then create a new token",
             ),
-            Self::Refused { code, message } => Explanation::new(
+            Self::Rejected { code, message } => Explanation::new(
                 "E-JOIN-REFUSED",
                 what,
                 tr!("join-rejected-cause", code, what = refusal(code, message, &BTreeMap::new())),
@@ -100,7 +100,7 @@ impl Explain for JoinError {
                     }
                 },
             ),
-            Self::NoAnswer { said } => Explanation::new(
+            Self::NoResponse { said } => Explanation::new(
                 "E-JOIN-NO-ANSWER",
                 what,
                 tr!("join-timed-out-cause", why = received(&said.join("; "))),
@@ -121,7 +121,7 @@ impl Explain for JoinError {
                 "use the same version of Quorumcall that the cluster runs; if you already do, \
                  report the problem",
             ),
-            Self::Folder { path, what: why, remedy } => Explanation::new(
+            Self::Dir { path, what: why, remedy } => Explanation::new(
                 "E-JOIN-FOLDER",
                 tr!("join-directory-rejected", file = path.display()),
                 *why,

@@ -17,7 +17,7 @@
 //! Every step can be interrupted and retried. The joiner persists its random values before sending
 //! a request, and the cluster assigns the same node id to the same key and disk.
 
-mod authority_key;
+mod ca_key;
 mod client;
 mod error;
 mod pending;
@@ -28,10 +28,10 @@ mod renewal;
 mod service;
 mod token;
 
-pub use authority_key::CaKeyReplicator;
-pub use client::ask;
+pub use ca_key::CaKeyReplicator;
+pub use client::request_join;
 pub use error::JoinError;
-pub use pending::{PENDING_FILE, Pending};
+pub use pending::{PENDING_FILE, PendingJoin};
 pub use proof::TokenKey;
 pub use record::{JOINED_FILE, JoinedRecord};
 pub use renewal::{Renewal, renew_at_start};
@@ -47,11 +47,11 @@ use crate::raft::Member;
 
 /// The cluster's response to a successful join.
 #[derive(Clone, Debug)]
-pub struct Joined {
+pub struct JoinGrant {
     pub node: NodeId,
     pub site: SiteId,
     pub certificate: CertificateDer<'static>,
-    pub authority: CertificateDer<'static>,
+    pub ca_certificate: CertificateDer<'static>,
     pub timing: Timing,
     /// The current members, by node id.
     pub members: Vec<(u64, Member)>,

@@ -12,9 +12,9 @@ use std::path::{Path, PathBuf};
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
 
-use super::{JOINED_FILE, JoinError, Joined, JoinedRecord, Token};
+use super::{JOINED_FILE, JoinError, JoinGrant, JoinedRecord, Token};
 use crate::config::{NodeConfig, Profile};
-use crate::folder::{ISLANDS, is_empty, make};
+use crate::dir::{ISLANDS, create_private, is_empty};
 use crate::founding::{CONFIG_FILE, IDENTITY_FILE};
 use crate::identity::{NewKey, parse_hex, read_private, write_private};
 use crate::storage::disk_identity::MARKER;
@@ -23,10 +23,10 @@ use crate::storage::disk_identity::MARKER;
 pub const PENDING_FILE: &str = "join.pending";
 
 /// A joining node that has no identity yet.
-pub struct Pending {
-    folder: PathBuf,
+pub struct PendingJoin {
+    dir: PathBuf,
     /// Whether this attempt created the directory.
-    made: bool,
+    created_dir: bool,
     /// Whether these values are new, so that no earlier request can have used them.
     is_new: bool,
     /// Locks the directory against attempts with other tokens. `None` if another command holds the
@@ -39,60 +39,60 @@ pub struct Pending {
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct RawPendingJoin {
     token: String,
     address: String,
     incarnation: String,
     key: String,
 }
 
-impl Written {
-    fn read(folder: &Path) -> Result<Self, JoinError> {
-        let text = String::from_utf8(read_private(&folder.join(PENDING_FILE))?);
-        toml::from_str(&text.map_err(|_| damaged(folder))?).map_err(|_| damaged(folder))
+impl RawPendingJoin {
+    fn read(dir: &Path) -> Result<Self, JoinError> {
+        let text = String::from_utf8(read_private(&dir.join(PENDING_FILE))?);
+        toml::from_str(&text.map_err(|_| damaged(dir))?).map_err(|_| damaged(dir))
     }
 }
 
-fn damaged(folder: &Path) -> JoinError {
-    JoinError::Folder {
-        path: folder.to_owned(),
+fn damaged(dir: &Path) -> JoinError {
+    JoinError::Dir {
+        path: dir.to_owned(),
         what: "its join.pending file cannot be read",
         remedy: "specify another directory; if the token was already used, first remove the node \
                  that it created",
     }
 }
 
-impl Pending {
+impl PendingJoin {
     /// Resumes the attempt recorded in the directory, or starts a new one. Returns `None` if the
     /// node has already joined.
     ///
     /// # Errors
     ///
-    /// Returns `JoinError::Folder`, without changing anything, if the directory has other content.
-    pub fn begin(
-        folder: &Path,
+    /// Returns `JoinError::Dir`, without changing anything, if the directory has other content.
+    pub fn resume_or_start(
+        dir: &Path,
         token: &Token,
         incarnation: u128,
         address: &str,
     ) -> Result<Option<Self>, JoinError> {
-        let refused = |what, remedy| JoinError::Folder { path: folder.to_owned(), what, remedy };
-        let failed = |error| JoinError::File { path: folder.to_owned(), error };
-        let path = folder.join(PENDING_FILE);
-        let is_there = |file: &str| folder.join(file).exists();
-        if !path.exists() && is_there(MARKER) && is_there(IDENTITY_FILE) {
+        let refused = |what, remedy| JoinError::Dir { path: dir.to_owned(), what, remedy };
+        let failed = |error| JoinError::File { path: dir.to_owned(), error };
+        let path = dir.join(PENDING_FILE);
+        let exists = |file: &str| dir.join(file).exists();
+        if !path.exists() && exists(MARKER) && exists(IDENTITY_FILE) {
             return Ok(None);
         }
-        let made = !folder.exists();
-        make(folder).map_err(failed)?;
-        let lock = File::open(folder).ok().filter(|folder| folder.try_lock().is_ok());
+        let created_dir = !dir.exists();
+        create_private(dir).map_err(failed)?;
+        let lock = File::open(dir).ok().filter(|dir| dir.try_lock().is_ok());
         // An early crash may have left the temporary file behind.
         let unfinished = format!("{PENDING_FILE}.new");
-        let known: [&str; 3] = [PENDING_FILE, &unfinished, ISLANDS];
-        let has_others = !is_empty(folder, &known).map_err(failed)?;
+        let allowed: [&str; 3] = [PENDING_FILE, &unfinished, ISLANDS];
+        let has_others = !is_empty(dir, &allowed).map_err(failed)?;
         if path.exists() {
-            let written = Written::read(folder)?;
+            let written = RawPendingJoin::read(dir)?;
             if parse_hex(&written.token) == Ok(token.hash()) {
-                return Self::resume_join(folder, &written, address, lock).map(Some);
+                return Self::resume_join(dir, &written, address, lock).map(Some);
             }
             // Other files mean that the cluster answered the earlier attempt.
             if has_others || lock.is_none() {
@@ -110,14 +110,14 @@ impl Pending {
             ));
         }
         let pending = Self {
-            folder: folder.to_owned(),
-            made,
+            dir: dir.to_owned(),
+            created_dir,
             is_new: true,
             _lock: lock,
             key: NewKey::generate()?,
             incarnation,
         };
-        let written = Written {
+        let written = RawPendingJoin {
             token: format!("{:032x}", token.hash()),
             address: address.to_owned(),
             incarnation: format!("{incarnation:032x}"),
@@ -130,24 +130,24 @@ impl Pending {
     }
 
     fn resume_join(
-        folder: &Path,
-        written: &Written,
+        dir: &Path,
+        written: &RawPendingJoin,
         address: &str,
         lock: Option<File>,
     ) -> Result<Self, JoinError> {
         if written.address != address {
-            return Err(JoinError::Folder {
-                path: folder.to_owned(),
+            return Err(JoinError::Dir {
+                path: dir.to_owned(),
                 what: "the directory belongs to a join attempt with a different address, which \
                        the cluster may already have registered",
                 remedy: "use the same --listen and --address as before, or specify another directory",
             });
         }
-        let key = HEXLOWER.decode(written.key.as_bytes()).map_err(|_| damaged(folder))?;
-        let incarnation = parse_hex(&written.incarnation).map_err(|_| damaged(folder))?;
+        let key = HEXLOWER.decode(written.key.as_bytes()).map_err(|_| damaged(dir))?;
+        let incarnation = parse_hex(&written.incarnation).map_err(|_| damaged(dir))?;
         Ok(Self {
-            folder: folder.to_owned(),
-            made: false,
+            dir: dir.to_owned(),
+            created_dir: false,
             is_new: false,
             _lock: lock,
             key: NewKey::parse(&key)?,
@@ -156,7 +156,7 @@ impl Pending {
     }
 
     pub fn folder(&self) -> &Path {
-        &self.folder
+        &self.dir
     }
 
     /// Returns whether `error` proves that the cluster has no record of the joiner.
@@ -164,11 +164,11 @@ impl Pending {
         match error {
             // A node that has joined gets its answer even after the token expires, and a used token
             // cannot be revoked.
-            JoinError::Refused { code, .. } => {
+            JoinError::Rejected { code, .. } => {
                 self.is_new || matches!(code.as_str(), "token-expired" | "token-revoked")
             }
             // An earlier attempt may have succeeded and its response been lost.
-            JoinError::OtherAuthority { .. } | JoinError::OtherCluster { .. } => self.is_new,
+            JoinError::OtherCa { .. } | JoinError::OtherCluster { .. } => self.is_new,
             // Every node checked for existing membership before reporting this.
             JoinError::Unreachable { .. } => true,
             _ => false,
@@ -187,26 +187,27 @@ impl Pending {
             }
             _ => Ok(()),
         };
-        remove(self.folder.join(PENDING_FILE), |path| fs::remove_file(path))?;
-        if self.made {
-            remove(self.folder, |path| fs::remove_dir(path))?;
+        remove(self.dir.join(PENDING_FILE), |path| fs::remove_file(path))?;
+        if self.created_dir {
+            remove(self.dir, |path| fs::remove_dir(path))?;
         }
         Ok(())
     }
 
     /// Writes the node's new identity and configuration. The caller must then create the data
-    /// directory and call [`Pending::end`].
+    /// directory and call [`PendingJoin::finish`].
     ///
     /// # Errors
     ///
     /// Fails if a file cannot be written or the cluster's response is invalid.
-    pub fn settle(
+    pub fn write_node_files(
         &self,
-        joined: &Joined,
+        joined: &JoinGrant,
         listen: &str,
         address: &str,
     ) -> Result<NodeConfig, JoinError> {
-        let identity = self.key.identity(joined.certificate.clone(), joined.authority.clone())?;
+        let identity =
+            self.key.identity(joined.certificate.clone(), joined.ca_certificate.clone())?;
         if identity.node() != Some(joined.node) {
             return Err(JoinError::Answer { what: "the certificate was issued to another node" });
         }
@@ -220,9 +221,9 @@ impl Pending {
         let mut config = NodeConfig::new(node, site, address, "".into(), Profile::Metro);
         config.timing = joined.timing;
         config.listen = listen.to_owned();
-        identity.save(&self.folder.join(IDENTITY_FILE))?;
-        write_private(&self.folder.join(CONFIG_FILE), config.to_toml().as_bytes())?;
-        write_private(&self.folder.join(JOINED_FILE), record.to_toml().as_bytes())?;
+        identity.save(&self.dir.join(IDENTITY_FILE))?;
+        write_private(&self.dir.join(CONFIG_FILE), config.to_toml().as_bytes())?;
+        write_private(&self.dir.join(JOINED_FILE), record.to_toml().as_bytes())?;
         Ok(config)
     }
 
@@ -231,8 +232,8 @@ impl Pending {
     /// # Errors
     ///
     /// Returns [`JoinError::File`] if the removal fails; the command can be repeated.
-    pub fn end(self) -> Result<(), JoinError> {
-        let path = self.folder.join(PENDING_FILE);
+    pub fn finish(self) -> Result<(), JoinError> {
+        let path = self.dir.join(PENDING_FILE);
         fs::remove_file(&path).map_err(|error| JoinError::File { path, error })
     }
 }

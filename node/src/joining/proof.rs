@@ -13,7 +13,7 @@ use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 use crate::identity::fingerprint;
 
 /// Domain separator that prefixes every signed join request.
-const DOMAIN: &[u8] = b"quorumcall join 1\0";
+const DOMAIN_SEPARATOR: &[u8] = b"quorumcall join 1\0";
 
 pub struct TokenKey(Ed25519KeyPair);
 
@@ -31,7 +31,7 @@ impl TokenKey {
     /// Adds the public key and signature to a request.
     pub fn prove(&self, request: &mut api::JoinRequest) {
         request.token_key = self.0.public_key().as_ref().to_vec().into();
-        request.signature = self.0.sign(&statement(request)).as_ref().to_vec().into();
+        request.signature = self.0.sign(&signed_bytes(request)).as_ref().to_vec().into();
     }
 }
 
@@ -43,26 +43,26 @@ fn hash(public_key: &[u8]) -> u128 {
 /// Returns the hash of the token that signed a request, or `None` if the signature is invalid.
 pub fn verified_token_hash(request: &api::JoinRequest) -> Option<u128> {
     let key = UnparsedPublicKey::new(&ED25519, &request.token_key);
-    key.verify(&statement(request), &request.signature).ok()?;
+    key.verify(&signed_bytes(request), &request.signature).ok()?;
     Some(hash(&request.token_key))
 }
 
 /// Returns the bytes to sign: every field except the signature, each length-prefixed so that the
 /// encoding is unambiguous.
-fn statement(request: &api::JoinRequest) -> Vec<u8> {
+fn signed_bytes(request: &api::JoinRequest) -> Vec<u8> {
     let api::JoinRequest {
         cluster,
         signing_request,
         address,
         incarnation,
-        rules,
+        rules: feature_level,
         token_key,
         signature: _,
     } = request;
-    let rules = rules.to_be_bytes();
+    let feature_level = feature_level.to_be_bytes();
     let parts: [&[u8]; 6] =
-        [cluster, token_key, signing_request, address.as_bytes(), incarnation, &rules];
-    let mut statement = DOMAIN.to_vec();
+        [cluster, token_key, signing_request, address.as_bytes(), incarnation, &feature_level];
+    let mut statement = DOMAIN_SEPARATOR.to_vec();
     for part in parts {
         statement.extend((part.len() as u64).to_be_bytes());
         statement.extend(part);

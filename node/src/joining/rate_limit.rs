@@ -7,20 +7,20 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 /// Allows an action at most once per interval.
 pub(super) struct RateLimit<RT: AsyncRuntime> {
-    every: Duration,
-    done: Mutex<Option<RT::Instant>>,
+    interval: Duration,
+    last_allowed: Mutex<Option<RT::Instant>>,
 }
 
 impl<RT: AsyncRuntime> RateLimit<RT> {
-    pub(super) fn new(every: Duration) -> Self {
-        Self { every, done: Mutex::default() }
+    pub(super) fn new(interval: Duration) -> Self {
+        Self { interval, last_allowed: Mutex::default() }
     }
 
     /// Returns whether the action is allowed now and, if so, records it.
-    pub(super) fn may(&self) -> bool {
+    pub(super) fn try_acquire(&self) -> bool {
         let now = RT::Instant::now();
-        let mut done = self.done.lock().unwrap_or_else(PoisonError::into_inner);
-        if done.is_some_and(|at| now.saturating_duration_since(at) < self.every) {
+        let mut done = self.last_allowed.lock().unwrap_or_else(PoisonError::into_inner);
+        if done.is_some_and(|at| now.saturating_duration_since(at) < self.interval) {
             return false;
         }
         *done = Some(now);
@@ -38,12 +38,12 @@ mod tests {
     async fn allows_one_action_per_interval() {
         let second = Duration::from_secs(1);
         let rate_limit = RateLimit::<TokioRuntime>::new(second);
-        assert!(rate_limit.may());
-        assert!(!rate_limit.may());
+        assert!(rate_limit.try_acquire());
+        assert!(!rate_limit.try_acquire());
         tokio::time::advance(second / 2).await;
-        assert!(!rate_limit.may(), "intermediate checks change nothing");
+        assert!(!rate_limit.try_acquire(), "intermediate checks change nothing");
         tokio::time::advance(second / 2).await;
-        assert!(rate_limit.may());
-        assert!(!rate_limit.may());
+        assert!(rate_limit.try_acquire());
+        assert!(!rate_limit.try_acquire());
     }
 }

@@ -8,8 +8,8 @@ use acd::ids::NodeId;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
-use crate::config::{ConfigError, Source, read_file};
-use crate::founding::{MemberToml, MemberTomlRef, format_hex_id, read_number};
+use crate::config::{ConfigError, ConfigSource, read_file};
+use crate::founding::{MemberToml, MemberTomlRef, format_hex_id, read_hex_id};
 use crate::identity::ClusterId;
 use crate::raft::Member;
 
@@ -37,7 +37,7 @@ struct JoinedTomlRef<'a> {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct RawJoinedRecord {
     cluster: Spanned<String>,
     node: u64,
     incarnation: Spanned<String>,
@@ -76,13 +76,13 @@ impl JoinedRecord {
     /// Parses `joined.toml`. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
         const REMEDY: &str = "restore the file as written by `quorumcall-node join`";
-        let source = Source { text, path };
-        let written: Written = source.read()?;
+        let source = ConfigSource { text, path };
+        let written: RawJoinedRecord = source.deserialise()?;
         let mut members = Vec::new();
         for member in &written.members {
             members.push(member.read(&source, REMEDY)?.to_member());
         }
-        let number = |key, text| read_number(&source, key, text, REMEDY);
+        let number = |key, text| read_hex_id(&source, key, text, REMEDY);
         Ok(Self {
             cluster: ClusterId(number("cluster", &written.cluster)?),
             node: NodeId(written.node),

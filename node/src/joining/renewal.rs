@@ -23,13 +23,13 @@ use proto::peer::v1::RenewRequest;
 use rand::RngExt;
 use rustls::pki_types::CertificateDer;
 
+use crate::environment::WallClock;
 use crate::identity::{
-    Credentials, Identity, IdentityError, KeyKind, NewKey, SKEW, SecretStore, SigningRequest,
+    CLOCK_SKEW, Credentials, Identity, IdentityError, KeyKind, NewKey, SecretStore, SigningRequest,
 };
-use crate::peers::{Directory, PeerProbes, Peers};
+use crate::peers::{MemberDirectory, PeerProbes, Peers};
 use crate::raft;
 use crate::replica::Raft;
-use crate::seams::WallClock;
 
 /// Interval between expiry checks. Polling copes with changes to the wall clock.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
@@ -65,21 +65,21 @@ enum RenewalError {
 /// A certificate's validity period, in wall-clock seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ValidityPeriod {
-    begins_s: u64,
+    not_before_s: u64,
     expires_s: u64,
 }
 
 impl ValidityPeriod {
     fn of(identity: &Identity) -> Result<Self, IdentityError> {
-        Ok(Self { begins_s: identity.begins_s()?, expires_s: identity.expires_s()? })
+        Ok(Self { not_before_s: identity.not_before_s()?, expires_s: identity.expires_s()? })
     }
 
     /// Returns whether renewal is due. This includes a certificate that is not yet valid, because
     /// it was issued by a clock that was ahead.
     fn is_due(self, now_ms: u64) -> bool {
         let now_s = now_ms / 1_000;
-        let life_s = self.expires_s.saturating_sub(self.begins_s);
-        now_s < self.begins_s || now_s >= self.expires_s.saturating_sub(life_s / 4)
+        let life_s = self.expires_s.saturating_sub(self.not_before_s);
+        now_s < self.not_before_s || now_s >= self.expires_s.saturating_sub(life_s / 4)
     }
 }
 
@@ -87,17 +87,17 @@ impl ValidityPeriod {
 pub struct Renewal<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: raft::NodeId,
-    pub directory: Directory,
+    pub directory: MemberDirectory,
     pub peers: Peers<RT>,
-    pub neighbours: PeerProbes,
+    pub peer_probes: PeerProbes,
     pub credentials: Credentials,
-    pub keeper: Arc<dyn SecretStore>,
-    pub wall: Arc<dyn WallClock>,
+    pub secret_store: Arc<dyn SecretStore>,
+    pub wall_clock: Arc<dyn WallClock>,
 }
 
 impl<RT: AsyncRuntime> Renewal<RT> {
     /// Runs for the node's lifetime.
-    pub async fn watch(self) {
+    pub async fn run(self) {
         join_all(self.credentials.kinds().iter().map(|kind| self.keep_renewed(*kind))).await;
     }
 
@@ -105,7 +105,8 @@ impl<RT: AsyncRuntime> Renewal<RT> {
     async fn keep_renewed(&self, kind: KeyKind) {
         let mut pause = RETRY_DELAY;
         loop {
-            let term = match self.credentials.held().of(kind).map(ValidityPeriod::of).transpose() {
+            let term = match self.credentials.current().of(kind).map(ValidityPeriod::of).transpose()
+            {
                 Ok(term) => term,
                 Err(error) => {
                     // Unexpected: the node parsed this certificate at startup.
@@ -114,7 +115,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
                     continue;
                 }
             };
-            if term.is_some_and(|term| !term.is_due(self.wall.now_ms())) {
+            if term.is_some_and(|term| !term.is_due(self.wall_clock.now_ms())) {
                 pause = RETRY_DELAY;
                 RT::sleep(CHECK_INTERVAL).await;
                 continue;
@@ -159,7 +160,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         term: ValidityPeriod,
         pause: Duration,
     ) {
-        let left_s = term.expires_s.saturating_sub(self.wall.now_ms() / 1_000);
+        let left_s = term.expires_s.saturating_sub(self.wall_clock.now_ms() / 1_000);
         match (error, left_s < ALARM_THRESHOLD_S) {
             // The node has just started.
             (RenewalError::NoVoters, _) if pause < STARTUP_GRACE => {}
@@ -185,33 +186,34 @@ impl<RT: AsyncRuntime> Renewal<RT> {
 
     /// Obtains a certificate for a new key, persists it and starts using it.
     async fn renew(&self, kind: KeyKind) -> Result<ValidityPeriod, RenewalError> {
-        let skew_ms = SKEW.as_millis() as u64;
-        if let Some(error_ms) = self.neighbours.clock_error_ms()
+        let skew_ms = CLOCK_SKEW.as_millis() as u64;
+        if let Some(error_ms) = self.peer_probes.clock_error_ms()
             && error_ms.unsigned_abs() > skew_ms
         {
             // A certificate dated by a fast clock would be invalid once the clock is corrected.
             return Err(RenewalError::Clock { error_ms });
         }
-        let held = self.credentials.held();
-        let keeper = self.keeper.clone();
-        let authority = blocking::<RT, _>(move || keeper.authority()).await;
-        let authority = authority.unwrap_or_else(|error| {
+        let held = self.credentials.current();
+        let secret_store = self.secret_store.clone();
+        let ca = blocking::<RT, _>(move || secret_store.authority()).await;
+        let ca = ca.unwrap_or_else(|error| {
             tracing::warn!(%error, "failed to read the CA key; trying other voters");
             None
         });
-        let authority = authority.filter(|kept| kept.certificate() == held.identity.authority());
+        let ca = ca.filter(|stored| stored.certificate() == held.identity.authority());
         let key = NewKey::generate_with_kind(kind)?;
         let request = key.request()?;
-        let renewed = match authority {
-            Some(authority) => {
+        let renewed = match ca {
+            Some(ca) => {
                 let request = SigningRequest::parse(&request)?;
-                let signed = authority.certify(NodeId(self.node), &request, self.wall.now_ms())?;
-                self.read(&key, signed)?
+                let signed =
+                    ca.certify_node(NodeId(self.node), &request, self.wall_clock.now_ms())?;
+                self.build_identity(&key, signed)?
             }
             None => self.request_certificate(&key, request).await?,
         };
-        let term = check_fresh(&renewed, self.wall.now_ms())?;
-        install_identity::<RT>(&self.credentials, &self.keeper, renewed).await?;
+        let term = check_fresh(&renewed, self.wall_clock.now_ms())?;
+        install_identity::<RT>(&self.credentials, &self.secret_store, renewed).await?;
         Ok(term)
     }
 
@@ -231,42 +233,42 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         if others.is_empty() {
             return Err(RenewalError::NoVoters);
         }
-        let mut said = Vec::new();
+        let mut failures = Vec::new();
         for (node, member) in others {
             let mut peer = self.peers.urgent(node, &member);
-            let asked = RenewRequest { signing_request: request.clone().into() };
-            let answer = RT::timeout(REQUEST_TIMEOUT, peer.renew(asked)).await;
+            let renew_request = RenewRequest { signing_request: request.clone().into() };
+            let answer = RT::timeout(REQUEST_TIMEOUT, peer.renew(renew_request)).await;
             let read = match answer {
                 Err(_) => Err("no response before the timeout".to_owned()),
                 Ok(Err(status)) => Err(status.message().to_owned()),
                 Ok(Ok(answer)) => {
                     let certificate = answer.into_inner().certificate.to_vec();
-                    self.read(key, certificate.into()).map_err(|error| error.to_string())
+                    self.build_identity(key, certificate.into()).map_err(|error| error.to_string())
                 }
             };
             match read {
                 Ok(identity) => return Ok(identity),
-                Err(words) => said.push(format!("node {node}: {words}")),
+                Err(message) => failures.push(format!("node {node}: {message}")),
             }
         }
-        Err(RenewalError::NoIssuer { said: said.join("; ") })
+        Err(RenewalError::NoIssuer { said: failures.join("; ") })
     }
 
     /// Builds the renewed identity, checking that it names this node and is not already due for
     /// renewal.
-    fn read(
+    fn build_identity(
         &self,
         key: &NewKey,
         certificate: CertificateDer<'static>,
     ) -> Result<Identity, RenewalError> {
-        let held = self.credentials.held();
+        let held = self.credentials.current();
         let renewed = key.identity(certificate, held.identity.authority().clone())?;
         if renewed.cluster() != held.identity.cluster()
             || renewed.principal() != held.identity.principal()
         {
             return Err(IdentityError::BadCertificate.into());
         }
-        check_fresh(&renewed, self.wall.now_ms())?;
+        check_fresh(&renewed, self.wall_clock.now_ms())?;
         Ok(renewed)
     }
 }
@@ -290,11 +292,11 @@ async fn blocking<RT: AsyncRuntime, T: Send + 'static>(
 /// that its peers have seen.
 async fn install_identity<RT: AsyncRuntime>(
     credentials: &Credentials,
-    keeper: &Arc<dyn SecretStore>,
+    secret_store: &Arc<dyn SecretStore>,
     identity: Identity,
 ) -> Result<(), IdentityError> {
-    let (kept, keeper) = (identity.clone(), keeper.clone());
-    blocking::<RT, _>(move || keeper.keep_identity(&kept)).await?;
+    let (stored, secret_store) = (identity.clone(), secret_store.clone());
+    blocking::<RT, _>(move || secret_store.store_identity(&stored)).await?;
     credentials.replace(identity)
 }
 
@@ -307,7 +309,7 @@ async fn install_identity<RT: AsyncRuntime>(
 ///
 /// Fails if a file cannot be read or written, or if signing fails.
 pub fn renew_at_start(
-    keeper: &dyn SecretStore,
+    secret_store: &dyn SecretStore,
     identity: &Identity,
     now_ms: u64,
 ) -> Result<Option<Identity>, IdentityError> {
@@ -316,16 +318,15 @@ pub fn renew_at_start(
     if !matches!(identity.check(now_ms), Err(IdentityError::OutOfDate { over: true, .. })) {
         return Ok(None);
     }
-    let authority = keeper.authority()?;
-    let Some(authority) = authority.filter(|kept| kept.certificate() == identity.authority())
-    else {
+    let ca = secret_store.authority()?;
+    let Some(ca) = ca.filter(|stored| stored.certificate() == identity.authority()) else {
         return Ok(None);
     };
     let key = NewKey::generate()?;
     let request = SigningRequest::parse(&key.request()?)?;
-    let certificate = authority.certify(node, &request, now_ms)?;
+    let certificate = ca.certify_node(node, &request, now_ms)?;
     let renewed = key.identity(certificate, identity.authority().clone())?;
-    keeper.keep_identity(&renewed)?;
+    secret_store.store_identity(&renewed)?;
     Ok(Some(renewed))
 }
 
@@ -338,26 +339,26 @@ mod tests {
     use rand::rngs::StdRng;
 
     use super::*;
-    use crate::identity::{Authority, ClusterId, Validity};
+    use crate::identity::{CertificateAuthority, ClusterId, Validity};
 
     const DAY_MS: u64 = 86_400_000;
     const NOW_MS: u64 = 20_000 * DAY_MS;
 
-    struct Clock;
+    struct FixedClock;
 
-    impl WallClock for Clock {
+    impl WallClock for FixedClock {
         fn now_ms(&self) -> u64 {
             NOW_MS
         }
     }
 
-    fn authority() -> Authority {
+    fn authority() -> CertificateAuthority {
         let rng = &mut StdRng::seed_from_u64(1);
-        Authority::create(ClusterId(7), Validity::lasting(NOW_MS), rng).unwrap()
+        CertificateAuthority::create(ClusterId(7), Validity::long_lived(NOW_MS), rng).unwrap()
     }
 
-    fn identity(authority: &Authority, validity: Validity) -> Identity {
-        authority.issue_to_node(NodeId(3), validity, &mut StdRng::seed_from_u64(2)).unwrap()
+    fn identity(ca: &CertificateAuthority, validity: Validity) -> Identity {
+        ca.issue_to_node(NodeId(3), validity, &mut StdRng::seed_from_u64(2)).unwrap()
     }
 
     fn days(from: u64, until: u64) -> Validity {
@@ -366,40 +367,41 @@ mod tests {
 
     /// A mock `SecretStore` that can simulate a full disk and records which certificate the node
     /// presents during each write.
-    struct Kept {
-        authority: Option<Authority>,
+    struct MockSecretStore {
+        ca: Option<CertificateAuthority>,
         credentials: Mutex<Option<Credentials>>,
         identity: Mutex<Option<Identity>>,
-        shown: Mutex<Vec<CertificateDer<'static>>>,
+        presented: Mutex<Vec<CertificateDer<'static>>>,
         is_full: bool,
     }
 
-    impl Kept {
-        fn new(authority: Option<Authority>, is_full: bool) -> Self {
+    impl MockSecretStore {
+        fn new(ca: Option<CertificateAuthority>, is_full: bool) -> Self {
             let (credentials, identity) = (Mutex::default(), Mutex::default());
-            Self { authority, credentials, identity, shown: Mutex::default(), is_full }
+            Self { ca, credentials, identity, presented: Mutex::default(), is_full }
         }
     }
 
-    impl SecretStore for Kept {
-        fn authority(&self) -> Result<Option<Authority>, IdentityError> {
-            let pem = self.authority.as_ref().map(Authority::to_pem);
-            let read = |pem: String| Authority::from_pem("memory".as_ref(), pem.as_bytes());
+    impl SecretStore for MockSecretStore {
+        fn authority(&self) -> Result<Option<CertificateAuthority>, IdentityError> {
+            let pem = self.ca.as_ref().map(CertificateAuthority::to_pem);
+            let read =
+                |pem: String| CertificateAuthority::from_pem("memory".as_ref(), pem.as_bytes());
             pem.map(read).transpose()
         }
 
-        fn keep_authority(&self, _: &Authority) -> Result<(), IdentityError> {
+        fn store_ca(&self, _: &CertificateAuthority) -> Result<(), IdentityError> {
             Ok(())
         }
 
-        fn forget_authority(&self) -> Result<(), IdentityError> {
+        fn delete_ca(&self) -> Result<(), IdentityError> {
             Ok(())
         }
 
-        fn keep_identity(&self, identity: &Identity) -> Result<(), IdentityError> {
+        fn store_identity(&self, identity: &Identity) -> Result<(), IdentityError> {
             if let Some(credentials) = &*self.credentials.lock().unwrap() {
-                let shown = credentials.held().identity.certificate().clone();
-                self.shown.lock().unwrap().push(shown);
+                let shown = credentials.current().identity.certificate().clone();
+                self.presented.lock().unwrap().push(shown);
             }
             if self.is_full {
                 return Err(IdentityError::Crypto { reason: "the disk is full".into() });
@@ -412,19 +414,19 @@ mod tests {
     #[test]
     fn renewal_is_due_with_quarter_of_lifetime_left() {
         let term = ValidityPeriod::of(&identity(&authority(), days(70, 190))).unwrap();
-        assert_eq!(term, ValidityPeriod { begins_s: 70 * 86_400, expires_s: 190 * 86_400 });
+        assert_eq!(term, ValidityPeriod { not_before_s: 70 * 86_400, expires_s: 190 * 86_400 });
         for (day, is_due) in [(70, false), (159, false), (160, true), (190, true), (300, true)] {
             assert_eq!(term.is_due(day * DAY_MS), is_due, "day {day}");
         }
         assert!(term.is_due(69 * DAY_MS), "issued by a clock that was ahead");
         let of_1970 = ValidityPeriod::of(&identity(&authority(), days(0, 90))).unwrap();
-        assert_eq!(of_1970.begins_s, 0);
+        assert_eq!(of_1970.not_before_s, 0);
     }
 
     #[test]
     fn certificate_from_wrong_clock_is_rejected() {
-        let authority = authority();
-        let signed_at = |day: u64| identity(&authority, Validity::of_node(day * DAY_MS));
+        let ca = authority();
+        let signed_at = |day: u64| identity(&ca, Validity::of_node(day * DAY_MS));
         assert!(check_fresh(&signed_at(20_000), NOW_MS).is_ok());
         assert!(check_fresh(&signed_at(19_950), NOW_MS).is_ok(), "renewal is not due for ten days");
         for (day, expected) in
@@ -437,50 +439,47 @@ mod tests {
 
     #[tokio::test]
     async fn renewed_identity_is_persisted_before_use() {
-        let authority = authority();
-        let (old, new) = (
-            identity(&authority, days(0, 20_001)),
-            identity(&authority, Validity::of_node(NOW_MS)),
-        );
+        let ca = authority();
+        let (old, new) = (identity(&ca, days(0, 20_001)), identity(&ca, Validity::of_node(NOW_MS)));
         for is_full in [false, true] {
-            let credentials = Credentials::new(old.clone(), Arc::new(Clock)).unwrap();
-            let kept = Arc::new(Kept::new(None, is_full));
-            *kept.credentials.lock().unwrap() = Some(credentials.clone());
-            let keeper: Arc<dyn SecretStore> = kept.clone();
+            let credentials = Credentials::new(old.clone(), Arc::new(FixedClock)).unwrap();
+            let stored = Arc::new(MockSecretStore::new(None, is_full));
+            *stored.credentials.lock().unwrap() = Some(credentials.clone());
+            let secret_store: Arc<dyn SecretStore> = stored.clone();
             let adopted =
-                install_identity::<TokioRuntime>(&credentials, &keeper, new.clone()).await;
+                install_identity::<TokioRuntime>(&credentials, &secret_store, new.clone()).await;
             assert_eq!(adopted.is_err(), is_full);
-            assert_eq!(*kept.shown.lock().unwrap(), [old.certificate().clone()]);
+            assert_eq!(*stored.presented.lock().unwrap(), [old.certificate().clone()]);
             let expected = if is_full { &old } else { &new };
-            assert_eq!(credentials.held().identity.certificate(), expected.certificate());
-            assert_eq!(kept.identity.lock().unwrap().is_none(), is_full);
+            assert_eq!(credentials.current().identity.certificate(), expected.certificate());
+            assert_eq!(stored.identity.lock().unwrap().is_none(), is_full);
         }
     }
 
     #[test]
     fn voter_renews_expired_certificate_at_startup() {
-        let authority = authority();
-        let ended = identity(&authority, days(0, 100));
-        let other = Authority::create(
+        let ca = authority();
+        let ended = identity(&ca, days(0, 100));
+        let other = CertificateAuthority::create(
             ClusterId(7),
-            Validity::lasting(NOW_MS),
+            Validity::long_lived(NOW_MS),
             &mut StdRng::seed_from_u64(9),
         );
-        for kept in [None, Some(other.unwrap())] {
-            let kept = Kept::new(kept, false);
-            assert!(renew_at_start(&kept, &ended, NOW_MS).unwrap().is_none());
+        for stored in [None, Some(other.unwrap())] {
+            let stored = MockSecretStore::new(stored, false);
+            assert!(renew_at_start(&stored, &ended, NOW_MS).unwrap().is_none());
         }
-        let kept = Kept::new(Some(authority), false);
-        let renewed = renew_at_start(&kept, &ended, NOW_MS).unwrap().unwrap();
+        let stored = MockSecretStore::new(Some(ca), false);
+        let renewed = renew_at_start(&stored, &ended, NOW_MS).unwrap().unwrap();
         renewed.check(NOW_MS + 89 * DAY_MS).unwrap();
         assert_eq!(renewed.node(), Some(NodeId(3)));
-        let on_disk = kept.identity.lock().unwrap().clone().unwrap();
+        let on_disk = stored.identity.lock().unwrap().clone().unwrap();
         assert_eq!(on_disk.certificate(), renewed.certificate());
         assert!(
-            renew_at_start(&kept, &renewed, NOW_MS).unwrap().is_none(),
+            renew_at_start(&stored, &renewed, NOW_MS).unwrap().is_none(),
             "the credential is valid"
         );
-        let full = Kept::new(kept.authority, true);
+        let full = MockSecretStore::new(stored.ca, true);
         assert!(renew_at_start(&full, &ended, NOW_MS).is_err());
     }
 }

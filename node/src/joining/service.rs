@@ -19,9 +19,9 @@ use tonic::{Request, Response, Status};
 
 use super::proof::verified_token_hash;
 use super::rate_limit::RateLimit;
-use super::token::fixed;
+use super::token::fixed_bytes;
 use crate::config::{Timing, is_address};
-use crate::identity::{Authority, ClusterId, SecretStore, SigningRequest};
+use crate::identity::{CertificateAuthority, ClusterId, SecretStore, SigningRequest};
 use crate::node::Node;
 use crate::peers::Peers;
 use crate::raft::stored::member_to_stored;
@@ -36,20 +36,20 @@ const LEADER_LOOKUP_INTERVAL: Duration = Duration::from_secs(1);
 pub struct JoiningService<RT: AsyncRuntime> {
     node: Node<RT>,
     peers: Peers<RT>,
-    keeper: Arc<dyn SecretStore>,
+    secret_store: Arc<dyn SecretStore>,
     principal: PrincipalId,
     timing: Timing,
     /// Rate-limits leader lookups for locally invalid tokens.
-    looks: RateLimit<RT>,
+    lookup_limit: RateLimit<RT>,
 }
 
 /// A well-formed join request.
 struct Joiner {
-    hash: u128,
+    token_hash: u128,
     request: SigningRequest,
     address: Address,
     incarnation: u128,
-    rules: u32,
+    feature_level: u32,
 }
 
 fn refusal(code: &str, message: impl Into<String>) -> api::JoinRefused {
@@ -67,8 +67,8 @@ fn refused(joiner: &Joiner, rejection: &Rejection) -> Outcome {
 }
 
 /// Validates a token as `RedeemToken` would, without changing the state.
-fn judge(centre: &Centre, joiner: &Joiner, now: LogTime) -> Result<(), Rejection> {
-    let token = centre.tokens().find(|token| token.hash == joiner.hash);
+fn validate_token(centre: &Centre, joiner: &Joiner, now: LogTime) -> Result<(), Rejection> {
+    let token = centre.tokens().find(|token| token.hash == joiner.token_hash);
     let token = token.ok_or(Rejection::TokenUnknown)?;
     match token.may_redeem(joiner.request.fingerprint(), joiner.incarnation, now)? {
         Some(node) if centre.node(node).is_none() => Err(Rejection::TokenUsed { node }),
@@ -82,49 +82,49 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     pub fn new(
         node: Node<RT>,
         peers: Peers<RT>,
-        keeper: Arc<dyn SecretStore>,
+        secret_store: Arc<dyn SecretStore>,
         principal: PrincipalId,
         timing: Timing,
     ) -> Self {
         Self {
             node,
             peers,
-            keeper,
+            secret_store,
             principal,
             timing,
-            looks: RateLimit::new(LEADER_LOOKUP_INTERVAL),
+            lookup_limit: RateLimit::new(LEADER_LOOKUP_INTERVAL),
         }
     }
 
     async fn handle_join(&self, request: api::JoinRequest) -> Outcome {
         let joiner = match self.parse_request(request) {
             Ok(joiner) => joiner,
-            Err(refusal) => return Outcome::Refused(refusal),
+            Err(rejection) => return Outcome::Refused(rejection),
         };
-        if let Err(outcome) = self.judge(&joiner).await {
+        if let Err(outcome) = self.check_token(&joiner).await {
             return outcome;
         }
         let version = self.node.state().view().centre().version();
-        if joiner.rules < version {
+        if joiner.feature_level < version {
             let words = format!(
                 "the cluster is at feature level {version}, but the node supports up to level \
                  {}: install the version that the cluster runs",
-                joiner.rules
+                joiner.feature_level
             );
             return Outcome::Refused(refusal("join-too-old", words));
         }
         if let Some(taken) = self.check_address_conflict(&joiner) {
             return taken;
         }
-        if let Err(why) = self.reach(&joiner).await {
-            let others = self.others(&why);
+        if let Err(why) = self.check_reachable(&joiner).await {
+            let others = self.redirect(&why);
             return Outcome::Elsewhere(api::JoinElsewhere { unreachable: true, ..others });
         }
-        let keeper = self.keeper.clone();
-        let kept = RT::spawn_blocking(move || keeper.authority()).await;
-        let Ok(kept) = kept else { return self.elsewhere("this node is shutting down") };
-        let authority = match kept {
-            Ok(Some(authority)) => authority,
+        let secret_store = self.secret_store.clone();
+        let loaded = RT::spawn_blocking(move || secret_store.authority()).await;
+        let Ok(loaded) = loaded else { return self.elsewhere("this node is shutting down") };
+        let ca = match loaded {
+            Ok(Some(ca)) => ca,
             Ok(None) => {
                 let why = "this node does not hold the cluster's CA key";
                 return self.elsewhere(why);
@@ -135,7 +135,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
             }
         };
         let command = SiteCommand::RedeemToken {
-            hash: joiner.hash,
+            hash: joiner.token_hash,
             key: joiner.request.fingerprint(),
             incarnation: joiner.incarnation,
             address: joiner.address.clone(),
@@ -148,10 +148,10 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
                 if !matches!(RT::timeout(COMMAND_DEADLINE, applied).await, Ok(Ok(()))) {
                     return self.elsewhere("this node is shutting down");
                 }
-                self.issue_join_response(&authority, node, &joiner)
+                self.issue_join_response(&ca, node, &joiner)
             }
             Answer::Committed { .. } => self.elsewhere("the cluster returned an unexpected reply"),
-            Answer::Refused { code, message, .. } => Outcome::Refused(refusal(&code, message)),
+            Answer::Rejected { code, message, .. } => Outcome::Refused(refusal(&code, message)),
             Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
                 self.elsewhere(&message)
             }
@@ -160,15 +160,15 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
 
     /// Validates the joiner's token, locally first, so that a bad token writes no entry and usually
     /// costs other nodes nothing. A joiner without a valid token learns no addresses.
-    async fn judge(&self, joiner: &Joiner) -> Result<(), Outcome> {
-        let verdict = judge(self.node.state().view().centre(), joiner, self.node.now());
+    async fn check_token(&self, joiner: &Joiner) -> Result<(), Outcome> {
+        let verdict = validate_token(self.node.state().view().centre(), joiner, self.node.now());
         let is_good = verdict.is_ok();
         match verdict {
             Ok(()) => {}
             // This node may be lagging: the token may be new, or the joiner may have redeemed it
             // before it expired.
             Err(Rejection::TokenUnknown | Rejection::TokenExpired { .. }) => {
-                if !self.looks.may() {
+                if !self.lookup_limit.try_acquire() {
                     return Err(nowhere(
                         "the token has not been replicated to this node yet; try again shortly",
                     ));
@@ -181,7 +181,8 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         match self.node.catch_up().await {
             Ok(view) => {
                 let centre = view.centre();
-                judge(centre, joiner, self.node.now()).map_err(|no| refused(joiner, &no))?;
+                validate_token(centre, joiner, self.node.now())
+                    .map_err(|no| refused(joiner, &no))?;
                 // Wait for the bootstrap to finish, so that a joiner cannot take an initial
                 // member's id.
                 match members.iter().any(|(node, _)| *node > centre.last_node()) {
@@ -196,10 +197,10 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
 
     /// Checks that this node can reach the joiner, which listens during its request. This avoids
     /// admitting an unreachable member.
-    async fn reach(&self, joiner: &Joiner) -> Result<(), String> {
+    async fn check_reachable(&self, joiner: &Joiner) -> Result<(), String> {
         let is_member = {
             let view = self.node.state().view();
-            let token = view.centre().tokens().find(|token| token.hash == joiner.hash);
+            let token = view.centre().tokens().find(|token| token.hash == joiner.token_hash);
             token.is_none_or(|token| token.end.is_some())
         };
         if is_member {
@@ -210,7 +211,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         let why = match is_loopback(address) && own.is_some_and(|own| !is_loopback(&own.address)) {
             true => "this address refers to the local machine and is unreachable from other hosts"
                 .to_owned(),
-            false => match self.peers.reach(address).await {
+            false => match self.peers.check_reachable(address).await {
                 Ok(()) => return Ok(()),
                 Err(error) => error.to_string(),
             },
@@ -220,24 +221,33 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     }
 
     fn parse_request(&self, request: api::JoinRequest) -> Result<Joiner, api::JoinRefused> {
-        let hash = verified_token_hash(&request);
-        let api::JoinRequest { cluster, signing_request, address, incarnation, rules, .. } =
-            request;
+        let token_hash = verified_token_hash(&request);
+        let api::JoinRequest {
+            cluster,
+            signing_request,
+            address,
+            incarnation,
+            rules: feature_level,
+            ..
+        } = request;
         let own = self.node.directory().own().cluster;
-        if fixed(&cluster).map(u128::from_be_bytes) != Some(own) {
-            let words = format!("the token was not issued by cluster {}", ClusterId(own));
-            return Err(refusal("join-other-cluster", words));
+        if fixed_bytes(&cluster).map(u128::from_be_bytes) != Some(own) {
+            let message = format!("the token was not issued by cluster {}", ClusterId(own));
+            return Err(refusal("join-other-cluster", message));
         }
-        let odd = |words: &str| refusal("join-malformed", words);
-        let hash = hash.ok_or_else(|| odd("the request is not signed with a token key"))?;
-        let incarnation = fixed(&incarnation).map(u128::from_be_bytes);
-        let incarnation = incarnation.ok_or_else(|| odd("the disk id must be 16 bytes long"))?;
+        let malformed = |message: &str| refusal("join-malformed", message);
+        let token_hash =
+            token_hash.ok_or_else(|| malformed("the request is not signed with a token key"))?;
+        let incarnation = fixed_bytes(&incarnation).map(u128::from_be_bytes);
+        let incarnation =
+            incarnation.ok_or_else(|| malformed("the disk id must be 16 bytes long"))?;
         let request = SigningRequest::parse(&signing_request)
-            .map_err(|error| odd(&format!("invalid signing request: {error}")))?;
+            .map_err(|error| malformed(&format!("invalid signing request: {error}")))?;
         let address = Some(address).filter(|address| is_address(address, false));
         let address = address.and_then(|address| Address::new(&address).ok());
-        let address = address.ok_or_else(|| odd("the node's address is not in host:port form"))?;
-        Ok(Joiner { hash, request, address, incarnation, rules })
+        let address =
+            address.ok_or_else(|| malformed("the node's address is not in host:port form"))?;
+        Ok(Joiner { token_hash, request, address, incarnation, feature_level })
     }
 
     /// Rejects the joiner if another member already has its address. Checks the Raft membership,
@@ -245,7 +255,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     fn check_address_conflict(&self, joiner: &Joiner) -> Option<Outcome> {
         let view = self.node.state().view();
         let leaving = |node| view.centre().node(NodeId(node)).is_none_or(|known| known.leaving);
-        let token = view.centre().tokens().find(|token| token.hash == joiner.hash);
+        let token = view.centre().tokens().find(|token| token.hash == joiner.token_hash);
         let replaced = token.and_then(|token| view.centre().replaced_by_token(token.id));
         let mut all = self.node.directory().all().into_iter();
         let (node, _) = all.find(|(node, member)| {
@@ -258,8 +268,13 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         Some(Outcome::Refused(refusal(taken.code(), taken.to_string())))
     }
 
-    fn issue_join_response(&self, authority: &Authority, node: NodeId, joiner: &Joiner) -> Outcome {
-        let certificate = match authority.certify(node, &joiner.request, self.node.wall_ms()) {
+    fn issue_join_response(
+        &self,
+        ca: &CertificateAuthority,
+        node: NodeId,
+        joiner: &Joiner,
+    ) -> Outcome {
+        let certificate = match ca.certify_node(node, &joiner.request, self.node.wall_ms()) {
             Ok(certificate) => certificate,
             Err(error) => {
                 tracing::error!(%error, "certificate signing failed");
@@ -278,7 +293,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
             site: site.to_string(),
             role: node_role_to_stored(&known.role),
             certificate: certificate.to_vec().into(),
-            authority: authority.certificate().to_vec().into(),
+            authority: ca.certificate().to_vec().into(),
             timing: Some(api::RaftTiming {
                 rtt_ms,
                 heartbeat_ms,
@@ -292,10 +307,10 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     /// Redirects a joiner with a valid token to other nodes. Voters come first, since they hold the
     /// CA key.
     fn elsewhere(&self, why: &str) -> Outcome {
-        Outcome::Elsewhere(self.others(why))
+        Outcome::Elsewhere(self.redirect(why))
     }
 
-    fn others(&self, why: &str) -> api::JoinElsewhere {
+    fn redirect(&self, why: &str) -> api::JoinElsewhere {
         let voters: Vec<_> = self.node.raft().voter_ids().collect();
         let (mut first, others): (Vec<_>, Vec<_>) =
             self.node.directory().others().into_iter().partition(|(n, _)| voters.contains(n));

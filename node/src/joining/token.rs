@@ -17,7 +17,7 @@ const PREFIX: &str = "qcj2.";
 /// Prefix of legacy tokens, whose secret was sent over the wire.
 const LEGACY_PREFIX: &str = "qcj1.";
 /// Length of the trailing checksum, in bytes.
-const CHECK_BYTES: usize = 4;
+const CHECKSUM_BYTES: usize = 4;
 /// Maximum token length: enough for five 259-byte addresses and the other fields.
 const TEXT_BYTES_MAX: usize = 4_096;
 const ADDRESSES_MAX: usize = 5;
@@ -26,7 +26,7 @@ const ADDRESSES_MAX: usize = 5;
 pub struct Token {
     pub cluster: ClusterId,
     /// The SHA-256 hash of the CA certificate.
-    pub authority: [u8; 32],
+    pub ca_hash: [u8; 32],
     /// The token's secret, which is never transmitted.
     pub secret: [u8; 32],
     /// Addresses of cluster nodes.
@@ -67,27 +67,29 @@ impl Token {
         let coded = coded.ok_or_else(|| refused("the token does not start with `qcj2.`"))?;
         let damaged = || refused("the token is corrupt; it may have been copied incompletely");
         let bytes = BASE64URL_NOPAD.decode(coded.as_bytes()).map_err(|_| damaged())?;
-        let at = bytes.len().checked_sub(CHECK_BYTES).ok_or_else(damaged)?;
+        let at = bytes.len().checked_sub(CHECKSUM_BYTES).ok_or_else(damaged)?;
         let (message, check) = bytes.split_at(at);
-        if sha256(&[message])[..CHECK_BYTES] != *check {
+        if sha256(&[message])[..CHECKSUM_BYTES] != *check {
             return Err(damaged());
         }
         // The checksum matches, so any further error is not due to corruption.
-        let meant = api::JoinToken::decode(message).map_err(|_| damaged())?;
-        let odd = || refused("the token contains data that this version does not support");
-        let role = stored::NodeRole::try_from(meant.role).unwrap_or_default();
+        let decoded = api::JoinToken::decode(message).map_err(|_| damaged())?;
+        let invalid = || refused("the token contains data that this version does not support");
+        let role = stored::NodeRole::try_from(decoded.role).unwrap_or_default();
         if role == stored::NodeRole::Unspecified
-            || !(1..=ADDRESSES_MAX).contains(&meant.addresses.len())
-            || !meant.addresses.iter().all(|address| is_address(address, false))
+            || !(1..=ADDRESSES_MAX).contains(&decoded.addresses.len())
+            || !decoded.addresses.iter().all(|address| is_address(address, false))
         {
-            return Err(odd());
+            return Err(invalid());
         }
         Ok(Self {
-            cluster: ClusterId(u128::from_be_bytes(fixed(&meant.cluster).ok_or_else(odd)?)),
-            authority: fixed(&meant.authority).ok_or_else(odd)?,
-            secret: fixed(&meant.secret).ok_or_else(odd)?,
-            addresses: meant.addresses,
-            site: SiteId::new(&meant.site).map_err(|_| odd())?,
+            cluster: ClusterId(u128::from_be_bytes(
+                fixed_bytes(&decoded.cluster).ok_or_else(invalid)?,
+            )),
+            ca_hash: fixed_bytes(&decoded.authority).ok_or_else(invalid)?,
+            secret: fixed_bytes(&decoded.secret).ok_or_else(invalid)?,
+            addresses: decoded.addresses,
+            site: SiteId::new(&decoded.site).map_err(|_| invalid())?,
         })
     }
 
@@ -102,7 +104,7 @@ impl Token {
     }
 }
 
-pub(super) fn fixed<const N: usize>(bytes: &[u8]) -> Option<[u8; N]> {
+pub(super) fn fixed_bytes<const N: usize>(bytes: &[u8]) -> Option<[u8; N]> {
     bytes.try_into().ok()
 }
 
@@ -131,7 +133,7 @@ mod tests {
     fn token_round_trips() {
         let token = Token::parse(&format!(" {}\n", text(|_| {}))).unwrap();
         assert_eq!(token.site.as_str(), "lviv");
-        assert_eq!((token.secret, token.authority), ([9; 32], [8; 32]));
+        assert_eq!((token.secret, token.ca_hash), ([9; 32], [8; 32]));
         assert_eq!(token.hash(), TokenKey::from_secret(&[9; 32]).hash());
         assert!(!format!("{token:?}").contains('9'), "no secret is shown");
     }
@@ -155,7 +157,7 @@ mod tests {
 
     #[test]
     fn token_with_invalid_fields_is_rejected() {
-        let odd: [fn(&mut api::JoinToken); 6] = [
+        let invalid: [fn(&mut api::JoinToken); 6] = [
             |token| token.secret = vec![9; 31].into(),
             |token| token.addresses.clear(),
             |token| token.addresses = vec!["a:1".into(); 6],
@@ -163,7 +165,7 @@ mod tests {
             |token| token.site = "Lviv".into(),
             |token| token.role = 0,
         ];
-        for change in odd {
+        for change in invalid {
             assert!(Token::parse(&text(change)).is_err());
         }
     }

@@ -8,10 +8,10 @@ use std::time::Duration;
 use acd::command::ClusterCommand;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::duties::LeaderTasks;
+use super::tasks::LeaderTasks;
 use crate::peers::CLOCK_ERROR_MAX_MS;
 use crate::raft::NodeId;
-use crate::replica::Halt;
+use crate::replica::HaltReason;
 
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Probe interval while the log is empty, since the first timestamp waits for the peers' clocks.
@@ -28,22 +28,24 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let mut stands = None;
         let mut slow = BTreeSet::new();
         loop {
-            let before = (self.wall.now_ms(), RT::Instant::now());
+            let before = (self.wall_clock.now_ms(), RT::Instant::now());
             let applied = self.state.last_applied();
-            self.neighbours.ask(&self.peers, &self.directory, &self.wall, applied).await;
-            if self.neighbours.is_reported_removed() {
+            self.peer_probes
+                .probe_all(&self.peers, &self.directory, &self.wall_clock, applied)
+                .await;
+            if self.peer_probes.is_reported_removed() {
                 // Halting also ends the process.
                 self.delete_ca_key();
-                self.state.halt(Halt::Removed);
+                self.state.halt(HaltReason::Removed);
                 return;
             }
             // The measured offsets are relative to this node's clock during the poll, so detect
             // jumps.
-            let wall_ms = self.wall.now_ms();
+            let wall_ms = self.wall_clock.now_ms();
             let passed = RT::Instant::now().saturating_duration_since(before.1).as_millis() as u64;
             let jumped = wall_ms.abs_diff(before.0 + passed) > CLOCK_ERROR_MAX_MS.unsigned_abs();
             self.warn_of_slow_peers(&mut slow);
-            let error_ms = self.neighbours.clock_error_ms();
+            let error_ms = self.peer_probes.clock_error_ms();
             // Without enough responses, keep the previous verdict.
             let fits = error_ms.map_or(fit, |error| error.abs() <= CLOCK_ERROR_MAX_MS);
             if fits != fit {
@@ -63,25 +65,25 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             // be the only one with the complete log. It transfers leadership as soon as another
             // node is eligible.
             let nobody_leads =
-                || self.clock.since_attended().is_none_or(|since| since > 4 * self.silence);
+                || self.clock.since_attended().is_none_or(|since| since > 4 * self.lease);
             // No node stands for election before the disk rollback check, and a node that may lack
             // entries waits until it has them.
-            if self.past.is_asked() {
-                let may_stand = self.past.may_stand() && (fit || nobody_leads());
+            if self.rollback.is_query_done() {
+                let may_stand = self.rollback.can_campaign() && (fit || nobody_leads());
                 if stands != Some(may_stand) {
                     stands = Some(may_stand);
                     self.raft.runtime_config().elect(may_stand);
                 }
             }
-            if self.leads() && !fit {
-                if let Some(to) = self.lead.successor()
-                    && !self.lead.hand_over(to, 2 * self.silence).await
+            if self.is_leader() && !fit {
+                if let Some(to) = self.leadership.successor()
+                    && !self.leadership.transfer_to(to, 2 * self.lease).await
                 {
                     RT::sleep(TRANSFER_RETRY_DELAY).await;
                 }
-            } else if self.leads()
+            } else if self.is_leader()
                 && !jumped
-                && self.neighbours.has_clock_quorum(self.node, &self.voters())
+                && self.peer_probes.has_clock_quorum(self.node, &self.voters())
                 && let Some(to) = self.clock.correction(wall_ms)
                 && !self.state.view().centre().is_replay()
             {
@@ -99,17 +101,17 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
 
     /// Deletes the CA key from a removed node, unless it may be the last copy.
     fn delete_ca_key(&self) {
-        if matches!(self.keeper.authority(), Ok(None)) {
+        if matches!(self.secret_store.authority(), Ok(None)) {
             return;
         }
-        if !self.neighbours.has_ca_key_holder() {
+        if !self.peer_probes.has_ca_key_holder() {
             return tracing::error!(
                 "this node was removed but still holds the CA key, because no other node has \
                  confirmed a copy. Unless a voter has authority.pem, copy it to a voter's \
                  directory; then delete it here"
             );
         }
-        if let Err(error) = self.keeper.forget_authority() {
+        if let Err(error) = self.secret_store.delete_ca() {
             tracing::error!(%error, "failed to remove the CA key from this node: delete it manually");
         }
     }
@@ -117,7 +119,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Warns once about each peer whose round-trip time exceeds this node's timing. Late heartbeat
     /// responses make the cluster consider the leader lost.
     fn warn_of_slow_peers(&self, slow: &mut BTreeSet<NodeId>) {
-        for (node, reading) in self.neighbours.readings() {
+        for (node, reading) in self.peer_probes.readings() {
             if reading.round_trip <= self.round_trip_max {
                 slow.remove(&node);
             } else if slow.insert(node) {

@@ -31,9 +31,9 @@ use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::peer::v1::{DrillServiceRequest, DrillServiceResponse, EndDrillRequest};
 
-use super::duties::LeaderTasks;
 use super::failure_detector::FailureDetector;
-use super::quorum::answers;
+use super::quorum::last_responses;
+use super::tasks::LeaderTasks;
 use crate::drill::island_service::violated_stop_rule;
 use crate::raft::stored::log_id_from_stored;
 use crate::raft::{LeaderId, LogId, NodeId};
@@ -70,21 +70,21 @@ const REMINDER_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Local drill state kept between checks.
 #[derive(Default)]
-struct Memory {
+struct DrillProgress {
     drill: u64,
     /// Whether the site has been recalled in response to the abort.
-    abort_is_told: bool,
+    abort_notified: bool,
     /// The reports from the site's nodes.
-    said: BTreeMap<NodeId, Said>,
+    reports: BTreeMap<NodeId, RejoinReport>,
 }
 
 /// A node's report of its last applied entry before it rejoined.
 #[derive(Clone, Copy, Default)]
-struct Said {
+struct RejoinReport {
     /// The entry, or `None` if the node does not know it.
     applied: Option<LogId>,
     /// Whether the cluster has this entry, or `None` if that is not yet or no longer known.
-    same: Option<bool>,
+    is_in_log: Option<bool>,
 }
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
@@ -112,7 +112,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let applied = self.state.last_applied();
             let was_still = std::mem::replace(&mut before, applied) == applied;
             let is_running = || self.state.view().centre().running_drill().is_some();
-            if was_still && self.is_unfenced() && self.leads() && is_running() {
+            if was_still && self.is_unfenced() && self.is_leader() && is_running() {
                 // Ignore failures; they are what the ticks measure.
                 let _ = self.write(ClusterCommand::Tick).await;
             }
@@ -124,43 +124,43 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let started = RT::Instant::now();
         let since = |at: RT::Instant| at.saturating_duration_since(started);
         let mut detector = FailureDetector::new(self.node, self.site_delays);
-        let mut memory = Memory::default();
+        let mut memory = DrillProgress::default();
         let mut stepped = Duration::ZERO;
         loop {
             RT::sleep(POLL_INTERVAL).await;
             let drill = self.state.view().centre().running_drill().cloned();
             let Some(drill) = drill else {
-                detector.end();
+                detector.end_term();
                 self.wait_for_drill().await;
                 continue;
             };
             if !self.is_unfenced() {
-                detector.end();
+                detector.end_term();
                 continue;
             }
-            let answers = answers(&self.raft);
+            let answers = last_responses(&self.raft);
             match answers {
                 Some(answers) => {
-                    let each = answers.each.into_iter().map(|(node, at)| (node, at.map(since)));
-                    detector.note(answers.leader, since(answers.quorum), each);
+                    let each = answers.by_node.into_iter().map(|(node, at)| (node, at.map(since)));
+                    detector.record_responses(answers.leader, since(answers.quorum), each);
                 }
-                None => detector.end(),
+                None => detector.end_term(),
             }
             let now = since(RT::Instant::now());
             if memory.drill != drill.id.0 {
-                memory = Memory { drill: drill.id.0, ..Memory::default() };
+                memory = DrillProgress { drill: drill.id.0, ..DrillProgress::default() };
             }
             // Every node does this, since the leader may be lost by now.
-            let calls_at_once = drill.aborted.is_some() && !memory.abort_is_told;
+            let calls_at_once = drill.aborted.is_some() && !memory.abort_notified;
             if calls_at_once {
-                memory.abort_is_told = true;
+                memory.abort_notified = true;
                 self.recall_site(&drill, &mut memory).await;
             }
             if now.saturating_sub(stepped) < STEP_INTERVAL {
                 continue;
             }
             stepped = now;
-            let at = self.clock.reading();
+            let at = self.clock.estimate();
             match (drill.phase(at), self.is_established_leader()) {
                 (Phase::Failing, true) => self.enforce_stop_rules(&drill, &detector).await,
                 (Phase::Recovering, true) => self.close_drill(&drill, at, &mut memory).await,
@@ -191,49 +191,51 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             else {
                 continue;
             };
-            let leader = super::last_answer(&self.raft).map(|(leader, _)| leader);
+            let leader = super::last_quorum_response(&self.raft).map(|(leader, _)| leader);
             if (answered.0, answered.1) != (leader, drill) {
                 answered = (leader, drill, BTreeSet::new());
             }
             let left = nodes.iter().map(|node| node.0).filter(|node| !answered.2.contains(node));
-            let heard = self.notify_drill_end(drill, left).await;
-            answered.2.extend(heard.into_iter().map(|(node, _)| node));
+            let responded = self.notify_drill_end(drill, left).await;
+            answered.2.extend(responded.into_iter().map(|(node, _)| node));
         }
     }
 
     pub(super) fn is_unfenced(&self) -> bool {
-        self.fence.standing().is_none()
+        self.fence.active().is_none()
     }
 
     /// Returns whether this node is the leader, has a quorum and has applied all entries of earlier
     /// terms.
     pub(super) fn is_established_leader(&self) -> bool {
-        let Some((leader, answered)) = super::last_answer(&self.raft) else { return false };
-        let is_heard =
+        let Some((leader, answered)) = super::last_quorum_response(&self.raft) else {
+            return false;
+        };
+        let has_responded =
             RT::Instant::now().saturating_duration_since(answered) < self.leaderless_threshold();
         let applied = self.state.view().applied();
-        is_heard && applied.is_some_and(|id| *id.committed_leader_id() == leader)
+        has_responded && applied.is_some_and(|id| *id.committed_leader_id() == leader)
     }
 
     fn leaderless_threshold(&self) -> Duration {
-        (LEADERLESS_LEASES * self.silence).max(LEADERLESS_MIN)
+        (LEADERLESS_LEASES * self.lease).max(LEADERLESS_MIN)
     }
 
     /// Returns whether there has been no leader, or no quorum for this leader, for much longer than
     /// an election takes. `running` is how long this node has been watching.
     async fn is_leaderless_too_long(&self, running: Duration) -> bool {
         let since = |at: RT::Instant| RT::Instant::now().saturating_duration_since(at);
-        let silent = match super::last_answer(&self.raft) {
+        let unresponsive = match super::last_quorum_response(&self.raft) {
             Some((_, answered)) => Some(since(answered)),
             None => {
                 // The log clock learns of a leader from its entries, which this node may not have
                 // yet, so also consult Raft.
-                let heard = self.raft.with_raft_state(|state| state.vote_last_modified()).await;
-                let heard = heard.ok().flatten().map(since);
-                heard.into_iter().chain(self.clock.since_attended()).min()
+                let responded = self.raft.with_raft_state(|state| state.vote_last_modified()).await;
+                let responded = responded.ok().flatten().map(since);
+                responded.into_iter().chain(self.clock.since_attended()).min()
             }
         };
-        silent.unwrap_or(running) > self.leaderless_threshold()
+        unresponsive.unwrap_or(running) > self.leaderless_threshold()
     }
 
     /// Aborts the drill if it must not continue.
@@ -254,21 +256,21 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Returns the reason to abort a drill, if any: another voter or site is failing, or a stop
     /// rule has triggered.
     async fn abort_reason(&self, drill: &Drill, detector: &FailureDetector) -> Option<String> {
-        let silent = |node: &NodeId| {
-            let is_there = drill.nodes.contains(&acd::ids::NodeId(*node));
-            !is_there && detector.silence(*node) >= self.site_delays.suspect
+        let unresponsive = |node: &NodeId| {
+            let is_drilled = drill.nodes.contains(&acd::ids::NodeId(*node));
+            !is_drilled && detector.unreachable_for(*node) >= self.site_delays.suspect
         };
         let silent_voter = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
-            metrics.membership_config.membership().voter_ids().find(silent)
+            metrics.membership_config.membership().voter_ids().find(unresponsive)
         };
         if let Some(node) = silent_voter {
             return Some(format!("quorum is at risk: voter {node} is unreachable"));
         }
         // An early return means that a node saw no leader and recalled the site.
-        let is_early = drill.until.since(self.clock.reading()).0 > EARLY_MS;
-        let is_back = |node: &acd::ids::NodeId| detector.answers(node.0);
+        let is_early = drill.until.since(self.clock.estimate()).0 > EARLY_MS;
+        let is_back = |node: &acd::ids::NodeId| detector.is_responsive(node.0);
         if is_early && drill.facts.lost.is_some() && drill.nodes.iter().any(is_back) {
             return Some("the site was recalled early because a node saw no leader".to_owned());
         }
@@ -308,12 +310,12 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Recalls the site and closes the report once the site is back in service.
-    async fn close_drill(&self, drill: &Drill, now: LogTime, memory: &mut Memory) {
+    async fn close_drill(&self, drill: &Drill, now: LogTime, memory: &mut DrillProgress) {
         self.recall_site(drill, memory).await;
-        for said in memory.said.values_mut() {
+        for report in memory.reports.values_mut() {
             // Compare now, since the entry may have been purged by the time the report is closed.
-            if let (None, Some(id)) = (said.same, said.applied) {
-                said.same = self.has_entry(id).await;
+            if let (None, Some(id)) = (report.is_in_log, report.applied) {
+                report.is_in_log = self.has_entry(id).await;
             }
         }
         let since_ms = now.since(drill.failed_until()).0;
@@ -335,19 +337,19 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let has_all = !islands.is_empty() && islands.iter().all(|island| island.whole);
         let is_new = active.is_some_and(|at| now.since(at).0 < MERGE_TIMEOUT_MS);
         let gives_back = drill.island && is_new && !has_all;
-        let have_said = drill.nodes.iter().all(|node| memory.said.contains_key(&node.0));
+        let all_reported = drill.nodes.iter().all(|node| memory.reports.contains_key(&node.0));
         let aftermath = drill.plan.duration.0.min(AFTERMATH_MAX_MS);
         let is_done = is_settled
             && !gives_back
             && since_ms >= aftermath
-            && (have_said || since_ms >= aftermath + REPORT_TIMEOUT_MS);
+            && (all_reported || since_ms >= aftermath + REPORT_TIMEOUT_MS);
         if !is_done && since_ms < RETURN_TIMEOUT_MS {
             return;
         }
         let mut logs = Vec::new();
-        for (node, said) in memory.said.iter().take(acd::limits::DRILL_LOGS_MAX) {
-            let index = said.applied.map_or(0, |id| id.index);
-            logs.push(LogCheck { node: acd::ids::NodeId(*node), index, same: said.same });
+        for (node, report) in memory.reports.iter().take(acd::limits::DRILL_LOGS_MAX) {
+            let index = report.applied.map_or(0, |id| id.index);
+            logs.push(LogCheck { node: acd::ids::NodeId(*node), index, same: report.is_in_log });
         }
         let end = DrillCommand::End { drill: drill.id, logs };
         let answer = RT::timeout(WRITE_TIMEOUT, self.write(end)).await;
@@ -360,16 +362,16 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Notifies the site's nodes that the drill has ended and records their last applied entries.
-    async fn recall_site(&self, drill: &Drill, memory: &mut Memory) {
-        let mut said =
+    async fn recall_site(&self, drill: &Drill, memory: &mut DrillProgress) {
+        let mut report =
             self.notify_drill_end(drill.id.0, drill.nodes.iter().map(|node| node.0)).await;
         if drill.nodes.contains(&acd::ids::NodeId(self.node)) {
-            said.push((self.node, self.fence.cut_off_at(drill.id)));
+            report.push((self.node, self.fence.last_applied_at_lift(drill.id)));
         }
-        for (node, applied) in said {
+        for (node, applied) in report {
             // Keep the first answer, which a restarted node may have forgotten.
-            let known = memory.said.entry(node).or_default();
-            known.applied = known.applied.or(applied);
+            let entry = memory.reports.entry(node).or_default();
+            entry.applied = entry.applied.or(applied);
         }
     }
 

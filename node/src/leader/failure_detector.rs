@@ -7,7 +7,7 @@
 //!
 //! Unreachability is measured in *quorum time*, the time during which a quorum was responding to
 //! this leader. It starts at zero in each term, except that a site that never responds to a new
-//! leader is [suspected immediately](unheard). Quorum time stops while the leader is partitioned,
+//! leader is [suspected immediately](unresponsive_sites). Quorum time stops while the leader is partitioned,
 //! stalled or transferring leadership, since no response could arrive then. Only a minority of
 //! nodes can therefore be unreachable, and findings about them can be committed.
 //!
@@ -35,13 +35,13 @@ const SUSPECT_DELAY_DIVISOR: u32 = 2;
 
 /// Maximum lag, in entries, at which a node counts as caught up. Under load, this many are in
 /// flight to every node (`batches_in_flight`).
-pub(super) const CAUGHT_UP_WITHIN: u64 = 32;
+pub(super) const CAUGHT_UP_LAG_MAX: u64 = 32;
 
 /// Initial delay before retrying a finding that was rejected or not written. Doubles with each
 /// retry.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Maximum delay before retrying a finding.
-const AGAIN_AFTER_MAX: Duration = Duration::from_secs(60);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
 
 /// A verdict of the failure detector. Variants are ordered by urgency.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,7 +53,7 @@ pub enum Finding {
     /// All nodes of the site have been unreachable for the suspect delay.
     Suspect(SiteId),
     /// A suspect site responds again before being declared lost.
-    Heard(SiteId),
+    Responsive(SiteId),
     /// A lost site responds and has caught up.
     CaughtUp(SiteId),
 }
@@ -65,66 +65,66 @@ impl Finding {
             Self::Lost(site) => SiteCommand::Lost { site },
             Self::NodeLost(node) => SiteCommand::NodeLost { node: acd::ids::NodeId(node) },
             Self::Suspect(site) => SiteCommand::Suspect { site },
-            Self::Heard(site) => SiteCommand::Heard { site },
+            Self::Responsive(site) => SiteCommand::Heard { site },
             Self::CaughtUp(site) => SiteCommand::CaughtUp { site },
         }
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Due {
+pub struct DueFinding {
     pub finding: Finding,
     /// The quorum time elapsed without a response.
-    pub silent: Duration,
+    pub unreachable_for: Duration,
 }
 
 /// Tracks the nodes' responses. Times are durations since a fixed instant before the term.
 pub struct FailureDetector {
-    own: NodeId,
+    own_id: NodeId,
     delays: SiteDelays,
-    term: Option<Term>,
+    term: Option<TermState>,
 }
 
-struct Term {
+struct TermState {
     leader: LeaderId,
     /// When a quorum last responded.
-    quorum: Duration,
+    last_quorum: Duration,
     /// The total quorum time.
-    heard: Duration,
-    nodes: BTreeMap<NodeId, Answers>,
-    written: BTreeMap<Finding, Written>,
+    quorum_time: Duration,
+    nodes: BTreeMap<NodeId, NodeLiveness>,
+    retries: BTreeMap<Finding, FindingRetry>,
 }
 
 #[derive(Clone, Copy)]
-struct Answers {
+struct NodeLiveness {
     /// The time of the last acknowledged message, or `None` if there was none in this term.
-    last: Option<Duration>,
+    last_ack: Option<Duration>,
     /// The quorum time at that moment, or when tracking began.
-    heard: Duration,
+    quorum_time: Duration,
     /// The quorum time at the last check for sessions or streams.
-    looked: Option<Duration>,
+    checked_at: Option<Duration>,
 }
 
 /// Retry state of a finding that was submitted but is still due.
 #[derive(Clone, Copy)]
-struct Written {
+struct FindingRetry {
     /// The quorum time at which to retry.
-    again: Duration,
-    pause: Duration,
+    retry_at: Duration,
+    backoff: Duration,
 }
 
 impl FailureDetector {
-    pub fn new(own: NodeId, delays: SiteDelays) -> Self {
-        Self { own, delays, term: None }
+    pub fn new(own_id: NodeId, delays: SiteDelays) -> Self {
+        Self { own_id, delays, term: None }
     }
 
     /// Discards the term's state because this node is not the leader.
-    pub fn end(&mut self) {
+    pub fn end_term(&mut self) {
         self.term = None;
     }
 
     /// Records the latest response times of the quorum and of each member, including learners.
-    pub fn note(
+    pub fn record_responses(
         &mut self,
         leader: LeaderId,
         quorum: Duration,
@@ -133,83 +133,90 @@ impl FailureDetector {
         if self.term.as_ref().is_none_or(|term| term.leader != leader) {
             self.term = None;
         }
-        let term = self.term.get_or_insert_with(|| Term::begin(leader, quorum));
-        let passed = quorum.saturating_sub(term.quorum);
-        term.heard += passed.min(self.delays.suspect / SUSPECT_DELAY_DIVISOR);
-        term.quorum = term.quorum.max(quorum);
+        let term = self.term.get_or_insert_with(|| TermState::start(leader, quorum));
+        let passed = quorum.saturating_sub(term.last_quorum);
+        term.quorum_time += passed.min(self.delays.suspect / SUSPECT_DELAY_DIVISOR);
+        term.last_quorum = term.last_quorum.max(quorum);
         let before = std::mem::take(&mut term.nodes);
-        let heard = term.heard;
-        let now = answered.into_iter().map(|(node, last)| {
+        let quorum_time = term.quorum_time;
+        let now = answered.into_iter().map(|(node, last_ack)| {
             let before = before.get(&node).copied();
-            let answers = before.unwrap_or(Answers { last: None, heard, looked: None });
-            let is_news = last > answers.last;
-            (node, if is_news { Answers { last, heard, looked: None } } else { answers })
+            let answers =
+                before.unwrap_or(NodeLiveness { last_ack: None, quorum_time, checked_at: None });
+            let is_news = last_ack > answers.last_ack;
+            (
+                node,
+                if is_news {
+                    NodeLiveness { last_ack, quorum_time, checked_at: None }
+                } else {
+                    answers
+                },
+            )
         });
         term.nodes = now.collect();
     }
 
     /// Returns the quorum time since a node last responded.
-    pub fn silence(&self, node: NodeId) -> Duration {
-        self.term.as_ref().map_or(Duration::ZERO, |term| term.silence(node, self.own))
+    pub fn unreachable_for(&self, node: NodeId) -> Duration {
+        self.term.as_ref().map_or(Duration::ZERO, |term| term.unreachable_for(node, self.own_id))
     }
 
     /// Returns whether a node is responding to this leader.
-    pub fn answers(&self, node: NodeId) -> bool {
+    pub fn is_responsive(&self, node: NodeId) -> bool {
         let term = self.term.as_ref();
-        term.is_some_and(|term| term.answers(node, self.own, self.delays.suspect))
+        term.is_some_and(|term| term.is_responsive(node, self.own_id, self.delays.suspect))
     }
 
     /// Returns the next finding to write. The same finding is returned again only after a backoff.
     ///
     /// `centre` must include everything committed before this term. `behind` returns a node's lag
     /// in entries, if known.
-    pub fn due(
+    pub fn next_finding(
         &mut self,
         now: Duration,
         centre: &Centre,
-        behind: impl Fn(NodeId) -> Option<u64>,
-    ) -> Option<Due> {
-        let (own, delays) = (self.own, self.delays);
+        lag: impl Fn(NodeId) -> Option<u64>,
+    ) -> Option<DueFinding> {
+        let (own, delays) = (self.own_id, self.delays);
         let term = self.term.as_mut()?;
         // Without a recent quorum, a finding might be stale by the time it commits.
-        if now.saturating_sub(term.quorum) > delays.suspect / SUSPECT_DELAY_DIVISOR {
+        if now.saturating_sub(term.last_quorum) > delays.suspect / SUSPECT_DELAY_DIVISOR {
             return None;
         }
-        let sites = expected(centre, own, |node| term.nodes.contains_key(&node))?;
-        let has_caught_up =
-            |node| node == own || behind(node).is_some_and(|n| n <= CAUGHT_UP_WITHIN);
+        let sites = expected_nodes(centre, own, |node| term.nodes.contains_key(&node))?;
+        let has_caught_up = |node| node == own || lag(node).is_some_and(|n| n <= CAUGHT_UP_LAG_MAX);
         let mut due = BTreeMap::new();
         for (id, nodes) in sites {
             // Every node belongs to an existing site.
             let Some(site) = centre.site(id) else { continue };
-            let silence = |node| term.silence(node, own);
-            let silent = nodes.iter().map(|node| silence(*node)).min().unwrap_or_default();
-            let answers = |node: &&NodeId| term.answers(**node, own, delays.suspect);
+            let silence = |node| term.unreachable_for(node, own);
+            let unreachable_for = nodes.iter().map(|node| silence(*node)).min().unwrap_or_default();
+            let answers = |node: &&NodeId| term.is_responsive(**node, own, delays.suspect);
             let finding = if site.state == SiteState::Lost {
                 let is_back = nodes.iter().filter(answers).any(|node| has_caught_up(*node));
                 is_back.then(|| Finding::CaughtUp(id.clone()))
-            } else if silent >= delays.lost {
+            } else if unreachable_for >= delays.lost {
                 Some(Finding::Lost(id.clone()))
-            } else if silent >= delays.suspect && !site.silent {
+            } else if unreachable_for >= delays.suspect && !site.silent {
                 Some(Finding::Suspect(id.clone()))
             } else if site.silent && nodes.iter().any(|node| answers(&node)) {
-                Some(Finding::Heard(id.clone()))
+                Some(Finding::Responsive(id.clone()))
             } else {
                 None
             };
             // Losing a site implies losing its nodes.
-            let alone = finding.as_ref().is_none_or(|f| !matches!(f, Finding::Lost(_)));
-            due.extend(finding.map(|finding| (finding, silent)));
-            let lost = nodes.iter().filter(|node| alone && silence(**node) >= delays.lost);
+            let is_node_level = finding.as_ref().is_none_or(|f| !matches!(f, Finding::Lost(_)));
+            due.extend(finding.map(|finding| (finding, unreachable_for)));
+            let lost = nodes.iter().filter(|node| is_node_level && silence(**node) >= delays.lost);
             due.extend(lost.map(|node| (Finding::NodeLost(*node), silence(*node))));
         }
-        term.written.retain(|finding, _| due.contains_key(finding));
-        due.into_iter().find_map(|(finding, silent)| {
+        term.retries.retain(|finding, _| due.contains_key(finding));
+        due.into_iter().find_map(|(finding, unreachable_for)| {
             let is_due = match finding {
-                Finding::NodeLost(node) => term.has_connections(node, centre, delays.lost),
-                _ => term.may_write(&finding),
+                Finding::NodeLost(node) => term.check_connections(node, centre, delays.lost),
+                _ => term.try_start_write(&finding),
             };
-            is_due.then_some(Due { finding, silent })
+            is_due.then_some(DueFinding { finding, unreachable_for })
         })
     }
 }
@@ -221,12 +228,13 @@ impl FailureDetector {
 /// before writing other commands. A site that failed together with the previous leader may have the
 /// longest-idle agents, who would otherwise get offers until the normal suspect delay expires. A
 /// site that was merely slow returns to service immediately.
-pub(super) fn unheard(
+pub(super) fn unresponsive_sites(
     centre: &Centre,
     own: NodeId,
     answered: &BTreeMap<NodeId, bool>,
 ) -> Vec<SiteId> {
-    let sites = expected(centre, own, |node| answered.contains_key(&node)).unwrap_or_default();
+    let sites =
+        expected_nodes(centre, own, |node| answered.contains_key(&node)).unwrap_or_default();
     let is_unheard = |(id, nodes): &(&SiteId, Vec<NodeId>)| {
         let is_news =
             centre.site(id).is_some_and(|site| site.state != SiteState::Lost && !site.silent);
@@ -237,7 +245,7 @@ pub(super) fn unheard(
 
 /// Returns the nodes expected to respond at each site, or `None` if this node may not write
 /// findings.
-fn expected(
+fn expected_nodes(
     centre: &Centre,
     own: NodeId,
     is_member: impl Fn(NodeId) -> bool,
@@ -254,34 +262,36 @@ fn expected(
     is_listed.then_some(sites)
 }
 
-impl Term {
-    fn begin(leader: LeaderId, quorum: Duration) -> Self {
-        let (nodes, written) = (BTreeMap::new(), BTreeMap::new());
-        Self { leader, quorum, heard: Duration::ZERO, nodes, written }
+impl TermState {
+    fn start(leader: LeaderId, last_quorum: Duration) -> Self {
+        let (nodes, retries) = (BTreeMap::new(), BTreeMap::new());
+        Self { leader, last_quorum, quorum_time: Duration::ZERO, nodes, retries }
     }
 
-    fn silence(&self, node: NodeId, own: NodeId) -> Duration {
+    fn unreachable_for(&self, node: NodeId, own: NodeId) -> Duration {
         match self.nodes.get(&node) {
-            Some(answers) if node != own => self.heard.saturating_sub(answers.heard),
+            Some(answers) if node != own => self.quorum_time.saturating_sub(answers.quorum_time),
             _ => Duration::ZERO,
         }
     }
 
     /// Returns whether a node is responding. `false` if it has not responded in this term.
-    fn answers(&self, node: NodeId, own: NodeId, suspect: Duration) -> bool {
-        let has_answered = self.nodes.get(&node).is_some_and(|answers| answers.last.is_some());
-        node == own || (has_answered && self.silence(node, own) < suspect)
+    fn is_responsive(&self, node: NodeId, own: NodeId, suspect: Duration) -> bool {
+        let has_answered = self.nodes.get(&node).is_some_and(|answers| answers.last_ack.is_some());
+        node == own || (has_answered && self.unreachable_for(node, own) < suspect)
     }
 
     /// Returns whether a finding may be written now and, if so, starts its backoff.
-    fn may_write(&mut self, finding: &Finding) -> bool {
-        let pause = match self.written.get(finding) {
-            None => AGAIN_AFTER,
-            Some(before) if before.again <= self.heard => (2 * before.pause).min(AGAIN_AFTER_MAX),
+    fn try_start_write(&mut self, finding: &Finding) -> bool {
+        let backoff = match self.retries.get(finding) {
+            None => RETRY_DELAY,
+            Some(before) if before.retry_at <= self.quorum_time => {
+                (2 * before.backoff).min(RETRY_DELAY_MAX)
+            }
             Some(_) => return false,
         };
-        let written = Written { again: self.heard + pause, pause };
-        self.written.insert(finding.clone(), written);
+        let written = FindingRetry { retry_at: self.quorum_time + backoff, backoff };
+        self.retries.insert(finding.clone(), written);
         true
     }
 
@@ -289,13 +299,16 @@ impl Term {
     ///
     /// They can appear after the loss, through the node's last forwarded commands or a client that
     /// names it by mistake.
-    fn has_connections(&mut self, node: NodeId, centre: &Centre, every: Duration) -> bool {
-        let heard = self.heard;
+    fn check_connections(&mut self, node: NodeId, centre: &Centre, every: Duration) -> bool {
+        let quorum_time = self.quorum_time;
         let Some(answers) = self.nodes.get_mut(&node) else { return false };
-        if answers.looked.is_some_and(|looked| heard.saturating_sub(looked) < every) {
+        if answers
+            .checked_at
+            .is_some_and(|checked_at| quorum_time.saturating_sub(checked_at) < every)
+        {
             return false;
         }
-        answers.looked = Some(heard);
+        answers.checked_at = Some(quorum_time);
         centre.has_connections(acd::ids::NodeId(node))
     }
 }

@@ -19,16 +19,18 @@ use proto::api::v1::island_status::State;
 use proto::peer::v1::MembersRequest;
 use tonic::Code;
 
-use self::plan::{PlanInput, Step, is_replaced, next, next_address_change, wishes};
-use super::duties::LeaderTasks;
+use self::plan::{
+    MembershipStep, PlanInput, desired_members, is_replaced, next, next_address_change,
+};
 use super::failure_detector::FailureDetector;
-use super::quorum::answers;
+use super::quorum::last_responses;
+use super::tasks::LeaderTasks;
 use crate::raft::{LeaderId, LogId, Member, NodeId};
 use crate::submit::Answer;
 
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum lag, in entries, over two consecutive checks for a member to count as caught up.
-const CAUGHT_UP_WITHIN: u64 = 64;
+const CAUGHT_UP_LAG_MAX: u64 = 64;
 /// Quorum time without a response after which a voter is considered permanently gone and is
 /// replaced by a learner.
 const VOTER_GONE_TIMEOUT: Duration = Duration::from_secs(15 * 60);
@@ -36,24 +38,24 @@ const STEP_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for querying whether a node has an island.
 const ISLAND_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
 /// Timeout for a leadership transfer.
-const HAND_OVER: Duration = Duration::from_secs(1);
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Initial retry delay after a failed step. Doubles with each failure.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Maximum retry delay after a failed step.
-const AGAIN_AFTER_MAX: Duration = Duration::from_secs(60);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
 /// Maximum retry delay for an address change. The machine may be in transit, and once it starts it
 /// is unreachable until the change succeeds.
 const MOVE_RETRY_DELAY_MAX: Duration = Duration::from_secs(5);
 
 /// Leader-local state kept between checks.
-struct Memory {
+struct ReconcilerState {
     leader: LeaderId,
     /// Members that were nearly caught up at the last check.
-    close: BTreeSet<NodeId>,
+    nearly_caught_up: BTreeSet<NodeId>,
     /// Members that this leader added and that have never responded. They have no copy of the state, and so no island.
     never_started: BTreeSet<NodeId>,
     /// The last failed step, its retry time and the current backoff.
-    failed: Option<(Step, Duration, Duration)>,
+    failed: Option<(MembershipStep, Duration, Duration)>,
 }
 
 /// The membership according to Raft's metrics.
@@ -73,49 +75,52 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let started = RT::Instant::now();
         let since = |at: RT::Instant| at.saturating_duration_since(started);
         let mut detector = FailureDetector::new(self.node, self.site_delays);
-        let mut memory: Option<Memory> = None;
-        let mut looked = Duration::ZERO;
+        let mut memory: Option<ReconcilerState> = None;
+        let mut checked_at = Duration::ZERO;
         loop {
             self.pulse.beat().await;
-            let Some(answers) = answers(&self.raft) else {
-                detector.end();
+            let Some(answers) = last_responses(&self.raft) else {
+                detector.end_term();
                 memory = None;
                 continue;
             };
-            let each = answers.each.into_iter().map(|(node, at)| (node, at.map(since)));
-            detector.note(answers.leader, since(answers.quorum), each);
+            let each = answers.by_node.into_iter().map(|(node, at)| (node, at.map(since)));
+            detector.record_responses(answers.leader, since(answers.quorum), each);
             let now = since(RT::Instant::now());
-            if now.saturating_sub(looked) < LOOK_EVERY {
+            if now.saturating_sub(checked_at) < CHECK_INTERVAL {
                 continue;
             }
-            looked = now;
-            let Some((mut sight, membership)) = self.look(answers.leader, &detector, &mut memory)
+            checked_at = now;
+            let Some((mut sight, membership)) =
+                self.plan_input(answers.leader, &detector, &mut memory)
             else {
                 continue;
             };
             let Some(memory) = &mut memory else { continue };
             memory.never_started.retain(|node| {
                 !membership.replicated.contains(node)
-                    && self.neighbours.merge_status(*node).is_none()
+                    && self.peer_probes.merge_status(*node).is_none()
             });
-            sight.with_island = self.with_island(&detector, &sight, &membership.members).await;
+            sight.with_island =
+                self.unmerged_island_nodes(&detector, &sight, &membership.members).await;
             sight.with_island.retain(|node| !memory.never_started.contains(node));
             let last = match &memory.failed {
-                Some((Step::Move(node, _), ..)) => Some(*node),
+                Some((MembershipStep::ChangeAddress(node, _), ..)) => Some(*node),
                 _ => None,
             };
-            let moves = || next_address_change(&sight.wishes, &membership.members, last);
+            let moves = || next_address_change(&sight.desired, &membership.members, last);
             let Some(step) = next(&sight).or_else(moves) else { continue };
-            let is_move = matches!(step, Step::Move(..));
-            let longest = if is_move { MOVE_RETRY_DELAY_MAX } else { AGAIN_AFTER_MAX };
-            let is_again =
-                |failed: &Step| *failed == step || (is_move && matches!(failed, Step::Move(..)));
+            let is_move = matches!(step, MembershipStep::ChangeAddress(..));
+            let longest = if is_move { MOVE_RETRY_DELAY_MAX } else { RETRY_DELAY_MAX };
+            let is_again = |failed: &MembershipStep| {
+                *failed == step || (is_move && matches!(failed, MembershipStep::ChangeAddress(..)))
+            };
             let (pause, is_first) = match &memory.failed {
                 Some((failed, again, _)) if is_again(failed) && now < *again => continue,
                 Some((failed, _, pause)) if is_again(failed) => ((2 * *pause).min(longest), false),
-                _ => (AGAIN_AFTER, true),
+                _ => (RETRY_DELAY, true),
             };
-            if let Step::Add(node, _) = &step {
+            if let MembershipStep::AddLearner(node, _) = &step {
                 memory.never_started.insert(*node);
             }
             memory.failed = match self.execute_step(&step, answers.leader, &membership).await {
@@ -125,8 +130,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 }
                 Err(why) => {
                     if is_first || !is_move {
-                        let words = "membership change failed; will retry";
-                        tracing::warn!(?step, why, "{words}");
+                        let message = "membership change failed; will retry";
+                        tracing::warn!(?step, why, "{message}");
                     }
                     Some((step, since(RT::Instant::now()) + pause, pause))
                 }
@@ -136,23 +141,28 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
 
     /// Collects the planner's input. Returns `None` if this leader was just elected or has not
     /// applied an entry of its own term.
-    fn look(
+    fn plan_input(
         &self,
         leader: LeaderId,
         detector: &FailureDetector,
-        memory: &mut Option<Memory>,
+        memory: &mut Option<ReconcilerState>,
     ) -> Option<(PlanInput, Membership)> {
         let membership = self.raft_membership();
-        let close: BTreeSet<_> = membership
+        let nearly_caught_up: BTreeSet<_> = membership
             .lags
             .iter()
-            .filter(|(_, lag)| **lag <= CAUGHT_UP_WITHIN)
+            .filter(|(_, lag)| **lag <= CAUGHT_UP_LAG_MAX)
             .map(|(node, _)| *node)
             .collect();
         let view = self.state.view();
         let applied = view.applied()?;
         let Some(before) = memory.as_mut().filter(|memory| memory.leader == leader) else {
-            *memory = Some(Memory { leader, close, never_started: BTreeSet::new(), failed: None });
+            *memory = Some(ReconcilerState {
+                leader,
+                nearly_caught_up,
+                never_started: BTreeSet::new(),
+                failed: None,
+            });
             return None;
         };
         if *applied.committed_leader_id() != leader {
@@ -164,16 +174,18 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             return None;
         }
         let ready = |node: &&NodeId| {
-            **node == self.node || (before.close.contains(*node) && detector.answers(**node))
+            **node == self.node
+                || (before.nearly_caught_up.contains(*node) && detector.is_responsive(**node))
         };
-        let ready = close.iter().filter(ready).copied().chain([self.node]).collect();
+        let ready = nearly_caught_up.iter().filter(ready).copied().chain([self.node]).collect();
         let gone = membership.members.keys().copied();
-        let gone = gone.filter(|node| detector.silence(*node) >= VOTER_GONE_TIMEOUT).collect();
-        before.close = close;
+        let gone =
+            gone.filter(|node| detector.unreachable_for(*node) >= VOTER_GONE_TIMEOUT).collect();
+        before.nearly_caught_up = nearly_caught_up;
         let centre = view.centre();
-        let wishes = wishes(centre);
+        let desired = desired_members(centre);
         let suspect = |node: &NodeId| {
-            let site = wishes.get(node).and_then(|wish| centre.site(&wish.site));
+            let site = desired.get(node).and_then(|wish| centre.site(&wish.site));
             site.is_some_and(|site| site.silent || site.state == SiteState::Suspect)
         };
         let (voters, changing_to) = match membership.configs.as_slice() {
@@ -181,68 +193,68 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             [voters] => (voters.clone(), None),
             [from, .., to] => (from.clone(), Some(to.clone())),
         };
-        let sight = PlanInput {
-            own: self.node,
+        let input = PlanInput {
+            own_id: self.node,
             last_node: centre.last_node(),
-            is_calm: !voters.iter().any(suspect),
-            wishes,
+            is_stable: !voters.iter().any(suspect),
+            desired,
             members: membership.members.keys().copied().collect(),
             voters,
             changing_to,
             ready,
             gone,
-            with_key: self.with_key(),
-            lacking: self.lacking(),
+            ca_key_holders: self.ca_key_holders(),
+            missing_ranges: self.missing_ranges(),
             with_island: BTreeSet::new(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             shrinks: false,
         };
         #[cfg(any(debug_assertions, feature = "mutations"))]
-        let sight = self.mutated(sight);
-        Some((sight, membership))
+        let input = self.mutated(input);
+        Some((input, membership))
     }
 
     /// Returns the nodes that last reported holding the CA key, including unreachable ones.
-    fn with_key(&self) -> BTreeSet<NodeId> {
-        let heard = self.neighbours.heard();
-        let others = heard.into_iter().filter(|(_, (reading, _))| reading.keeps_authority);
-        let own = self.key_kept.is_so().then_some(self.node);
+    fn ca_key_holders(&self) -> BTreeSet<NodeId> {
+        let reports = self.peer_probes.aged_readings();
+        let others = reports.into_iter().filter(|(_, (reading, _))| reading.has_ca_key);
+        let own = self.ca_key_presence.is_present().then_some(self.node);
         others.map(|(node, _)| node).chain(own).collect()
     }
 
     /// Returns the log ranges for which each node last reported missing records.
-    fn lacking(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
-        let mut lacking = self.neighbours.missing_record_ranges();
-        lacking.insert(self.node, self.vitals.records.lacking());
-        lacking
+    fn missing_ranges(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
+        let mut missing = self.peer_probes.missing_record_ranges();
+        missing.insert(self.node, self.vitals.records.unavailable());
+        missing
     }
 
     /// Returns the retiring nodes that have, or may have, an unmerged island.
     ///
     /// An unreachable node may have one for as long as the cluster retains its site's calls, unless
     /// its machine was replaced.
-    async fn with_island(
+    async fn unmerged_island_nodes(
         &self,
         detector: &FailureDetector,
-        sight: &PlanInput,
+        input: &PlanInput,
         members: &BTreeMap<NodeId, Member>,
     ) -> BTreeSet<NodeId> {
-        let leaving = sight.wishes.iter().filter(|(_, wish)| wish.leaving);
-        let (mut with_island, mut there) = (BTreeSet::new(), Vec::new());
+        let leaving = input.desired.iter().filter(|(_, desired)| desired.leaving);
+        let (mut with_island, mut target) = (BTreeSet::new(), Vec::new());
         {
             let view = self.state.view();
             let centre = view.centre();
-            for (node, wish) in leaving {
-                let (Some(site), Some(member)) = (centre.site(&wish.site), members.get(node))
+            for (node, desired) in leaving {
+                let (Some(site), Some(member)) = (centre.site(&desired.site), members.get(node))
                 else {
                     continue;
                 };
                 let may_be_island = site.may_be_island(centre.now());
-                match detector.answers(*node) {
+                match detector.is_responsive(*node) {
                     true if may_be_island || site.options.island.is_some() => {
-                        there.push((*node, member.clone()));
+                        target.push((*node, member.clone()));
                     }
-                    false if may_be_island && !is_replaced(*node, wish, members) => {
+                    false if may_be_island && !is_replaced(*node, desired, members) => {
                         with_island.insert(*node);
                     }
                     _ => {}
@@ -250,12 +262,12 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             }
         }
         let peers = &self.peers;
-        let ask = |(node, member): (NodeId, Member)| async move {
+        let query = |(node, member): (NodeId, Member)| async move {
             let mut islands = peers.islands(node, &member);
-            let asked = islands.get_island(GetIslandRequest {});
-            let has_one = match RT::timeout(ISLAND_QUERY_TIMEOUT, asked).await {
-                Ok(Ok(told)) => {
-                    let island = told.into_inner().island;
+            let call = islands.get_island(GetIslandRequest {});
+            let has_one = match RT::timeout(ISLAND_QUERY_TIMEOUT, call).await {
+                Ok(Ok(response)) => {
+                    let island = response.into_inner().island;
                     island.is_some_and(|island| island.state() != State::GivenBack)
                 }
                 // The node may be starting. Releases without island support return a different
@@ -265,22 +277,22 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             };
             has_one.then_some(node)
         };
-        with_island.extend(join_all(there.into_iter().map(ask)).await.into_iter().flatten());
+        with_island.extend(join_all(target.into_iter().map(query)).await.into_iter().flatten());
         with_island
     }
 
     /// Applies the injected bug, if any, to the planner's input.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn mutated(&self, sight: PlanInput) -> PlanInput {
+    fn mutated(&self, input: PlanInput) -> PlanInput {
         use crate::replica::VoterMutation;
-        let silent = || sight.voters.difference(&sight.ready).copied().collect();
-        match self.wrong_voters {
-            None => sight,
+        let unresponsive = || input.voters.difference(&input.ready).copied().collect();
+        match self.voter_mutation {
+            None => input,
             Some(VoterMutation::PromoteEarly) => {
-                PlanInput { ready: sight.members.clone(), ..sight }
+                PlanInput { ready: input.members.clone(), ..input }
             }
             Some(VoterMutation::DemoteUnresponsive) => {
-                PlanInput { gone: silent(), shrinks: true, ..sight }
+                PlanInput { gone: unresponsive(), shrinks: true, ..input }
             }
         }
     }
@@ -295,8 +307,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             // No peer dials a sole voter, and its own address may not work from behind NAT.
             return Ok(());
         }
-        let mut there = self.peers.probe_at(node, member);
-        match RT::timeout(STEP_TIMEOUT, there.members(MembersRequest {})).await {
+        let mut target = self.peers.probe_at(node, member);
+        match RT::timeout(STEP_TIMEOUT, target.members(MembersRequest {})).await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(status)) => Err(format!("{}: {}", member.address, status.message())),
             Err(_) => Err(format!("{} is unreachable", member.address)),
@@ -321,33 +333,37 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
 
     async fn execute_step(
         &self,
-        step: &Step,
+        step: &MembershipStep,
         leader: LeaderId,
         seen: &Membership,
     ) -> Result<(), String> {
         let change = match step.clone() {
-            Step::Finish(voters) | Step::Vote(voters) => ChangeMembers::ReplaceAllVoters(voters),
-            Step::Add(node, member) => ChangeMembers::AddNodes(BTreeMap::from([(node, member)])),
-            Step::Move(node, member) => {
+            MembershipStep::Finish(voters) | MembershipStep::SetVoters(voters) => {
+                ChangeMembers::ReplaceAllVoters(voters)
+            }
+            MembershipStep::AddLearner(node, member) => {
+                ChangeMembers::AddNodes(BTreeMap::from([(node, member)]))
+            }
+            MembershipStep::ChangeAddress(node, member) => {
                 self.check_address(node, &member).await?;
                 ChangeMembers::SetNodes(BTreeMap::from([(node, member)]))
             }
-            Step::Drop(node) => ChangeMembers::RemoveNodes(BTreeSet::from([node])),
-            Step::Remove(node) => {
+            MembershipStep::DropLearner(node) => ChangeMembers::RemoveNodes(BTreeSet::from([node])),
+            MembershipStep::RemoveFromState(node) => {
                 let node = acd::ids::NodeId(node);
                 return match self.write(SiteCommand::RemoveNode { node }).await {
                     Answer::Committed { .. } => Ok(()),
                     other => Err(format!("{other:?}")),
                 };
             }
-            Step::TransferLeadership(heirs) => {
-                let moving = self.lead.moving.try_lock();
+            MembershipStep::TransferLeadership(heirs) => {
+                let moving = self.leadership.transfer_lock.try_lock();
                 let _moving = moving.map_err(|_| "a leadership transfer is already in progress")?;
-                let best = self.lead.successor().filter(|node| heirs.contains(node));
+                let best = self.leadership.successor().filter(|node| heirs.contains(node));
                 let to = best
                     .or(heirs.first().copied())
                     .ok_or("no other voter is eligible for leadership")?;
-                return match self.lead.hand_over(to, HAND_OVER).await {
+                return match self.leadership.transfer_to(to, TRANSFER_TIMEOUT).await {
                     true => Ok(()),
                     false => Err(format!("timed out transferring leadership to node {to}")),
                 };

@@ -2,24 +2,24 @@
 //! upgrades.
 
 mod alarms;
+mod bootstrap;
 mod clock_check;
 mod drill;
-mod duties;
 mod failure_detector;
-mod founding;
-mod hours;
 mod leadership;
 mod membership;
 mod pulse;
 mod quorum;
 mod sites;
+mod tasks;
 mod term;
+mod timetable_extension;
 mod upgrade;
 
-pub use duties::LeaderTasks;
-pub(crate) use hours::time_zone;
-pub use leadership::{Leadership, Transferred};
+pub use leadership::{Leadership, TransferOutcome};
 pub use pulse::Pulse;
-pub use quorum::last_answer;
-pub use term::{Progress, Terms};
+pub use quorum::last_quorum_response;
+pub use tasks::LeaderTasks;
+pub use term::{TermProgress, TermStarter};
+pub(crate) use timetable_extension::time_zone;
 pub use upgrade::MemberRelease;

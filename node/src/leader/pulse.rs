@@ -21,7 +21,7 @@ use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use tokio::sync::Notify;
 
-use super::duties::LeaderTasks;
+use super::tasks::LeaderTasks;
 use crate::config::Timing;
 use crate::raft::NodeId;
 use crate::replica::Raft;
@@ -45,7 +45,7 @@ impl Pulse {
 /// A node's role, as far as it affects Raft's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum RaftRole {
-    Leads,
+    Leader,
     FollowsLeader,
     /// No leader is known, or this node will elect itself on the next tick.
     SeekingLeader,
@@ -54,7 +54,7 @@ enum RaftRole {
 impl RaftRole {
     fn of(own: NodeId, state: ServerState, leader: Option<NodeId>, voters: &[NodeId]) -> Self {
         match leader {
-            _ if state.is_leader() => Self::Leads,
+            _ if state.is_leader() => Self::Leader,
             Some(leader) if leader != own && voters != [own] => Self::FollowsLeader,
             _ => Self::SeekingLeader,
         }
@@ -65,12 +65,12 @@ impl RaftRole {
 /// Returns `None` if ticks are needed now.
 ///
 /// `silent` is the time since the last message from a leader or candidate.
-fn rest(timing: Timing, silent: Duration) -> Option<Duration> {
+fn idle_period(timing: Timing, elapsed: Duration) -> Option<Duration> {
     let Timing { heartbeat_ms, election_ms: (shortest, _), .. } = timing;
     // openraft ticks every 13/64 of a heartbeat, so the first tick after a pause comes within that
     // time.
     let tick = Duration::from_millis(heartbeat_ms) * 13 / 64;
-    let left = Duration::from_millis(shortest).checked_sub(tick + silent)?;
+    let left = Duration::from_millis(shortest).checked_sub(tick + elapsed)?;
     // A pause shorter than a tick is not worthwhile.
     (left > tick).then_some(left)
 }
@@ -91,7 +91,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let ticks = |enabled| self.raft.runtime_config().tick(enabled);
         loop {
             let pause = match current_raft_role(&self.raft, self.node) {
-                RaftRole::Leads => {
+                RaftRole::Leader => {
                     ticks(false);
                     if self.raft.trigger().heartbeat().await.is_err() {
                         return;
@@ -99,10 +99,12 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     heartbeat
                 }
                 RaftRole::FollowsLeader => {
-                    let heard = self.raft.with_raft_state(|state| state.vote_last_modified()).await;
-                    let Ok(heard) = heard else { return };
-                    let silent = heard.map(|at| RT::Instant::now().saturating_duration_since(at));
-                    let rest = silent.and_then(|silent| rest(self.timing, silent));
+                    let last_contact =
+                        self.raft.with_raft_state(|state| state.vote_last_modified()).await;
+                    let Ok(last_contact) = last_contact else { return };
+                    let elapsed =
+                        last_contact.map(|at| RT::Instant::now().saturating_duration_since(at));
+                    let rest = elapsed.and_then(|elapsed| idle_period(self.timing, elapsed));
                     ticks(rest.is_none());
                     rest.unwrap_or(heartbeat)
                 }
@@ -132,20 +134,20 @@ mod tests {
             let ms = Duration::from_millis;
             let tick = ms(timing.heartbeat_ms * 13 / 64);
             let shortest = ms(timing.election_ms.0);
-            for silent in (0..=2 * timing.election_ms.1).map(ms) {
-                let rest = rest(timing, silent);
-                assert!(silent + rest.unwrap_or_default() + tick <= shortest.max(silent + tick));
+            for elapsed in (0..=2 * timing.election_ms.1).map(ms) {
+                let rest = idle_period(timing, elapsed);
+                assert!(elapsed + rest.unwrap_or_default() + tick <= shortest.max(elapsed + tick));
             }
             // Ticks stay suspended even if two heartbeats are missed.
-            assert!(rest(timing, ms(2 * timing.heartbeat_ms)).is_some());
+            assert!(idle_period(timing, ms(2 * timing.heartbeat_ms)).is_some());
         }
     }
 
     #[test]
     fn ticks_pause_only_while_leader_is_known() {
         let of = |state, leader, voters: &[NodeId]| RaftRole::of(1, state, leader, voters);
-        assert_eq!(of(ServerState::Leader, Some(1), &[1, 2, 3]), RaftRole::Leads);
-        assert_eq!(of(ServerState::Leader, Some(1), &[1]), RaftRole::Leads);
+        assert_eq!(of(ServerState::Leader, Some(1), &[1, 2, 3]), RaftRole::Leader);
+        assert_eq!(of(ServerState::Leader, Some(1), &[1]), RaftRole::Leader);
         assert_eq!(of(ServerState::Follower, Some(2), &[1, 2, 3]), RaftRole::FollowsLeader);
         assert_eq!(of(ServerState::Learner, Some(2), &[2]), RaftRole::FollowsLeader);
         assert_eq!(of(ServerState::Follower, None, &[1, 2, 3]), RaftRole::SeekingLeader);

@@ -14,7 +14,7 @@ use crate::replica::Raft;
 
 /// Returns this node's leader id and when a quorum last responded, or `None` if it is not the
 /// leader or was only just elected.
-pub fn last_answer<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<(LeaderId, RT::Instant)> {
+pub fn last_quorum_response<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<(LeaderId, RT::Instant)> {
     let leader = raft.as_leader().ok()?;
     let answered = match raft.voter_ids().count() {
         // A single voter is its own quorum.
@@ -32,28 +32,30 @@ pub(super) struct LastResponses<I> {
     pub quorum: I,
     /// When each voter and learner last acknowledged a heartbeat or entry, or `None` if it has not
     /// in this term.
-    pub each: BTreeMap<NodeId, Option<I>>,
+    pub by_node: BTreeMap<NodeId, Option<I>>,
 }
 
 impl<I: Instant> LastResponses<I> {
     /// Returns whether a node has responded within the given time.
-    pub fn has_answered(&self, node: NodeId, within: Duration) -> bool {
-        let last = self.each.get(&node).copied().flatten();
+    pub fn has_responded(&self, node: NodeId, within: Duration) -> bool {
+        let last = self.by_node.get(&node).copied().flatten();
         last.is_some_and(|at| I::now().saturating_duration_since(at) < within)
     }
 }
 
 /// Returns the latest responses, or `None` if this node is not the leader or was only just elected.
-pub(super) fn answers<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<LastResponses<RT::Instant>> {
+pub(super) fn last_responses<RT: AsyncRuntime>(
+    raft: &Raft<RT>,
+) -> Option<LastResponses<RT::Instant>> {
     let metrics = raft.metrics();
-    let (of, each) = {
+    let (of, by_node) = {
         let metrics = metrics.borrow_watched();
-        let each = metrics.heartbeat.as_ref()?;
-        let each: BTreeMap<_, _> =
-            each.iter().map(|(node, at)| (*node, at.map(|at| at.into_inner()))).collect();
-        (metrics.vote.leader_id, each)
+        let by_node = metrics.heartbeat.as_ref()?;
+        let by_node: BTreeMap<_, _> =
+            by_node.iter().map(|(node, at)| (*node, at.map(|at| at.into_inner()))).collect();
+        (metrics.vote.leader_id, by_node)
     };
-    let (leader, quorum) = last_answer(raft)?;
+    let (leader, quorum) = last_quorum_response(raft)?;
     // The term may have changed between the two reads.
-    (of == leader).then_some(LastResponses { leader, quorum, each })
+    (of == leader).then_some(LastResponses { leader, quorum, by_node })
 }

@@ -7,9 +7,9 @@ use acd::Centre;
 use acd::ids::SiteId;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::duties::LeaderTasks;
-use super::failure_detector::{self, Due, FailureDetector, Finding};
-use super::quorum::answers;
+use super::failure_detector::{self, DueFinding, FailureDetector, Finding};
+use super::quorum::last_responses;
+use super::tasks::LeaderTasks;
 use crate::raft::NodeId;
 use crate::replica::Raft;
 use crate::submit::Answer;
@@ -18,15 +18,15 @@ use crate::submit::Answer;
 /// Empty if this node is no longer the leader.
 ///
 /// `centre` must include everything committed before this term.
-pub(super) fn unheard<RT: AsyncRuntime>(
+pub(super) fn sites_without_response<RT: AsyncRuntime>(
     raft: &Raft<RT>,
     own: NodeId,
     centre: &Centre,
 ) -> Vec<SiteId> {
-    let Some(answers) = answers(raft) else { return Vec::new() };
+    let Some(answers) = last_responses(raft) else { return Vec::new() };
     let answered: BTreeMap<_, _> =
-        answers.each.into_iter().map(|(node, last)| (node, last.is_some())).collect();
-    failure_detector::unheard(centre, own, &answered)
+        answers.by_node.into_iter().map(|(node, last)| (node, last.is_some())).collect();
+    failure_detector::unresponsive_sites(centre, own, &answered)
 }
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
@@ -42,26 +42,26 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
     }
 
-    fn detect(&self, detector: &mut FailureDetector, started: RT::Instant) -> Option<Due> {
-        let Some(answers) = answers(&self.raft) else {
-            detector.end();
+    fn detect(&self, detector: &mut FailureDetector, started: RT::Instant) -> Option<DueFinding> {
+        let Some(answers) = last_responses(&self.raft) else {
+            detector.end_term();
             return None;
         };
         let since = |at: RT::Instant| at.saturating_duration_since(started);
-        let each = answers.each.into_iter().map(|(node, at)| (node, at.map(since)));
-        detector.note(answers.leader, since(answers.quorum), each);
+        let each = answers.by_node.into_iter().map(|(node, at)| (node, at.map(since)));
+        detector.record_responses(answers.leader, since(answers.quorum), each);
         let view = self.state.view();
         // Entries of earlier terms are known to be applied once an entry of this term is.
         let applied = view.applied()?;
         if *applied.committed_leader_id() != answers.leader {
             return None;
         }
-        let behind = |node| Some(self.neighbours.readings().get(&node)?.behind);
-        detector.due(since(RT::Instant::now()), view.centre(), behind)
+        let lag = |node| Some(self.peer_probes.readings().get(&node)?.lag);
+        detector.next_finding(since(RT::Instant::now()), view.centre(), lag)
     }
 
-    async fn write_finding(&self, due: Due) {
-        let Due { finding, silent } = due;
+    async fn write_finding(&self, due: DueFinding) {
+        let DueFinding { finding, unreachable_for } = due;
         let answer = self.write(finding.command()).await;
         if !matches!(answer, Answer::Committed { .. }) {
             tracing::warn!(
@@ -71,7 +71,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             );
             return;
         }
-        let silent_ms = silent.as_millis() as u64;
+        let silent_ms = unreachable_for.as_millis() as u64;
         match finding {
             Finding::Suspect(site) => tracing::warn!(
                 %site,
@@ -90,7 +90,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 silent_ms,
                 "node unreachable: its sessions and streams are marked as lost"
             ),
-            Finding::Heard(site) => tracing::info!(%site, "site is reachable again"),
+            Finding::Responsive(site) => tracing::info!(%site, "site is reachable again"),
             Finding::CaughtUp(site) => {
                 let state = self.state.view().centre().site(&site).map(|site| site.state.word());
                 tracing::info!(%site, state, "lost site has recovered and caught up");

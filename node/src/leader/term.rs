@@ -17,33 +17,33 @@ use bytes::Bytes;
 use openraft::raft::responder::OneshotResponder;
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 
-use super::quorum::last_answer;
-use super::sites::unheard;
+use super::quorum::last_quorum_response;
+use super::sites::sites_without_response;
 use crate::log_time::LogClock;
-use crate::peers::{Past, PeerProbes};
+use crate::peers::{PeerProbes, RollbackTracker};
 use crate::raft::{EntryBytes, LeaderId, NodeId};
-use crate::replica::{Raft, State};
+use crate::replica::{Raft, ReplicaState};
 use crate::shutdown::Shutdown;
-use crate::submit::{BeginTerm, Term};
+use crate::submit::{BeginTerm, TermStart};
 
 /// Interval between attempts to start a term, and between checks for responses.
 const BEGIN_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Starts this node's terms on behalf of the batcher.
-pub struct Terms<RT: AsyncRuntime> {
+pub struct TermStarter<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
     pub principal: PrincipalId,
-    pub state: State,
+    pub state: ReplicaState,
     pub clock: LogClock<RT>,
-    pub neighbours: PeerProbes,
+    pub peer_probes: PeerProbes,
     /// The node's disk rollback status.
-    pub past: Past,
+    pub rollback: RollbackTracker,
     /// The leader's lease. Any longer period without a quorum counts as a gap.
-    pub silence: Duration,
+    pub lease: Duration,
     /// The heartbeat interval, within which every reachable node responds.
     pub heartbeat: Duration,
-    pub progress: Progress<RT::Instant>,
+    pub progress: TermProgress<RT::Instant>,
     pub shutdown: Shutdown,
     /// Injected bug for mutation tests: reports every gap as zero.
     #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -51,84 +51,87 @@ pub struct Terms<RT: AsyncRuntime> {
 }
 
 /// Progress in starting the current term.
-pub struct Progress<I> {
+pub struct TermProgress<I> {
     /// The term whose first entry is in the log.
-    begun: Option<LeaderId>,
+    started: Option<LeaderId>,
     /// Since when attempts to start the term have been failing.
-    refused: Option<I>,
+    failing_since: Option<I>,
     /// The last term that this node led, and when it observed its election.
     elected: Option<(LeaderId, I)>,
 }
 
-impl<I> Default for Progress<I> {
+impl<I> Default for TermProgress<I> {
     fn default() -> Self {
-        Self { begun: None, refused: None, elected: None }
+        Self { started: None, failing_since: None, elected: None }
     }
 }
 
-enum Written {
+enum WriteOutcome {
     /// The entry was written with this timestamp.
-    Yes(LogTime),
-    NotNow,
+    Written(LogTime),
+    RetryLater,
     Stopped,
 }
 
-impl<RT: AsyncRuntime> BeginTerm for Terms<RT> {
-    async fn begin(&mut self, leader: LeaderId) -> Term {
-        if let Some((leader, answered)) = last_answer(&self.raft) {
-            self.clock.on_quorum_response(leader, answered, self.silence);
+impl<RT: AsyncRuntime> BeginTerm for TermStarter<RT> {
+    async fn begin(&mut self, leader: LeaderId) -> TermStart {
+        if let Some((leader, answered)) = last_quorum_response(&self.raft) {
+            self.clock.on_quorum_response(leader, answered, self.lease);
         }
         let since = match self.progress.elected {
             Some((of, since)) if of == leader => since,
             _ => self.progress.elected.insert((leader, RT::Instant::now())).1,
         };
-        if self.progress.begun == Some(leader) && !self.clock.has_gap(self.silence) {
-            return Term::Begun;
+        if self.progress.started == Some(leader) && !self.clock.has_gap(self.lease) {
+            return TermStart::Started;
         }
-        self.progress.begun = None;
+        self.progress.started = None;
         match self.write_term_started(leader).await {
-            Written::Yes(stamp) => {
-                self.progress.begun = Some(leader);
-                self.progress.refused = None;
-                Term::Starting { stamp, first: self.suspect_unresponsive_sites(since).await }
+            WriteOutcome::Written(timestamp) => {
+                self.progress.started = Some(leader);
+                self.progress.failing_since = None;
+                TermStart::Starting {
+                    timestamp,
+                    first: self.suspect_unresponsive_sites(since).await,
+                }
             }
-            Written::NotNow => {
+            WriteOutcome::RetryLater => {
                 let now = RT::Instant::now();
-                let since = *self.progress.refused.get_or_insert(now);
-                let may_stand = self.past.is_asked() && self.past.may_stand();
-                if may_stand && now.saturating_duration_since(since) > 2 * self.silence {
+                let since = *self.progress.failing_since.get_or_insert(now);
+                let may_stand = self.rollback.is_query_done() && self.rollback.can_campaign();
+                if may_stand && now.saturating_duration_since(since) > 2 * self.lease {
                     // After a restart, a former leader's vote says that it leads although it does
                     // not. Trigger an election, since no other node may be eligible to stand. A
                     // real leader that merely cannot write ignores this.
-                    self.progress.refused = None;
+                    self.progress.failing_since = None;
                     if self.raft.trigger().elect(true).await.is_err() {
-                        return Term::Stopped;
+                        return TermStart::Stopped;
                     }
                 }
                 RT::sleep(BEGIN_RETRY_INTERVAL).await;
-                Term::NotNow
+                TermStart::NotReady
             }
-            Written::Stopped => Term::Stopped,
+            WriteOutcome::Stopped => TermStart::Stopped,
         }
     }
 
-    fn leads_no_longer(&mut self) {
-        self.progress.begun = None;
-        self.progress.refused = None;
+    fn on_not_leader(&mut self) {
+        self.progress.started = None;
+        self.progress.failing_since = None;
     }
 }
 
-impl<RT: AsyncRuntime> Terms<RT> {
+impl<RT: AsyncRuntime> TermStarter<RT> {
     /// Writes `TermStarted` with the length of the gap, at the start of a term or after a quorum
     /// outage. No other entry is written until it commits.
-    async fn write_term_started(&self, leader: LeaderId) -> Written {
+    async fn write_term_started(&self, leader: LeaderId) -> WriteOutcome {
         let agrees = || {
             let voters: Vec<_> = self.raft.voter_ids().collect();
-            self.neighbours.has_clock_quorum(self.node, &voters)
+            self.peer_probes.has_clock_quorum(self.node, &voters)
         };
         if self.clock.is_new() && !agrees() {
             // The cluster's first timestamp comes from the wall clock and can never be corrected.
-            return Written::NotNow;
+            return WriteOutcome::RetryLater;
         }
         let (stamp, gap) = self.clock.begin_term(leader);
         #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -140,7 +143,7 @@ impl<RT: AsyncRuntime> Terms<RT> {
         let (responder, outcome) = OneshotResponder::new_pair();
         let written = self.raft.write(entry).with_leader(leader).responder(responder).await;
         if written.is_err() {
-            return Written::Stopped;
+            return WriteOutcome::Stopped;
         }
         let outcome = {
             let shutdown = pin!(self.shutdown.wait());
@@ -154,11 +157,11 @@ impl<RT: AsyncRuntime> Terms<RT> {
                     "leader term started; attended time resumes"
                 );
                 self.clock.on_term_begun(leader);
-                Written::Yes(stamp)
+                WriteOutcome::Written(stamp)
             }
             // A new leader cannot write until a quorum has responded.
-            Select2::Second(Ok(Err(_))) => Written::NotNow,
-            Select2::Second(Err(_)) | Select2::First(()) => Written::Stopped,
+            Select2::Second(Ok(Err(_))) => WriteOutcome::RetryLater,
+            Select2::Second(Err(_)) | Select2::First(()) => WriteOutcome::Stopped,
         }
     }
 
@@ -169,7 +172,7 @@ impl<RT: AsyncRuntime> Terms<RT> {
     /// they cannot receive.
     async fn suspect_unresponsive_sites(&self, elected: RT::Instant) -> Vec<Bytes> {
         let unheard = loop {
-            let unheard = unheard(&self.raft, self.node, self.state.view().centre());
+            let unheard = sites_without_response(&self.raft, self.node, self.state.view().centre());
             let waited = RT::Instant::now().saturating_duration_since(elected);
             if unheard.is_empty() || waited >= self.heartbeat {
                 break unheard;

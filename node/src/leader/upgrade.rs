@@ -20,12 +20,12 @@ use std::time::Duration;
 use acd::codec::encode_submission;
 use acd::command::{ClusterCommand, Command, Submission};
 use acd::rejection::Rejection;
-use acd::rules::{Knows, Upgrade, upgrade};
+use acd::rules::{SupportedLevel, Upgrade, upgrade};
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::RaiseVersionRequest;
 
 use super::Leadership;
-use crate::peers::Program;
+use crate::peers::SoftwareVersion;
 use crate::raft::NodeId;
 use crate::rpc::RpcError;
 use crate::submit::{Answer, COMMAND_DEADLINE, answer_from_wire};
@@ -38,31 +38,31 @@ const REPORT_AGE_MAX: Duration = Duration::from_secs(3);
 pub struct MemberRelease {
     pub site: String,
     /// The member's last report and its age, or `None` if it has never responded.
-    pub said: Option<(Program, Duration)>,
+    pub last_report: Option<(SoftwareVersion, Duration)>,
 }
 
 impl MemberRelease {
-    fn knows(&self) -> Option<u32> {
-        let (program, age) = self.said.as_ref()?;
-        (*age <= REPORT_AGE_MAX).then_some(program.rules)
+    fn max_feature_level(&self) -> Option<u32> {
+        let (program, age) = self.last_report.as_ref()?;
+        (*age <= REPORT_AGE_MAX).then_some(program.feature_level)
     }
 
-    fn words(&self, node: NodeId) -> String {
-        let mut words = format!("node {node} ({})", self.site);
+    fn describe(&self, node: NodeId) -> String {
+        let mut message = format!("node {node} ({})", self.site);
         // Writing to a string cannot fail.
-        let _ = match &self.said {
-            None => write!(words, " was not heard of yet"),
+        let _ = match &self.last_report {
+            None => write!(message, " was not heard of yet"),
             Some((_, age)) if *age > REPORT_AGE_MAX => {
-                write!(words, " was not heard of for {} s", age.as_secs())
+                write!(message, " was not heard of for {} s", age.as_secs())
             }
-            Some((Program { rules, version }, _)) if version.is_empty() => {
-                write!(words, " knows version {rules}")
+            Some((SoftwareVersion { feature_level, version }, _)) if version.is_empty() => {
+                write!(message, " knows version {feature_level}")
             }
-            Some((Program { rules, version }, _)) => {
-                write!(words, " runs {version}, which knows version {rules}")
+            Some((SoftwareVersion { feature_level, version }, _)) => {
+                write!(message, " runs {version}, which knows version {feature_level}")
             }
         };
-        words
+        message
     }
 }
 
@@ -73,9 +73,12 @@ fn upgrade_obstacle(
     to: u32,
     members: &BTreeMap<NodeId, MemberRelease>,
 ) -> Option<Rejection> {
-    let known: Vec<_> = members
+    let listed: Vec<_> = members
         .iter()
-        .map(|(node, member)| Knows { node: acd::ids::NodeId(*node), rules: member.knows() })
+        .map(|(node, member)| SupportedLevel {
+            node: acd::ids::NodeId(*node),
+            rules: member.max_feature_level(),
+        })
         .collect();
     let next = now.saturating_add(1);
     if to > next {
@@ -87,16 +90,16 @@ fn upgrade_obstacle(
         // A stale plan or a retry.
         return None;
     }
-    let why = match upgrade(now, &known) {
+    let why = match upgrade(now, &listed) {
         Upgrade::Ready { .. } => return None,
         Upgrade::None => format!("no node supports feature level {to}"),
         Upgrade::Waits { waits_for, .. } => {
-            let words = waits_for.iter().filter_map(|knows| {
+            let message = waits_for.iter().filter_map(|knows| {
                 let node = knows.node.0;
-                Some(members.get(&node)?.words(node))
+                Some(members.get(&node)?.describe(node))
             });
-            let words: Vec<_> = words.collect();
-            format!("version {to} of the rules waits for: {}", words.join("; "))
+            let message: Vec<_> = message.collect();
+            format!("version {to} of the rules waits for: {}", message.join("; "))
         }
     };
     Some(Rejection::UpgradeWaits { why: why.into() })
@@ -104,16 +107,17 @@ fn upgrade_obstacle(
 
 impl<RT: AsyncRuntime> Leadership<RT> {
     /// Returns the software version of every member known to Raft or the state.
-    pub fn programs(&self) -> BTreeMap<NodeId, MemberRelease> {
+    pub fn member_releases(&self) -> BTreeMap<NodeId, MemberRelease> {
         let mut members: BTreeMap<NodeId, String> = {
             let view = self.state.view();
-            let known = view.centre().members();
-            known.map(|(node, site)| (node.id.0, site.to_string())).collect()
+            let listed = view.centre().members();
+            listed.map(|(node, site)| (node.id.0, site.to_string())).collect()
         };
         members.extend(self.directory.all().into_iter().map(|(node, member)| (node, member.site)));
-        let mut said = self.neighbours.programs();
-        said.insert(self.node, (Program::own(self.rules), Duration::ZERO));
-        let program = |(node, site)| (node, MemberRelease { site, said: said.remove(&node) });
+        let mut reports = self.peer_probes.software_versions();
+        reports.insert(self.node, (SoftwareVersion::own(self.max_feature_level), Duration::ZERO));
+        let program =
+            |(node, site)| (node, MemberRelease { site, last_report: reports.remove(&node) });
         members.into_iter().map(program).collect()
     }
 
@@ -121,11 +125,11 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     /// [`COMMAND_DEADLINE`].
     ///
     /// Rejected with [`Rejection::UpgradeWaits`] unless every member supports the new level.
-    pub async fn raise_version(&self, wish: Submission) -> Answer {
+    pub async fn raise_feature_level(&self, submission: Submission) -> Answer {
         let raised = RT::timeout(COMMAND_DEADLINE, async {
             match self.raft.as_leader() {
-                Ok(_) => self.raise_level_as_leader(wish).await,
-                Err(elsewhere) => self.forward_level_raise(elsewhere.leader_id, &wish).await,
+                Ok(_) => self.raise_level_as_leader(submission).await,
+                Err(redirect) => self.forward_level_raise(redirect.leader_id, &submission).await,
             }
         });
         raised.await.unwrap_or_else(|_| Answer::unknown("no response before the timeout"))
@@ -141,36 +145,38 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         match peer.raise_version(RaiseVersionRequest { submission }).await {
             Ok(response) => answer_from_wire(Some(response.into_inner())),
             Err(status) => {
-                let words = format!("the connection to the leader was lost: {}", status.message());
+                let message =
+                    format!("the connection to the leader was lost: {}", status.message());
                 // If the connection failed, nothing was sent.
                 match RpcError::of(&status) {
-                    Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
-                    _ => Answer::unknown(&words),
+                    Some(RpcError::Connect { .. }) => Answer::unavailable(&message, Some(leader)),
+                    _ => Answer::unknown(&message),
                 }
             }
         }
     }
 
-    pub async fn raise_level_as_leader(&self, wish: Submission) -> Answer {
-        let Command::Cluster(ClusterCommand::RaiseVersion { to }) = wish.command else {
+    pub async fn raise_level_as_leader(&self, submission: Submission) -> Answer {
+        let Command::Cluster(ClusterCommand::RaiseVersion { to }) = submission.command else {
             return Answer::rejected_locally(
                 "malformed",
                 "not a command to raise the feature level",
             );
         };
         // Entries of earlier terms are known to be applied once an entry of this term is.
-        let Some(now) = self.look(|sight| sight.centre.version()) else {
+        let Some(now) = self.with_policy_input(|input| input.centre.version()) else {
             let leader = self.leader().filter(|leader| *leader != self.node);
-            let words = "this node is not the leader, or was only just elected; try again shortly";
-            return Answer::unavailable(words, leader);
+            let message =
+                "this node is not the leader, or was only just elected; try again shortly";
+            return Answer::unavailable(message, leader);
         };
-        if let Some(why) = upgrade_obstacle(now, to, &self.programs()) {
-            tracing::warn!(now, to, ?why, by = %wish.principal, "upgrade finalisation rejected");
+        if let Some(why) = upgrade_obstacle(now, to, &self.member_releases()) {
+            tracing::warn!(now, to, ?why, by = %submission.principal, "upgrade finalisation rejected");
             return Answer::refused(0, &why);
         }
-        let answer = self.router.call_local(&wish).await;
+        let answer = self.router.call_local(&submission).await;
         if let Answer::Committed { index, .. } = &answer {
-            tracing::info!(index, to, by = %wish.principal, "feature level raised");
+            tracing::info!(index, to, by = %submission.principal, "feature level raised");
         }
         answer
     }
@@ -180,9 +186,9 @@ impl<RT: AsyncRuntime> Leadership<RT> {
 mod tests {
     use super::*;
 
-    fn member(site: &str, rules: u32, version: &str, age: u64) -> MemberRelease {
-        let program = Program { rules, version: version.into() };
-        MemberRelease { site: site.into(), said: Some((program, Duration::from_secs(age))) }
+    fn member(site: &str, feature_level: u32, version: &str, age: u64) -> MemberRelease {
+        let program = SoftwareVersion { feature_level, version: version.into() };
+        MemberRelease { site: site.into(), last_report: Some((program, Duration::from_secs(age))) }
     }
 
     #[test]
@@ -191,7 +197,7 @@ mod tests {
             (1, member("kyiv", 2, "0.2.0", 0)),
             (2, member("lviv", 1, "", 1)),
             (3, member("dnipro", 2, "0.2.0", 12)),
-            (4, MemberRelease { site: "odesa".into(), said: None }),
+            (4, MemberRelease { site: "odesa".into(), last_report: None }),
             (5, member("lviv", 1, "0.1.9", 1)),
         ]);
         let expected = "version 2 of the rules waits for: node 2 (lviv) knows version 1; node 3 \
@@ -208,10 +214,10 @@ mod tests {
             None,
             "the state shows the upgrade as complete"
         );
-        let far = Rejection::WrongVersion { now: 1, next: 2, to: 9 };
+        let too_high = Rejection::WrongVersion { now: 1, next: 2, to: 9 };
         assert_eq!(
             upgrade_obstacle(1, 9, &members),
-            Some(far),
+            Some(too_high),
             "the command never reaches the log"
         );
     }

@@ -17,8 +17,8 @@ use std::time::Duration;
 use acd::time::{LogTime, Millis};
 use openraft_rt::{AsyncRuntime, Instant};
 
+use crate::environment::WallClock;
 use crate::raft::LeaderId;
-use crate::seams::WallClock;
 
 /// Slewing adjusts a timestamp by at most the elapsed time divided by this.
 const SLEW_DIVISOR: i128 = 100;
@@ -29,15 +29,15 @@ const NANOS_PER_MS: i128 = 1_000_000;
 
 /// Converts this node's monotonic time to log time. Shared between clones.
 pub struct LogClock<RT: AsyncRuntime> {
-    shared: Arc<Shared<RT>>,
+    shared: Arc<ClockInner<RT>>,
 }
 
-struct Shared<RT: AsyncRuntime> {
-    wall: Arc<dyn WallClock>,
-    base: Mutex<Base<RT::Instant>>,
+struct ClockInner<RT: AsyncRuntime> {
+    wall_clock: Arc<dyn WallClock>,
+    base: Mutex<ClockState<RT::Instant>>,
 }
 
-struct Base<I> {
+struct ClockState<I> {
     /// The latest known timestamp, in nanoseconds because slewing produces fractions of a
     /// millisecond.
     stamp: i128,
@@ -49,9 +49,9 @@ struct Base<I> {
     ///
     /// A newer leader's first entry may never be written. Until it is, the gap before its term is
     /// unrecorded and that leader does not count as present.
-    begun: Option<LeaderId>,
+    started_term: Option<LeaderId>,
     /// The in-flight first entry of a term, or the first entry after a quorum outage.
-    beginning: Option<Beginning<I>>,
+    pending_start: Option<PendingTermStart<I>>,
     /// When a leader was last available to clients: this follower received its entries, or a quorum
     /// responded to this leader.
     attended: Option<I>,
@@ -65,7 +65,7 @@ struct Base<I> {
 
 /// Quorum responses since an entry that records a gap was submitted. They take effect once the
 /// entry is in the log; until then the gap continues.
-struct Beginning<I> {
+struct PendingTermStart<I> {
     leader: LeaderId,
     /// The last quorum response, initially the time of submission.
     attended: I,
@@ -81,37 +81,37 @@ impl<RT: AsyncRuntime> Clone for LogClock<RT> {
 
 impl<RT: AsyncRuntime> LogClock<RT> {
     /// Creates a clock that resumes from `last`, the log's last timestamp.
-    pub fn new(wall: Arc<dyn WallClock>, last: LogTime) -> Self {
+    pub fn new(wall_clock: Arc<dyn WallClock>, last: LogTime) -> Self {
         let stamp = i128::from(last.0) * NANOS_PER_MS;
-        let base = Base {
+        let base = ClockState {
             stamp,
             logged: stamp,
             at: None,
-            begun: None,
-            beginning: None,
+            started_term: None,
+            pending_start: None,
             attended: None,
             confirmed: None,
             converted: None,
             gap: Duration::ZERO,
         };
         let base = Mutex::new(base);
-        Self { shared: Arc::new(Shared { wall, base }) }
+        Self { shared: Arc::new(ClockInner { wall_clock, base }) }
     }
 
-    fn base(&self) -> MutexGuard<'_, Base<RT::Instant>> {
+    fn lock_state(&self) -> MutexGuard<'_, ClockState<RT::Instant>> {
         // Poisoning is harmless: no code panics midway under this lock.
         self.shared.base.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns the wall-clock time in milliseconds since the Unix epoch.
     pub fn wall_ms(&self) -> u64 {
-        self.shared.wall.now_ms()
+        self.shared.wall_clock.now_ms()
     }
 
     /// Records that the log has held an entry with this timestamp since `since`.
     pub fn observe(&self, stamp: LogTime, since: RT::Instant) {
         let stamp = i128::from(stamp.0) * NANOS_PER_MS;
-        let mut base = self.base();
+        let mut base = self.lock_state();
         base.logged = base.logged.max(stamp);
         if stamp > base.stamp || base.at.is_none() {
             base.stamp = base.stamp.max(stamp);
@@ -121,8 +121,8 @@ impl<RT: AsyncRuntime> LogClock<RT> {
 
     /// Advances the clock to the time of the node's initial state, if that is later than the last
     /// entry.
-    pub fn begin_at(&self, time: LogTime) {
-        let mut base = self.base();
+    pub fn advance_to(&self, time: LogTime) {
+        let mut base = self.lock_state();
         base.stamp = base.stamp.max(i128::from(time.0) * NANOS_PER_MS);
         base.logged = base.stamp;
     }
@@ -134,16 +134,16 @@ impl<RT: AsyncRuntime> LogClock<RT> {
 
     /// Returns whether no entry has been timestamped yet.
     pub fn is_new(&self) -> bool {
-        self.base().stamp == 0
+        self.lock_state().stamp == 0
     }
 
     /// Records that this follower received entries from `leader`.
     ///
     /// `since` is their arrival time, because the follower's own disk latency says nothing about
     /// the leader.
-    pub fn followed(&self, leader: LeaderId, since: RT::Instant) {
-        let mut base = self.base();
-        if base.begun != Some(leader) {
+    pub fn record_append(&self, leader: LeaderId, since: RT::Instant) {
+        let mut base = self.lock_state();
+        if base.started_term != Some(leader) {
             return;
         }
         base.attended = base.attended.max(Some(since));
@@ -156,47 +156,49 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     /// An interval longer than `silence` counts as a gap: the leader kept its term but could not
     /// serve writes.
     pub fn on_quorum_response(&self, leader: LeaderId, at: RT::Instant, silence: Duration) {
-        let mut base = self.base();
+        let mut base = self.lock_state();
         base.confirmed = base.confirmed.max(Some(at));
         let (attended, gap) = match &mut *base {
-            Base { beginning: Some(beginning), .. } if beginning.leader == leader => {
+            ClockState { pending_start: Some(beginning), .. } if beginning.leader == leader => {
                 (&mut beginning.attended, &mut beginning.gap)
             }
-            Base { begun, attended: Some(attended), gap, .. } if *begun == Some(leader) => {
+            ClockState { started_term, attended: Some(attended), gap, .. }
+                if *started_term == Some(leader) =>
+            {
                 (attended, gap)
             }
             _ => return,
         };
-        let silent = at.saturating_duration_since(*attended);
-        if silent > silence {
-            *gap += silent;
+        let unattended = at.saturating_duration_since(*attended);
+        if unattended > silence {
+            *gap += unattended;
         }
         *attended = at.max(*attended);
     }
 
     /// Records that an append which arrived at `at` confirmed the leader's quorum.
     pub fn confirm_quorum(&self, at: RT::Instant) {
-        let mut base = self.base();
+        let mut base = self.lock_state();
         base.confirmed = base.confirmed.max(Some(at));
     }
 
     /// Returns whether a quorum was confirmed within `lease`.
     pub fn has_quorum_within(&self, lease: Duration) -> bool {
-        let confirmed = self.base().confirmed;
+        let confirmed = self.lock_state().confirmed;
         confirmed.is_some_and(|at| RT::Instant::now().saturating_duration_since(at) <= lease)
     }
 
     /// Returns when this node last followed, or was, a leader with a quorum, or `None` if it has
     /// not since startup.
     pub fn last_quorum(&self) -> Option<RT::Instant> {
-        let base = self.base();
+        let base = self.lock_state();
         base.attended.min(base.confirmed)
     }
 
     /// Converts a past instant to log time. Repeated calls with one instant return exactly the same value, because clients
     /// take any advance of it as a sign of progress.
     pub fn time_at(&self, instant: RT::Instant) -> LogTime {
-        let mut base = self.base();
+        let mut base = self.lock_state();
         if let Some((_, time)) = base.converted.filter(|(at, _)| *at == instant) {
             return time;
         }
@@ -211,21 +213,22 @@ impl<RT: AsyncRuntime> LogClock<RT> {
 
     /// Returns whether a gap is ongoing or has yet to be recorded in the log.
     pub fn has_gap(&self, silence: Duration) -> bool {
-        !self.base().gap.is_zero() || self.since_attended().is_some_and(|since| since > silence)
+        !self.lock_state().gap.is_zero()
+            || self.since_attended().is_some_and(|since| since > silence)
     }
 
     /// Returns the time since a leader was last known to be present, or `None` if none has been
     /// since startup.
     pub fn since_attended(&self) -> Option<Duration> {
-        self.base().attended.map(|at| RT::Instant::now().saturating_duration_since(at))
+        self.lock_state().attended.map(|at| RT::Instant::now().saturating_duration_since(at))
     }
 
     /// Returns the timestamp for the next entry. This advances log time, so only the entry's writer
     /// may call it.
-    pub fn stamp(&self) -> LogTime {
+    pub fn next_timestamp(&self) -> LogTime {
         let now = RT::Instant::now();
         let wall = i128::from(self.wall_ms()) * NANOS_PER_MS;
-        let mut base = self.base();
+        let mut base = self.lock_state();
         base.stamp = match base.at {
             Some(at) => {
                 let passed = nanos(now.saturating_duration_since(at));
@@ -244,15 +247,15 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     }
 
     /// Returns this node's estimate of the current log time, without advancing it.
-    pub fn reading(&self) -> LogTime {
-        let base = self.base();
+    pub fn estimate(&self) -> LogTime {
+        let base = self.lock_state();
         let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
         millis(base.stamp + passed.map_or(0, nanos))
     }
 
     /// Returns the time remaining until the given log time.
-    pub fn until(&self, time: LogTime) -> Duration {
-        let base = self.base();
+    pub fn time_until(&self, time: LogTime) -> Duration {
+        let base = self.lock_state();
         let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
         let left = i128::from(time.0) * NANOS_PER_MS - base.stamp - passed.map_or(0, nanos);
         Duration::from_nanos(u64::try_from(left.max(0)).unwrap_or(u64::MAX))
@@ -261,16 +264,16 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     /// Returns the timestamp and gap length for this leader's first entry of a term or after a
     /// quorum outage. The caller must write the entry immediately.
     pub fn begin_term(&self, leader: LeaderId) -> (LogTime, Millis) {
-        let before = millis(self.base().logged);
+        let before = millis(self.lock_state().logged);
         let since_attended = self.since_attended();
-        let stamp = self.stamp();
-        let mut base = self.base();
+        let stamp = self.next_timestamp();
+        let mut base = self.lock_state();
         let gap = match since_attended {
             Some(since) => Millis((base.gap + since).as_millis() as u64),
             None => stamp.since(before),
         };
         let attended = RT::Instant::now();
-        base.beginning = Some(Beginning { leader, attended, gap: Duration::ZERO });
+        base.pending_start = Some(PendingTermStart { leader, attended, gap: Duration::ZERO });
         (stamp, gap)
     }
 
@@ -279,31 +282,32 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     /// The write itself is not a gap, since the leader remains available even with a slow disk.
     /// Quorum outages during the write are counted separately.
     pub fn on_term_begun(&self, leader: LeaderId) {
-        let mut base = self.base();
-        let Some(begun) = base.beginning.take_if(|beginning| beginning.leader == leader) else {
+        let mut base = self.lock_state();
+        let Some(pending) = base.pending_start.take_if(|beginning| beginning.leader == leader)
+        else {
             return;
         };
-        if base.begun.is_some_and(|known| known > leader) {
+        if base.started_term.is_some_and(|started| started > leader) {
             return; // A newer leader has taken over.
         }
-        base.begun = Some(leader);
-        base.gap = begun.gap;
-        base.attended = Some(begun.attended);
+        base.started_term = Some(leader);
+        base.gap = pending.gap;
+        base.attended = Some(pending.attended);
     }
 
     /// Records that the log has an entry from `leader`. From then on, that leader counts as present
     /// whenever this node receives messages from it.
     pub fn on_leader_entry(&self, leader: LeaderId) {
-        let mut base = self.base();
-        if base.begun.is_none_or(|known| known < leader) {
-            base.begun = Some(leader);
+        let mut base = self.lock_state();
+        if base.started_term.is_none_or(|started| started < leader) {
+            base.started_term = Some(leader);
             base.gap = Duration::ZERO;
         }
     }
 
     /// Returns the time to step to if log time is too far behind `wall_ms` for slewing.
     pub fn correction(&self, wall_ms: u64) -> Option<LogTime> {
-        let base = self.base();
+        let base = self.lock_state();
         let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
         let even = base.stamp + passed.map_or(0, nanos);
         let wall = i128::from(wall_ms) * NANOS_PER_MS;

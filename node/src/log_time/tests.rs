@@ -7,16 +7,16 @@ use openraft_rt_tokio::TokioRuntime;
 use super::*;
 
 #[derive(Default)]
-struct Wall(AtomicU64);
+struct FakeWallClock(AtomicU64);
 
-impl WallClock for Wall {
+impl WallClock for FakeWallClock {
     fn now_ms(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
 }
 
-fn clock(wall_ms: u64, last: u64) -> (Arc<Wall>, LogClock<TokioRuntime>) {
-    let wall = Arc::new(Wall(AtomicU64::new(wall_ms)));
+fn clock(wall_ms: u64, last: u64) -> (Arc<FakeWallClock>, LogClock<TokioRuntime>) {
+    let wall = Arc::new(FakeWallClock(AtomicU64::new(wall_ms)));
     (wall.clone(), LogClock::new(wall, LogTime(last)))
 }
 
@@ -24,7 +24,7 @@ fn leader(term: u64) -> LeaderId {
     LeaderId { term, node_id: 1 }
 }
 
-fn begin(clock: &LogClock<TokioRuntime>, term: u64) {
+fn begin_term(clock: &LogClock<TokioRuntime>, term: u64) {
     clock.begin_term(leader(term));
     clock.on_term_begun(leader(term));
 }
@@ -33,7 +33,7 @@ fn now() -> <TokioRuntime as AsyncRuntime>::Instant {
     Instant::now()
 }
 
-async fn pass(ms: u64) {
+async fn advance_time(ms: u64) {
     tokio::time::advance(Duration::from_millis(ms)).await;
 }
 
@@ -48,8 +48,8 @@ async fn timestamps_continue_from_last_regardless_of_wall_clock() {
     for wall_ms in [0, 1_000_000_000] {
         let (_, clock) = clock(wall_ms, 0);
         clock.observe(LogTime(50_000), now());
-        pass(1_000).await;
-        let stamp = clock.stamp().0;
+        advance_time(1_000).await;
+        let stamp = clock.next_timestamp().0;
         assert!((50_990..=51_010).contains(&stamp), "{stamp} with the wall clock at {wall_ms}");
     }
 }
@@ -59,11 +59,11 @@ async fn slewing_accumulates_over_small_steps() {
     let (wall, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     for step in 0..1_000 {
-        pass(1).await;
+        advance_time(1).await;
         wall.0.store(50_400 + step, Ordering::Relaxed);
-        clock.stamp();
+        clock.next_timestamp();
     }
-    let stamp = clock.stamp().0;
+    let stamp = clock.next_timestamp().0;
     assert!((51_008..=51_011).contains(&stamp), "{stamp}");
 }
 
@@ -78,13 +78,13 @@ async fn time_resumes_from_last_timestamp_after_downtime() {
 async fn gap_starts_at_last_contact_with_leader() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
-    pass(5_000).await;
+    advance_time(5_000).await;
     clock.on_leader_entry(leader(3));
-    pass(300).await;
-    clock.followed(leader(3), now());
-    pass(300).await;
-    clock.followed(leader(4), now()); // This leader never wrote the first entry of its term.
-    pass(400).await;
+    advance_time(300).await;
+    clock.record_append(leader(3), now());
+    advance_time(300).await;
+    clock.record_append(leader(4), now()); // This leader never wrote the first entry of its term.
+    advance_time(400).await;
     let (_, gap) = clock.begin_term(leader(5));
     assert_eq!(gap, Millis(700));
 }
@@ -93,65 +93,65 @@ async fn gap_starts_at_last_contact_with_leader() {
 async fn failed_term_start_does_not_shorten_gap() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
-    pass(3_000).await;
+    advance_time(3_000).await;
     let (_, gap) = clock.begin_term(leader(3));
     assert_eq!(gap, Millis(2_970), "slewed towards a clock that is behind");
-    pass(100).await;
+    advance_time(100).await;
     assert_eq!(clock.begin_term(leader(3)).1, Millis(3_069));
 }
 
 #[tokio::test(start_paused = true)]
 async fn quorum_outage_within_term_is_a_gap() {
-    const SILENCE: Duration = Duration::from_millis(450);
+    const LEASE: Duration = Duration::from_millis(450);
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
-    begin(&clock, 7);
+    begin_term(&clock, 7);
     for _ in 0..10 {
-        pass(100).await;
-        clock.on_quorum_response(leader(7), now(), SILENCE);
+        advance_time(100).await;
+        clock.on_quorum_response(leader(7), now(), LEASE);
     }
-    assert!(!clock.has_gap(SILENCE), "an idle leader's heartbeats prevent a gap");
-    pass(30_000).await;
-    assert!(clock.has_gap(SILENCE));
-    clock.on_quorum_response(leader(7), now(), SILENCE);
-    pass(100).await;
-    clock.on_quorum_response(leader(7), now(), SILENCE);
-    assert!(clock.has_gap(SILENCE), "the gap remains until it is logged");
+    assert!(!clock.has_gap(LEASE), "an idle leader's heartbeats prevent a gap");
+    advance_time(30_000).await;
+    assert!(clock.has_gap(LEASE));
+    clock.on_quorum_response(leader(7), now(), LEASE);
+    advance_time(100).await;
+    clock.on_quorum_response(leader(7), now(), LEASE);
+    assert!(clock.has_gap(LEASE), "the gap remains until it is logged");
     assert_eq!(clock.begin_term(leader(7)).1, Millis(30_000));
     clock.on_term_begun(leader(7));
-    assert!(!clock.has_gap(SILENCE));
+    assert!(!clock.has_gap(LEASE));
 }
 
 #[tokio::test(start_paused = true)]
 async fn quorum_outage_during_first_commit_is_a_gap() {
-    const SILENCE: Duration = Duration::from_millis(450);
+    const LEASE: Duration = Duration::from_millis(450);
     for answer_comes_first in [true, false] {
         let (_, clock) = clock(0, 0);
         clock.observe(LogTime(50_000), now());
         clock.begin_term(leader(7));
-        pass(4_000).await;
+        advance_time(4_000).await;
         if answer_comes_first {
-            clock.on_quorum_response(leader(7), now(), SILENCE);
+            clock.on_quorum_response(leader(7), now(), LEASE);
         }
         clock.on_term_begun(leader(7));
-        clock.on_quorum_response(leader(7), now(), SILENCE);
-        assert!(clock.has_gap(SILENCE));
+        clock.on_quorum_response(leader(7), now(), LEASE);
+        assert!(clock.has_gap(LEASE));
         assert_eq!(clock.begin_term(leader(7)).1, Millis(4_000));
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn slow_disk_is_not_a_gap() {
-    const SILENCE: Duration = Duration::from_millis(450);
+    const LEASE: Duration = Duration::from_millis(450);
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     clock.begin_term(leader(7));
     for _ in 0..40 {
-        pass(100).await;
-        clock.on_quorum_response(leader(7), now(), SILENCE);
+        advance_time(100).await;
+        clock.on_quorum_response(leader(7), now(), LEASE);
     }
     clock.on_term_begun(leader(7));
-    assert!(!clock.has_gap(SILENCE), "otherwise the leader would log nothing but gaps");
+    assert!(!clock.has_gap(LEASE), "otherwise the leader would log nothing but gaps");
 }
 
 #[tokio::test(start_paused = true)]
@@ -160,12 +160,12 @@ async fn older_term_does_not_override_newer_one() {
     clock.observe(LogTime(50_000), now());
     clock.begin_term(leader(7));
     clock.on_leader_entry(leader(8));
-    clock.followed(leader(8), now());
-    pass(300).await;
+    clock.record_append(leader(8), now());
+    advance_time(300).await;
     clock.on_term_begun(leader(7));
     clock.on_leader_entry(leader(7));
     assert_eq!(clock.since_attended(), Some(Duration::from_millis(300)));
-    clock.followed(leader(8), now());
+    clock.record_append(leader(8), now());
     assert_eq!(clock.since_attended(), Some(Duration::ZERO));
 }
 
@@ -174,9 +174,9 @@ async fn corrected_time_is_not_corrected_again() {
     let (_, clock) = clock(100_000, 40_000);
     clock.begin_term(leader(2));
     clock.set(clock.correction(100_000).unwrap());
-    pass(1_000).await;
+    advance_time(1_000).await;
     assert_eq!(clock.correction(101_000), None);
-    assert!(clock.until(LogTime(100_500)) <= Duration::from_millis(500));
+    assert!(clock.time_until(LogTime(100_500)) <= Duration::from_millis(500));
 }
 
 #[tokio::test(start_paused = true)]

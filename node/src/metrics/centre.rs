@@ -98,21 +98,21 @@ const DAILY_DURATIONS: [DailyDuration; 5] = [
 
 pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     // Hold the state lock only while copying, not while counting.
-    let known = node.freshness();
+    let freshness = node.freshness();
     let (roll, board, now) = {
         let view = node.state().view();
         let centre = view.centre();
-        (centre.roll(), centre.board(), node.current_as_of(known, centre))
+        (centre.roll(), centre.board(), node.current_as_of(freshness, centre))
     };
     let census = roll.count(now);
     drop(roll);
-    contacts(page, &census)?;
-    queues(page, &census.queues, now)?;
-    unserved(page, &board.at(now))?;
-    sites(page, &census)
+    write_contacts(page, &census)?;
+    write_queues(page, &census.queues, now)?;
+    write_unserved(page, &board.at(now))?;
+    write_sites(page, &census)
 }
 
-fn contacts(page: &mut Page<'_>, census: &Census) -> fmt::Result {
+fn write_contacts(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     page.gauges(
         "quorumcall_contacts",
         "Number of active contacts by stage: `scheduled`, `queued`, `stranded`, `offered`, \
@@ -126,7 +126,7 @@ fn contacts(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     )
 }
 
-fn queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Result {
+fn write_queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Result {
     let mut each = |name, help, count: fn(&QueueCensus) -> u32| {
         page.gauges(name, help, |out| {
             for queue in queues {
@@ -203,7 +203,7 @@ fn queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Res
     Ok(())
 }
 
-fn unserved(page: &mut Page<'_>, board: &Board) -> fmt::Result {
+fn write_unserved(page: &mut Page<'_>, board: &Board) -> fmt::Result {
     page.gauges(
         "quorumcall_queue_unserved",
         "Number of waiting calls, chats and due callbacks that no agent on duty can take now or \
@@ -220,7 +220,7 @@ fn unserved(page: &mut Page<'_>, board: &Board) -> fmt::Result {
     )
 }
 
-fn sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
+fn write_sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     page.gauges(
         "quorumcall_site_state",
         "1 for the site's current state (`active`, `suspect`, `lost`, `returning`, `draining` or \

@@ -5,8 +5,8 @@ use std::fmt;
 use acd::time::LogTime;
 
 use super::page::Page;
+use crate::environment::{SystemClock, WallClock};
 use crate::identity::expiries;
-use crate::seams::{SystemClock, WallClock};
 use crate::{Node, TokioRuntime};
 
 /// Bounds the cardinality where every agent has a certificate.

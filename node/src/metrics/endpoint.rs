@@ -95,7 +95,7 @@ impl Endpoint {
     pub async fn serve(self, sources: MetricSources) {
         let mut registry = Registry::default();
         registry.register_collector(Box::new(sources));
-        let scraper = Scraper { registry: Arc::new(registry), last: Arc::default() };
+        let scraper = Scraper { registry: Arc::new(registry), last_scrape: Arc::default() };
         let timer = Timer::<TokioRuntime>::start();
         // Dropping this set closes the connections.
         let mut connections = JoinSet::new();
@@ -130,14 +130,14 @@ impl Endpoint {
 struct Scraper {
     registry: Arc<Registry>,
     /// The start time of the last scrape. Locked for the duration of a scrape.
-    last: Arc<Mutex<Option<Instant>>>,
+    last_scrape: Arc<Mutex<Option<Instant>>>,
 }
 
 impl Scraper {
     /// Serves a single request on a connection.
     async fn serve_one_request(self, stream: TcpStream, timer: Timer<TokioRuntime>) {
         let service = service_fn(|request: Request<Incoming>| async {
-            Ok::<_, Infallible>(self.answer(request).await)
+            Ok::<_, Infallible>(self.handle(request).await)
         });
         let connection = Builder::new()
             .timer(timer)
@@ -151,7 +151,7 @@ impl Scraper {
         }
     }
 
-    async fn answer(&self, request: Request<Incoming>) -> Response<String> {
+    async fn handle(&self, request: Request<Incoming>) -> Response<String> {
         if request.uri().path() != PATH {
             return refusal(StatusCode::NOT_FOUND, "metrics are served at /metrics\n");
         }
@@ -162,8 +162,8 @@ impl Scraper {
         }
         let format = ExpositionFormat::of(request.headers());
         let Some(text) = self.scrape(format).await else {
-            let words = "failed to encode the metrics\n";
-            return refusal(StatusCode::INTERNAL_SERVER_ERROR, words);
+            let message = "failed to encode the metrics\n";
+            return refusal(StatusCode::INTERNAL_SERVER_ERROR, message);
         };
         let mut response = Response::new(text);
         let content_type = HeaderValue::from_static(format.content_type());
@@ -173,7 +173,7 @@ impl Scraper {
 
     /// Renders the metrics. Returns `None` if the daemon is shutting down.
     async fn scrape(&self, format: ExpositionFormat) -> Option<String> {
-        let mut last = self.last.clone().lock_owned().await;
+        let mut last = self.last_scrape.clone().lock_owned().await;
         if let Some(last) = *last {
             tokio::time::sleep_until(last + SCRAPE_INTERVAL_MIN).await;
         }
@@ -194,8 +194,8 @@ impl Scraper {
     }
 }
 
-fn refusal(status: StatusCode, words: &str) -> Response<String> {
-    let mut response = Response::new(words.to_owned());
+fn refusal(status: StatusCode, message: &str) -> Response<String> {
+    let mut response = Response::new(message.to_owned());
     *response.status_mut() = status;
     let content_type = HeaderValue::from_static("text/plain; charset=utf-8");
     response.headers_mut().insert(CONTENT_TYPE, content_type);

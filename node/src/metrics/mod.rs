@@ -29,4 +29,4 @@ mod storage;
 mod traffic;
 
 pub use endpoint::Endpoint;
-pub use sources::{About, MetricSources};
+pub use sources::{DaemonInfo, MetricSources};

@@ -7,7 +7,7 @@ use prometheus_client::encoding::{
 };
 use prometheus_client::metrics::MetricType;
 
-use crate::tally::Distribution;
+use crate::metric_types::Distribution;
 
 pub(super) type Label<'a> = (&'a str, &'a str);
 

@@ -7,7 +7,7 @@ use acd::site::Site;
 use openraft_rt::watch::WatchReceiver;
 
 use super::page::Page;
-use crate::peers::{Reading, RollbackState};
+use crate::peers::{ProbeReading, RollbackState};
 use crate::raft::NodeId;
 use crate::{Node, TokioRuntime};
 
@@ -17,7 +17,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
         let metrics = metrics.borrow_watched();
         metrics.membership_config.membership().nodes().map(|(member, _)| *member).collect()
     };
-    let readings = node.neighbours().readings();
+    let readings = node.peer_probes().readings();
     page.gauges(
         "quorumcall_peer_up",
         "1 if the member responded to the last probe. Members probe each other every second.",
@@ -40,7 +40,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
             Ok(())
         },
     )?;
-    let mut each = |name, help, value: fn(&Reading) -> f64| {
+    let mut each = |name, help, value: fn(&ProbeReading) -> f64| {
         page.gauges(name, help, |out| {
             for (peer, reading) in &readings {
                 out.put([("peer", &peer.to_string())], value(reading))?;
@@ -61,7 +61,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
         "1 if the peer's disk was rolled back and it has not yet recovered the entries it had \
          acknowledged. It is treated as down until then.",
         |reading| {
-            f64::from(u8::from(reading.vitals.went_back == Some(RollbackState::MissingEntries)))
+            f64::from(u8::from(reading.vitals.rollback == Some(RollbackState::MissingEntries)))
         },
     )?;
     page.gauges(
@@ -79,7 +79,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
         "Offset of this node's wall clock from the cluster median. Beyond 0.5 s in either \
          direction, the node is not eligible for leadership. Absent if fewer than two peers \
          respond.",
-        node.neighbours().clock_error_ms().map(|error| error as f64 / 1_000.0),
+        node.peer_probes().clock_error_ms().map(|error| error as f64 / 1_000.0),
     )?;
     let replay = node.state().view().centre().is_replay();
     page.gauge(

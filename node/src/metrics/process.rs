@@ -67,8 +67,8 @@ mod tests {
         let status = fs::read_to_string("/proc/self/status").unwrap();
         let resident = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap();
         let kib: u64 = resident.trim().trim_end_matches(" kB").parse().unwrap();
-        let told = resident_bytes().unwrap() / 1_024;
-        assert!(told > kib / 2 && told < kib * 2, "{told} and {kib} KiB");
+        let reported_kib = resident_bytes().unwrap() / 1_024;
+        assert!(reported_kib > kib / 2 && reported_kib < kib * 2, "{reported_kib} and {kib} KiB");
         assert!(cpu_s().unwrap() < 3_600.0);
     }
 }

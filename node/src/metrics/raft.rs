@@ -5,7 +5,7 @@ use std::fmt;
 use openraft_rt::watch::WatchReceiver;
 
 use super::page::Page;
-use crate::tally::Counter;
+use crate::metric_types::Counter;
 use crate::{Freshness, Node, Role, TokioRuntime};
 
 pub(super) fn write(
@@ -13,7 +13,7 @@ pub(super) fn write(
     node: &Node<TokioRuntime>,
     leaders: &Counter,
 ) -> fmt::Result {
-    let Freshness { role, term, leader: _, applied, lag, age, heard: _ } = node.freshness();
+    let Freshness { role, term, leader: _, applied, lag, age, confirmed_at: _ } = node.freshness();
     let (last, committed, snapshot, purged) = {
         let metrics = node.raft().metrics();
         let metrics = metrics.borrow_watched();
@@ -27,7 +27,7 @@ pub(super) fn write(
         )
     };
     // A partitioned leader keeps its role in Raft while the other nodes elect a successor.
-    let holds_lease = age.is_some_and(|age| age <= node.lead().silence);
+    let holds_lease = age.is_some_and(|age| age <= node.leadership().lease);
     page.gauge(
         "quorumcall_raft_leader",
         "1 if this node is the leader and a quorum acknowledges it.",
@@ -84,7 +84,7 @@ pub(super) fn write(
     page.gauge(
         "quorumcall_drill_cut_off",
         "1 while the node is out of service because of a drill at its site.",
-        Some(u32::from(node.fence().standing().is_some())),
+        Some(u32::from(node.fence().active().is_some())),
     )?;
     page.counter(
         "quorumcall_raft_leader_changes",

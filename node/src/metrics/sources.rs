@@ -10,13 +10,13 @@ use prometheus_client::encoding::DescriptorEncoder;
 use super::page::Page;
 use super::{centre, peers, process, raft, storage, traffic};
 use crate::identity::Credentials;
+use crate::metric_types::Counter;
 use crate::storage::FileLog;
-use crate::tally::Counter;
 use crate::{Node, TokioRuntime};
 
 /// Labels that are constant while a daemon runs.
 #[derive(Clone, Debug)]
-pub struct About {
+pub struct DaemonInfo {
     pub cluster: String,
     pub node: String,
     pub site: String,
@@ -32,21 +32,21 @@ pub struct MetricSources {
     pub node: Node<TokioRuntime>,
     pub log: FileLog<TokioRuntime>,
     /// Counts leader changes.
-    pub leaders: Arc<Counter>,
-    pub about: About,
+    pub leader_changes: Arc<Counter>,
+    pub info: DaemonInfo,
 }
 
 impl fmt::Debug for MetricSources {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Sources").field("about", &self.about).finish_non_exhaustive()
+        f.debug_struct("Sources").field("about", &self.info).finish_non_exhaustive()
     }
 }
 
 impl Collector for MetricSources {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let Self { node, log, leaders, about } = self;
+        let Self { node, log, leader_changes, info } = self;
         let mut page = Page(encoder);
-        let About { cluster, node: number, site, .. } = about;
+        let DaemonInfo { cluster, node: number, site, .. } = info;
         page.info(
             "quorumcall_node",
             "Identity of this node.",
@@ -58,17 +58,17 @@ impl Collector for MetricSources {
             [("version", env!("CARGO_PKG_VERSION"))],
         )?;
         centre::write(&mut page, node)?;
-        raft::write(&mut page, node, leaders)?;
+        raft::write(&mut page, node, leader_changes)?;
         peers::write(&mut page, node)?;
-        storage::write(&mut page, node, log, &about.data)?;
+        storage::write(&mut page, node, log, &info.data)?;
         traffic::write(&mut page, node)?;
         page.gauge(
             "quorumcall_certificate_expiry_timestamp_seconds",
             "Earliest expiry time of the node's current certificates, in seconds since the Unix \
              epoch. 90-day certificates are renewed 30 days before expiry.",
-            about.credentials.held().expires_s().ok(),
+            info.credentials.current().expires_s().ok(),
         )?;
         super::credentials::write(&mut page, node)?;
-        process::write(&mut page, about.started_ms)
+        process::write(&mut page, info.started_ms)
     }
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use acd::time::LogTime;
 
 use super::page::Page;
-use crate::seams::{Disk as _, RealDisk};
+use crate::environment::{Disk as _, RealDisk};
 use crate::storage::FileLog;
 use crate::storage::records::Period;
 use crate::{Node, TokioRuntime};
@@ -90,7 +90,7 @@ pub(super) fn write(
     page.gauge(
         "quorumcall_screens_bytes",
         "Size of the dashboard snapshots stored for the timeline, in bytes.",
-        Some(node.screens().bytes()),
+        Some(node.dashboard_snapshots().bytes()),
     )?;
     page.gauge(
         "quorumcall_backup_last_timestamp_seconds",
@@ -99,7 +99,7 @@ pub(super) fn write(
         Some(crate::backup::last_backup_ms(&RealDisk::new(data)).unwrap_or(0) / 1_000),
     )?;
     // An inaccessible directory is reported elsewhere.
-    let room = RealDisk::new(data).room().ok();
+    let room = RealDisk::new(data).space().ok();
     page.gauge(
         "quorumcall_data_free_bytes",
         "Space available to the node on the file system of its data directory, in bytes.",

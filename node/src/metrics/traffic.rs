@@ -3,16 +3,16 @@
 use std::fmt;
 
 use super::page::Page;
-use crate::rpc::Refusal;
+use crate::rpc::ConnectionRejection;
 use crate::submit::Origin;
-use crate::{Load, Node, TokioRuntime};
+use crate::{CommandBacklog, Node, TokioRuntime};
 
 pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
-    commands(page, node)?;
+    write_commands(page, node)?;
     calls(page, node)
 }
 
-fn commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+fn write_commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     page.counters(
         "quorumcall_commands",
         "Number of commands that this node received and answered. `from`: `client`; `peer` \
@@ -21,8 +21,8 @@ fn commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
          log); `unknown` (possibly in the log).",
         |out| {
             for origin in Origin::ALL {
-                for (outcome, count) in node.commands().answers(origin) {
-                    out.put([("from", origin.word()), ("outcome", outcome)], count)?;
+                for (outcome, count) in node.submit_stats().outcome_counts(origin) {
+                    out.put([("from", origin.label()), ("outcome", outcome)], count)?;
                 }
             }
             Ok(())
@@ -31,10 +31,10 @@ fn commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     page.histogram(
         "quorumcall_command_seconds",
         "Latency of executed client commands, from receipt on this node to the response.",
-        &node.commands().latencies_us.read(),
+        &node.submit_stats().latencies_us.read(),
         1e6,
     )?;
-    let Load { commands, bytes, batches } = node.load();
+    let CommandBacklog { commands, bytes, batches } = node.backlog();
     page.gauge(
         "quorumcall_inbox_commands",
         "Number of commands waiting to be batched; new contacts are rejected at half of \
@@ -54,13 +54,13 @@ fn commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     page.histogram(
         "quorumcall_batch_commands",
         "Number of commands per log entry proposed by this node.",
-        &node.commands().batches.read(),
+        &node.submit_stats().batches.read(),
         1.0,
     )
 }
 
 fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
-    let rpc = node.rpc();
+    let rpc = node.rpc_stats();
     page.gauge(
         "quorumcall_rpc_connections",
         "Number of open client and peer connections (at most 16,384).",
@@ -73,8 +73,8 @@ fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
          with a certificate from the cluster's CA); `stranger` (the certificate's subject is not \
          of this cluster); `dismissed` (the certificate is revoked or belongs to a removed node).",
         |out| {
-            for why in Refusal::ALL {
-                out.put([("reason", why.word())], rpc.refusals(why))?;
+            for why in ConnectionRejection::ALL {
+                out.put([("reason", why.label())], rpc.rejections(why))?;
             }
             Ok(())
         },
@@ -87,8 +87,9 @@ fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
             for (name, method) in rpc.methods() {
                 // A series should exist before its first event, but all statuses would yield a
                 // thousand series, so only `OK` is pre-created.
-                let told = method.ended().filter(|(status, count)| *count > 0 || *status == "OK");
-                for (status, count) in told {
+                let reported =
+                    method.finished().filter(|(status, count)| *count > 0 || *status == "OK");
+                for (status, count) in reported {
                     out.put([("method", name), ("status", status)], count)?;
                 }
             }

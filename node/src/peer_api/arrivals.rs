@@ -8,47 +8,47 @@ use proto::peer::v1;
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status, Streaming};
 
-use super::{failed, refused};
-use crate::peers::Part;
+use super::{error_status, refused};
+use crate::peers::SnapshotOffset;
 use crate::raft::Vote;
 use crate::raft::stored::vote_from_stored;
 use crate::storage::{Snapshot, SnapshotReceiver, SnapshotStore};
 
 /// The snapshot being received. Only one is in progress at a time, since a different snapshot from
 /// a peer is always newer.
-pub struct Arrivals {
+pub struct SnapshotInbox {
     store: Arc<SnapshotStore>,
-    last: Mutex<Last>,
+    current: Mutex<IncomingSnapshot>,
 }
 
 #[derive(Default)]
-struct Last {
+struct IncomingSnapshot {
     /// The number of the only call allowed to append to the snapshot.
     call: u64,
     /// `None` if the leader runs an older release.
     checksum: Option<u128>,
     receiver: Option<SnapshotReceiver>,
     /// The complete snapshot, retained until it is installed.
-    whole: Option<Snapshot>,
+    complete: Option<Snapshot>,
 }
 
-impl Last {
+impl IncomingSnapshot {
     /// Returns the number of bytes received.
     fn length(&self) -> u64 {
         let received = self.receiver.as_ref().map(SnapshotReceiver::length);
-        received.or(self.whole.as_ref().map(Snapshot::length)).unwrap_or(0)
+        received.or(self.complete.as_ref().map(Snapshot::length)).unwrap_or(0)
     }
 }
 
-impl Arrivals {
+impl SnapshotInbox {
     pub fn new(store: Arc<SnapshotStore>) -> Self {
-        Self { store, last: Mutex::default() }
+        Self { store, current: Mutex::default() }
     }
 
     /// The lock is held during disk I/O, so call this only from threads that may block.
-    fn last(&self) -> MutexGuard<'_, Last> {
+    fn lock_current(&self) -> MutexGuard<'_, IncomingSnapshot> {
         // Poisoning is harmless: each change is a single write, covered by the checksum.
-        self.last.lock().unwrap_or_else(PoisonError::into_inner)
+        self.current.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Runs `work` on a blocking thread.
@@ -56,44 +56,44 @@ impl Arrivals {
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> Result<T, Status> + Send + 'static,
     ) -> Result<T, Status> {
-        let there = self.clone();
-        RT::spawn_blocking(move || work(&there)).await.map_err(failed)?
+        let inbox = self.clone();
+        RT::spawn_blocking(move || work(&inbox)).await.map_err(error_status)?
     }
 
     /// Starts a transfer call and returns its number. Supersedes any earlier call, which may not
     /// yet have noticed that its connection dropped.
-    fn begin(&self, part: Option<Part>) -> Result<u64, Status> {
-        let mut last = self.last();
+    fn begin(&self, part: Option<SnapshotOffset>) -> Result<u64, Status> {
+        let mut last = self.lock_current();
         last.call += 1;
-        let has = last.length();
+        let received = last.length();
         if let Some(part) = part
             && last.checksum == Some(part.checksum)
-            && has > 0
+            && received > 0
         {
-            if part.from == has {
+            if part.from == received {
                 return Ok(last.call);
             }
             let mut headers = MetadataMap::new();
-            Part { from: has, ..part }.write(&mut headers);
-            let words = format!("{has} bytes of this snapshot have already been received");
-            return Err(Status::with_metadata(Code::Aborted, words, headers));
+            SnapshotOffset { from: received, ..part }.write(&mut headers);
+            let message = format!("{received} bytes of this snapshot have already been received");
+            return Err(Status::with_metadata(Code::Aborted, message, headers));
         }
         if part.is_some_and(|part| part.from > 0) {
-            return Err(failed(
+            return Err(error_status(
                 "cannot resume the snapshot transfer: the partial snapshot has been discarded",
             ));
         }
         last.checksum = part.map(|part| part.checksum);
-        (last.receiver, last.whole) = (None, None);
-        last.receiver = Some(self.store.receiver().map_err(failed)?);
+        (last.receiver, last.complete) = (None, None);
+        last.receiver = Some(self.store.receiver().map_err(error_status)?);
         Ok(last.call)
     }
 
     fn write(&self, call: u64, data: &[u8], length: u64) -> Result<(), Status> {
-        let mut last = self.last();
+        let mut last = self.lock_current();
         let is_current = last.call == call;
         let Some(receiver) = last.receiver.as_mut().filter(|_| is_current) else {
-            return Err(failed("snapshot transfer superseded by a newer request"));
+            return Err(error_status("snapshot transfer superseded by a newer request"));
         };
         if receiver.length() + data.len() as u64 > length {
             last.receiver = None;
@@ -105,13 +105,13 @@ impl Arrivals {
             // start over.
             last.receiver = None;
         }
-        written.map_err(failed)
+        written.map_err(error_status)
     }
 
     /// Receives a snapshot, or its remainder, and verifies all of it.
     pub(super) async fn receive<RT: AsyncRuntime>(
         self: &Arc<Self>,
-        part: Option<Part>,
+        part: Option<SnapshotOffset>,
         mut chunks: Streaming<v1::SnapshotChunk>,
     ) -> Result<(Vote, Snapshot), Status> {
         use v1::snapshot_chunk::Chunk;
@@ -122,47 +122,47 @@ impl Arrivals {
         let vote = start.vote.map(vote_from_stored);
         let vote = vote.ok_or_else(|| refused("the snapshot's start message has no vote"))?;
         let length = start.length;
-        let call = self.blocking::<RT, _>(move |there| there.begin(part)).await?;
+        let call = self.blocking::<RT, _>(move |inbox| inbox.begin(part)).await?;
         while let Some(v1::SnapshotChunk { chunk }) = chunks.message().await? {
             let Some(Chunk::Data(data)) = chunk else {
                 return Err(refused("only data chunks may follow a snapshot's start message"));
             };
-            self.blocking::<RT, _>(move |there| there.write(call, &data, length)).await?;
+            self.blocking::<RT, _>(move |inbox| inbox.write(call, &data, length)).await?;
         }
-        let snapshot = self.blocking::<RT, _>(move |there| there.finish(call, length)).await?;
+        let snapshot = self.blocking::<RT, _>(move |inbox| inbox.finish(call, length)).await?;
         Ok((vote, snapshot))
     }
 
     /// Finishes the transfer of `call` and returns the complete snapshot.
     fn finish(&self, call: u64, length: u64) -> Result<Snapshot, Status> {
         let receiver = {
-            let mut last = self.last();
+            let mut last = self.lock_current();
             let is_current = last.call == call;
-            if is_current && let Some(snapshot) = &last.whole {
+            if is_current && let Some(snapshot) = &last.complete {
                 return Ok(snapshot.clone());
             }
             last.receiver.take_if(|receiver| is_current && receiver.length() == length)
         };
         let receiver = receiver.ok_or_else(|| refused("the snapshot stream ended prematurely"))?;
-        let snapshot = receiver.finish().map_err(failed)?;
-        self.keep(call, &snapshot);
+        let snapshot = receiver.finish().map_err(error_status)?;
+        self.retain_snapshot(call, &snapshot);
         Ok(snapshot)
     }
 
-    /// Retains a complete snapshot until [`forget`](Self::forget), because the connection may drop
+    /// Retains a complete snapshot until [`release`](Self::release), because the connection may drop
     /// while a large snapshot is being verified and installed.
-    fn keep(&self, call: u64, snapshot: &Snapshot) {
-        let mut last = self.last();
+    fn retain_snapshot(&self, call: u64, snapshot: &Snapshot) {
+        let mut last = self.lock_current();
         if last.call == call {
-            last.whole = Some(snapshot.clone());
+            last.complete = Some(snapshot.clone());
         }
     }
 
     /// Releases a snapshot once it has been installed or rejected. A rejected snapshot's file is
     /// deleted.
-    pub(super) async fn forget<RT: AsyncRuntime>(self: &Arc<Self>, snapshot: Snapshot) {
-        let forget = move |there: &Self| {
-            there.last().whole = None;
+    pub(super) async fn release<RT: AsyncRuntime>(self: &Arc<Self>, snapshot: Snapshot) {
+        let forget = move |inbox: &Self| {
+            inbox.lock_current().complete = None;
             drop(snapshot);
             Ok(())
         };
@@ -175,43 +175,43 @@ impl Arrivals {
 mod tests {
     use super::*;
     use crate::TokioRuntime;
+    use crate::environment::RealDisk;
     use crate::raft::SnapshotMeta;
-    use crate::seams::RealDisk;
     use crate::storage::failing_disk::FailingDisk;
 
     #[test]
     fn interrupted_snapshot_transfer_resumes() {
-        let folder = tempfile::tempdir().unwrap();
-        let store = SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
-        let arrivals = Arrivals::new(Arc::new(store));
-        let part = |from| Some(Part { checksum: 7, from });
+        let dir = tempfile::tempdir().unwrap();
+        let store = SnapshotStore::open(Arc::new(RealDisk::new(dir.path()))).unwrap();
+        let arrivals = SnapshotInbox::new(Arc::new(store));
+        let part = |from| Some(SnapshotOffset { checksum: 7, from });
         let cut = arrivals.begin(part(0)).unwrap();
         arrivals.write(cut, b"snap", 8).unwrap();
 
         // The leader learns the resume offset, and the earlier call is superseded.
         let refused = arrivals.begin(part(0)).unwrap_err();
-        assert_eq!(Part::read(refused.metadata()), part(4));
+        assert_eq!(SnapshotOffset::read(refused.metadata()), part(4));
         arrivals.write(cut, b"late", 8).unwrap_err();
         let next = arrivals.begin(part(4)).unwrap();
         arrivals.write(next, b"shot", 8).unwrap();
-        assert_eq!(arrivals.last().length(), 8);
+        assert_eq!(arrivals.lock_current().length(), 8);
 
         // A different snapshot, or one without a checksum, starts from offset zero.
-        arrivals.begin(Some(Part { checksum: 8, from: 4 })).unwrap_err();
-        for part in [Some(Part { checksum: 8, from: 0 }), None, None] {
+        arrivals.begin(Some(SnapshotOffset { checksum: 8, from: 4 })).unwrap_err();
+        for part in [Some(SnapshotOffset { checksum: 8, from: 0 }), None, None] {
             let call = arrivals.begin(part).unwrap();
             arrivals.write(call, b"other", 8).unwrap();
-            assert_eq!(arrivals.last().length(), 5);
+            assert_eq!(arrivals.lock_current().length(), 5);
         }
     }
 
     #[test]
     fn snapshot_is_resent_after_failed_sync() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = FailingDisk::new(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let disk = FailingDisk::new(dir.path());
         let store = SnapshotStore::open(Arc::new(disk.clone())).unwrap();
-        let arrivals = Arrivals::new(Arc::new(store));
-        let whole = Some(Part { checksum: 7, from: 0 });
+        let arrivals = SnapshotInbox::new(Arc::new(store));
+        let whole = Some(SnapshotOffset { checksum: 7, from: 0 });
         let half = vec![7; 3 << 20];
         let call = arrivals.begin(whole).unwrap();
         arrivals.write(call, &half, 6 << 20).unwrap();
@@ -219,24 +219,24 @@ mod tests {
         disk.fail_changes(1..2);
         arrivals.write(call, &half, 6 << 20).unwrap_err();
         arrivals.begin(whole).unwrap();
-        assert_eq!(arrivals.last().length(), 0);
+        assert_eq!(arrivals.lock_current().length(), 0);
     }
 
     #[tokio::test]
     async fn complete_snapshot_is_not_resent_before_install() {
-        let folder = tempfile::tempdir().unwrap();
-        let store = SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let store = SnapshotStore::open(Arc::new(RealDisk::new(dir.path()))).unwrap();
         let snapshot = store.writer(&SnapshotMeta::default()).unwrap().finish().unwrap();
-        let arrivals = Arc::new(Arrivals::new(Arc::new(store)));
-        let part = |from| Some(Part { checksum: 7, from });
+        let arrivals = Arc::new(SnapshotInbox::new(Arc::new(store)));
+        let part = |from| Some(SnapshotOffset { checksum: 7, from });
         let call = arrivals.begin(part(0)).unwrap();
-        arrivals.last().receiver = None;
-        arrivals.keep(call, &snapshot);
+        arrivals.lock_current().receiver = None;
+        arrivals.retain_snapshot(call, &snapshot);
         let refused = arrivals.begin(part(0)).unwrap_err();
-        assert_eq!(Part::read(refused.metadata()), part(snapshot.length()));
+        assert_eq!(SnapshotOffset::read(refused.metadata()), part(snapshot.length()));
         arrivals.begin(part(snapshot.length())).unwrap();
-        assert!(arrivals.last().whole.is_some(), "no more data is expected");
-        arrivals.forget::<TokioRuntime>(snapshot).await;
+        assert!(arrivals.lock_current().complete.is_some(), "no more data is expected");
+        arrivals.release::<TokioRuntime>(snapshot).await;
         arrivals.begin(part(0)).unwrap();
     }
 }

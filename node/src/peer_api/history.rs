@@ -17,10 +17,10 @@ use proto::peer::v1::peer_client::PeerClient;
 use proto::stored::v1::ScreenMinute;
 use tonic::{Code, Status};
 
-use super::{PeerService, failed, refused};
-use crate::peers::Pace;
+use super::{PeerService, error_status, refused};
+use crate::peers::Pacer;
 use crate::rpc::Channel;
-use crate::storage::events::{Block, BlockHeader, Gap};
+use crate::storage::events::{BlockHeader, EventBlock, EventGap};
 
 /// Interval between scans for gaps that a peer may be able to fill.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(60);
@@ -41,7 +41,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     pub(super) fn stream_events_backwards(
         &self,
         request: v1::FetchEventsRequest,
-        pace: Pace<RT>,
+        pace: Pacer<RT>,
     ) -> BoxStream<'static, Result<v1::EventsChunk, Status>> {
         let v1::FetchEventsRequest { from, to, since_ms } = request;
         let (events, state) = (self.events.clone(), self.state.clone());
@@ -55,7 +55,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                     events.last_block(from..=to, LogTime(since_ms), applied)
                 });
                 let block = read.await.ok()??;
-                let next = block.head().from.checked_sub(1).filter(|next| *next >= from);
+                let next = block.header().from.checked_sub(1).filter(|next| *next >= from);
                 Some((block, next))
             }
         });
@@ -66,17 +66,19 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     pub(super) fn stream_screens(
         &self,
         request: v1::FetchScreensRequest,
-        pace: Pace<RT>,
+        pace: Pacer<RT>,
     ) -> BoxStream<'static, Result<v1::ScreensChunk, Status>> {
-        let (screens, there) = (self.screens.clone(), self.screens.clone());
-        let mut asked = request.hours_ms;
-        asked.truncate(HOURS_MAX);
+        let (screens, store) = (self.dashboard_snapshots.clone(), self.dashboard_snapshots.clone());
+        let mut requested = request.hours_ms;
+        requested.truncate(HOURS_MAX);
         // Filter first: a new node requests a whole month, of which perhaps one hour exists, and
         // each blocking call occupies a thread.
-        let kept = async move {
-            RT::spawn_blocking(move || there.filter_stored_hours(asked)).await.unwrap_or_default()
+        let stored = async move {
+            RT::spawn_blocking(move || store.filter_stored_hours(requested))
+                .await
+                .unwrap_or_default()
         };
-        let hours = stream::once(kept).flat_map(stream::iter);
+        let hours = stream::once(stored).flat_map(stream::iter);
         let minutes =
             hours.then(move |hour| {
                 let screens = screens.clone();
@@ -87,7 +89,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         let chunks = minutes.flat_map(stream::iter).then(move |minute| {
             let pace = pace.clone();
             async move {
-                pace.pass(minute.screens.len()).await;
+                pace.throttle(minute.screens.len()).await;
                 Ok(v1::ScreensChunk { minutes: vec![minute] })
             }
         });
@@ -102,12 +104,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         let mut begins_at = None;
         loop {
             let now = self.state.view().centre().now();
-            let gaps = if self.has_room().await { self.events.gaps(now) } else { Vec::new() };
+            let gaps = if self.has_disk_space().await { self.events.gaps(now) } else { Vec::new() };
             let gaps = gaps.into_iter();
             let gaps = gaps.filter(|gap| !gap.is_oldest || begins_at != Some(*gap.range.end()));
             let mut has_come = false;
             for gap in gaps.collect::<Vec<_>>() {
-                let (come, are_all_asked) = self.backfill_gap(&gap, self.events.since(now)).await;
+                let (come, are_all_asked) =
+                    self.backfill_gap(&gap, self.events.retention_start(now)).await;
                 has_come |= come;
                 if gap.is_oldest && !come && are_all_asked {
                     begins_at = Some(*gap.range.end());
@@ -116,14 +119,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             // After progress, retry immediately: another node may be able to fill the remaining
             // gap.
             if !has_come {
-                drop(RT::timeout(BACKFILL_INTERVAL, pin!(self.events.torn())).await);
+                drop(RT::timeout(BACKFILL_INTERVAL, pin!(self.events.wait_gap())).await);
             }
         }
     }
 
     /// Tries each peer in turn to fill an event gap. Returns whether any events arrived, and
     /// whether all queried peers responded.
-    async fn backfill_gap(&self, gap: &Gap, since: LogTime) -> (bool, bool) {
+    async fn backfill_gap(&self, gap: &EventGap, since: LogTime) -> (bool, bool) {
         let (mut has_come, mut have_answered) = (false, true);
         for (node, member) in self.directory.others() {
             let peer = self.peers.bulk(node, &member);
@@ -150,7 +153,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     async fn fetch_events(
         &self,
         mut peer: PeerClient<Channel<RT>>,
-        gap: &Gap,
+        gap: &EventGap,
         since: LogTime,
     ) -> Result<usize, Status> {
         let (from, to) = (*gap.range.start(), *gap.range.end());
@@ -170,14 +173,15 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             }
             data.extend_from_slice(&chunk.data);
             let Some(head) = chunk.head else { continue };
-            let block = Block::checked(BlockHeader::decode_stored(&head), data.split().freeze());
+            let block =
+                EventBlock::verified(BlockHeader::decode_stored(&head), data.split().freeze());
             let Some(block) = block else { break Err(refused("received a corrupt event block")) };
             bytes += block.bytes().len();
             blocks.push(block);
             if bytes >= BACKFILL_BATCH_BYTES {
                 filled += self.write_events(std::mem::take(&mut blocks)).await?;
                 bytes = 0;
-                if !self.has_room().await || gap.is_oldest && !self.events.has_room() {
+                if !self.has_disk_space().await || gap.is_oldest && !self.events.has_space() {
                     break Ok(());
                 }
             }
@@ -187,38 +191,40 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 
     /// Stores blocks that arrived newest first. They need not be contiguous.
-    async fn write_events(&self, mut blocks: Vec<Block>) -> Result<usize, Status> {
+    async fn write_events(&self, mut blocks: Vec<EventBlock>) -> Result<usize, Status> {
         blocks.reverse();
         let (events, count) = (self.events.clone(), blocks.len());
         let written = RT::spawn_blocking(move || {
-            let follow = |a: &Block, b: &Block| a.head().to.checked_add(1) == Some(b.head().from);
-            blocks.chunk_by(follow).rev().try_for_each(|run| events.fill(run.to_vec()))
+            let follow = |a: &EventBlock, b: &EventBlock| {
+                a.header().to.checked_add(1) == Some(b.header().from)
+            };
+            blocks.chunk_by(follow).rev().try_for_each(|run| events.backfill(run.to_vec()))
         });
         let written = written.await;
-        written.map_err(failed)?.map_err(failed)?;
+        written.map_err(error_status)?.map_err(error_status)?;
         Ok(count)
     }
 
     /// Backfills missing screens. Never returns.
     pub async fn backfill_screens(&self) {
         // Per hour, the minutes held after all peers were queried. No peer has more.
-        let mut asked: BTreeMap<u64, u32> = BTreeMap::new();
+        let mut requested: BTreeMap<u64, u32> = BTreeMap::new();
         let mut backoff = Backoff::default();
         loop {
             let replaced = pin!(self.state.replaced());
             let now = self.state.view().centre().now();
-            let mut lacking = self.missing_screen_hours(now).await;
-            lacking.retain(|(hour, minutes)| asked.get(hour) != Some(minutes));
-            let hours: Vec<_> = lacking.iter().map(|(hour, _)| *hour).collect();
+            let mut missing = self.missing_screen_hours(now).await;
+            missing.retain(|(hour, minutes)| requested.get(hour) != Some(minutes));
+            let hours: Vec<_> = missing.iter().map(|(hour, _)| *hour).collect();
             // There is no log time until the first entry is applied.
-            let may_ask = now.0 > 0 && !hours.is_empty() && self.has_room().await;
-            if may_ask && backoff.is_over(&hours) {
+            let may_ask = now.0 > 0 && !hours.is_empty() && self.has_disk_space().await;
+            if may_ask && backoff.tick(&hours) {
                 let have_answered = self.backfill_hours(&hours).await;
-                backoff.note(&hours, have_answered);
+                backoff.record_backfill(&hours, have_answered);
                 if have_answered {
-                    asked.retain(|hour, _| hours.last().is_some_and(|oldest| hour >= oldest));
+                    requested.retain(|hour, _| hours.last().is_some_and(|oldest| hour >= oldest));
                     let left = self.missing_screen_hours(now).await.into_iter();
-                    asked.extend(left.filter(|(hour, _)| hours.contains(hour)));
+                    requested.extend(left.filter(|(hour, _)| hours.contains(hour)));
                 }
             }
             // After a restart the log provides the time almost immediately. A node that fell behind
@@ -231,9 +237,9 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     /// Returns the hours with missing minutes. Runs on a blocking thread because the store stays
     /// locked while writing a file.
     async fn missing_screen_hours(&self, now: LogTime) -> Vec<(u64, u32)> {
-        let screens = self.screens.clone();
+        let screens = self.dashboard_snapshots.clone();
         // An error means the node is shutting down.
-        RT::spawn_blocking(move || screens.lacking(now)).await.unwrap_or_default()
+        RT::spawn_blocking(move || screens.incomplete_hours(now)).await.unwrap_or_default()
     }
 
     /// Fetches the screens of `hours` from every peer. Returns `true` if all peers responded.
@@ -277,9 +283,9 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 
     async fn write_screens(&self, minutes: Vec<ScreenMinute>) -> Result<usize, Status> {
-        let screens = self.screens.clone();
-        let written = RT::spawn_blocking(move || screens.fill(minutes)).await;
-        written.map_err(failed)?.map_err(failed)
+        let screens = self.dashboard_snapshots.clone();
+        let written = RT::spawn_blocking(move || screens.backfill(minutes)).await;
+        written.map_err(error_status)?.map_err(error_status)
     }
 }
 
@@ -287,9 +293,9 @@ impl<RT: AsyncRuntime> PeerService<RT> {
 #[derive(Default)]
 struct Backoff {
     /// Consecutive attempts in which some peer did not respond.
-    in_vain: u32,
+    failures: u32,
     /// Intervals elapsed since the last attempt.
-    pauses: u32,
+    intervals_elapsed: u32,
     /// The hours requested in the last attempt.
     hours: BTreeSet<u64>,
 }
@@ -297,30 +303,31 @@ struct Backoff {
 impl Backoff {
     /// Counts one interval and returns whether to request `hours` now. Hours not covered by the
     /// last attempt bypass the backoff, since the reachable peers may have them.
-    fn is_over(&mut self, hours: &[u64]) -> bool {
-        self.pauses += 1;
-        let doubled = self.in_vain.saturating_sub(1).min(BACKOFF_DOUBLINGS_MAX);
-        self.pauses >= 2_u32.pow(doubled) || hours.iter().any(|hour| !self.hours.contains(hour))
+    fn tick(&mut self, hours: &[u64]) -> bool {
+        self.intervals_elapsed += 1;
+        let doubled = self.failures.saturating_sub(1).min(BACKOFF_DOUBLINGS_MAX);
+        self.intervals_elapsed >= 2_u32.pow(doubled)
+            || hours.iter().any(|hour| !self.hours.contains(hour))
     }
 
-    fn note(&mut self, hours: &[u64], have_answered: bool) {
-        let in_vain = if have_answered { 0 } else { self.in_vain + 1 };
-        *self = Self { in_vain, pauses: 0, hours: hours.iter().copied().collect() };
+    fn record_backfill(&mut self, hours: &[u64], have_answered: bool) {
+        let failures = if have_answered { 0 } else { self.failures + 1 };
+        *self = Self { failures, intervals_elapsed: 0, hours: hours.iter().copied().collect() };
     }
 }
 
 /// Splits a block into messages sized for the link's current throughput.
 fn split_block<RT: AsyncRuntime>(
-    block: Block,
-    pace: Pace<RT>,
+    block: EventBlock,
+    pace: Pacer<RT>,
 ) -> impl Stream<Item = v1::EventsChunk> + Send + 'static {
-    let head = block.head().to_stored();
+    let head = block.header().to_stored();
     stream::unfold(Some(block.bytes().clone()), move |rest| {
         let pace = pace.clone();
         async move {
             let mut rest = rest?;
-            let data = rest.split_to(rest.len().min(pace.piece_bytes()));
-            pace.pass(data.len()).await;
+            let data = rest.split_to(rest.len().min(pace.chunk_bytes()));
+            pace.throttle(data.len()).await;
             let is_last = rest.is_empty();
             let chunk = v1::EventsChunk { head: is_last.then_some(head), data };
             Some((chunk, (!is_last).then_some(rest)))
@@ -337,12 +344,12 @@ mod tests {
         let mut backoff = Backoff::default();
         let hours = [7, 6, 5];
         for pauses in [1, 1, 2, 4, 8, 16, 32, 64, 64] {
-            assert_eq!((1..).find(|_| backoff.is_over(&hours)), Some(pauses));
-            backoff.note(&hours, false);
+            assert_eq!((1..).find(|_| backoff.tick(&hours)), Some(pauses));
+            backoff.record_backfill(&hours, false);
         }
-        assert!(!backoff.is_over(&hours[..2]), "the oldest entries have expired");
-        assert!(backoff.is_over(&[9, 7]));
-        backoff.note(&hours, true);
-        assert!(backoff.is_over(&hours));
+        assert!(!backoff.tick(&hours[..2]), "the oldest entries have expired");
+        assert!(backoff.tick(&[9, 7]));
+        backoff.record_backfill(&hours, true);
+        assert!(backoff.tick(&hours));
     }
 }

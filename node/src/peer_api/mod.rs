@@ -31,48 +31,49 @@ use crate::island::Islands;
 use crate::leader::Leadership;
 use crate::log_time::LogClock;
 use crate::peers::{
-    Directory, MergeStatus, OwnVitals, Pace, Part, Past, PeerProbes, Peers, Program, Reminder,
-    RollbackState, Vitals, convert, insert_boot_number, remembered,
+    MemberDirectory, MergeStatus, OwnVitals, Pacer, PeerProbes, Peers, Reminder, RollbackState,
+    RollbackTracker, SnapshotOffset, SoftwareVersion, Vitals, convert, insert_boot_number,
+    report_for_peer,
 };
 use crate::quorum::QuorumCheck;
 use crate::raft::stored::{
-    log_id_to_stored, member_to_stored, payload_from_bytes, stamp, vote_to_stored,
+    log_id_to_stored, member_to_stored, payload_from_bytes, timestamp, vote_to_stored,
 };
 use crate::raft::{NodeId, Types};
-use crate::replica::{Raft, State};
+use crate::replica::{Raft, ReplicaState};
 use crate::rpc::Caller;
+use crate::storage::dashboard_snapshots::ScreenStore;
 use crate::storage::events::EventStore;
 use crate::storage::records::RecordStore;
-use crate::storage::screens::ScreenStore;
 use crate::submit::answer_to_wire;
 
-pub use self::arrivals::Arrivals;
+pub use self::arrivals::SnapshotInbox;
 use self::thrifty::{Append, batch_appends};
 
 pub struct PeerService<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
-    pub directory: Directory,
+    pub directory: MemberDirectory,
     /// Used to fetch records from other nodes.
     pub peers: Peers<RT>,
-    pub neighbours: PeerProbes,
-    pub state: State,
+    pub peer_probes: PeerProbes,
+    pub state: ReplicaState,
     /// Observes the timestamps of replicated entries.
     pub clock: LogClock<RT>,
     pub quorum: Arc<QuorumCheck>,
     /// `None` if this node does not host islands.
     pub islands: Option<Islands<RT>>,
-    pub arrivals: Arc<Arrivals>,
+    pub snapshot_inbox: Arc<SnapshotInbox>,
     pub records: Arc<RecordStore>,
     pub events: Arc<EventStore>,
-    pub screens: Arc<ScreenStore>,
+    pub dashboard_snapshots: Arc<ScreenStore>,
     /// Isolates this node during a drill.
     pub fence: Fence,
-    pub keeper: Arc<dyn SecretStore>,
-    pub key_kept: CaKeyPresence,
-    pub lead: Leadership<RT>,
+    pub secret_store: Arc<dyn SecretStore>,
+    pub ca_key_presence: CaKeyPresence,
+    pub leadership: Leadership<RT>,
     pub vitals: OwnVitals,
     /// Disk rollback detection. Raft requests wait until the check has completed.
-    pub past: Past,
+    pub rollback: RollbackTracker,
     /// Injected bug for mutation tests: accept from a former leader a commit index that a later
     /// leader set.
     #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -84,45 +85,45 @@ fn refused(error: impl std::fmt::Display) -> Status {
 }
 
 /// Returns the status for a Raft or disk failure. The peer retries, here or on another node.
-fn failed(error: impl std::fmt::Display) -> Status {
+fn error_status(error: impl std::fmt::Display) -> Status {
     Status::unavailable(error.to_string())
 }
 
 impl<RT: AsyncRuntime> PeerService<RT> {
-    fn check<T>(&self, request: &Request<T>) -> Result<NodeId, Status> {
+    fn authenticate_peer<T>(&self, request: &Request<T>) -> Result<NodeId, Status> {
         self.directory.check_peer(request.extensions().get::<Caller>(), request.metadata())
     }
 
     /// Authorises the caller of a background transfer and returns the pacer for its link.
-    fn authorise_transfer<T>(&self, request: &Request<T>) -> Result<Pace<RT>, Status> {
-        let asks = self.check(request)?;
-        let member = self.directory.get(asks);
+    fn authorise_transfer<T>(&self, request: &Request<T>) -> Result<Pacer<RT>, Status> {
+        let requester = self.authenticate_peer(request)?;
+        let member = self.directory.get(requester);
         let member =
             member.ok_or_else(|| refused("only cluster members may fetch data from peers"))?;
-        Ok(self.peers.pace(asks, &member))
+        Ok(self.peers.pacer(requester, &member))
     }
 
     /// Authorises the caller of a Raft RPC. Handlers must also wait for the disk rollback check
     /// before responding.
     fn authorise_raft_call<T>(&self, request: &Request<T>) -> Result<(), Status> {
-        self.directory.check_not_clone(self.check(request)?, request.metadata())
+        self.directory.check_not_clone(self.authenticate_peer(request)?, request.metadata())
     }
 
     /// Decodes a vote request, rejecting it if the candidate lacks entries that this node once
     /// held.
-    fn candidate(&self, request: v1::VoteRequest) -> Result<VoteRequest<Types<RT>>, Status> {
+    fn check_candidate(&self, request: v1::VoteRequest) -> Result<VoteRequest<Types<RT>>, Status> {
         let request = convert::vote_request_from_wire(request).map_err(refused)?;
-        if !self.past.can_vote_for(request.last_log_id) {
-            let words = "the candidate's log lacks entries that this node previously held";
-            return Err(Status::failed_precondition(words));
+        if !self.rollback.can_vote_for(request.last_log_id) {
+            let message = "the candidate's log lacks entries that this node previously held";
+            return Err(Status::failed_precondition(message));
         }
         Ok(request)
     }
 }
 
 /// Returns the timestamp of the last timestamped entry in `request`.
-fn last_stamp(request: &v1::AppendRequest) -> Option<LogTime> {
-    let stamp_of = |payload| stamp(&payload_from_bytes(payload).ok()?);
+fn last_timestamp(request: &v1::AppendRequest) -> Option<LogTime> {
+    let stamp_of = |payload| timestamp(&payload_from_bytes(payload).ok()?);
     request.entries.iter().rev().find_map(|entry| stamp_of(entry.payload.clone()))
 }
 
@@ -153,9 +154,9 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         request: Request<Streaming<v1::AppendRequest>>,
     ) -> Result<Response<Self::AppendStream>, Status> {
         self.authorise_raft_call(&request)?;
-        self.past.asked().await;
+        self.rollback.asked().await;
         if let Some(reminder) = Reminder::read(request.metadata()) {
-            self.past.check_reminder(&self.raft, reminder).await;
+            self.rollback.check_reminder(&self.raft, reminder).await;
         }
         #[cfg(any(debug_assertions, feature = "mutations"))]
         let takes_later_commits = self.takes_later_commits;
@@ -170,7 +171,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         });
         let appends = stream::unfold(requests, move |mut requests| async move {
             let request = requests.next().await?.ok()?;
-            let (at, stamp) = (RT::Instant::now(), last_stamp(&request));
+            let (at, stamp) = (RT::Instant::now(), last_timestamp(&request));
             match convert::append_from_wire::<RT>(request) {
                 Ok(mut request) => {
                     if !takes_later_commits {
@@ -206,13 +207,13 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             if matches!(answer, Ok(Ok(_)))
                 && let Ok((leader, at, stamp, requests)) = unanswered.try_recv()
             {
-                clock.followed(leader, at);
+                clock.record_append(leader, at);
                 if let Some(stamp) = stamp {
                     clock.observe(stamp, at);
                 }
                 times = requests;
             }
-            let answer = answer.map(convert::append_response_to_wire::<RT>).map_err(failed);
+            let answer = answer.map(convert::append_response_to_wire::<RT>).map_err(error_status);
             stream::iter(repeat_n(answer, times))
         });
         let mut response: Response<Self::AppendStream> = Response::new(Box::pin(answers));
@@ -225,9 +226,9 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         request: Request<v1::VoteRequest>,
     ) -> Result<Response<v1::VoteResponse>, Status> {
         self.authorise_raft_call(&request)?;
-        self.past.asked().await;
-        let request = self.candidate(request.into_inner())?;
-        let response = self.raft.vote(request).await.map_err(failed)?;
+        self.rollback.asked().await;
+        let request = self.check_candidate(request.into_inner())?;
+        let response = self.raft.vote(request).await.map_err(error_status)?;
         Ok(Response::new(convert::vote_response_to_wire(response)))
     }
 
@@ -236,9 +237,9 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         request: Request<v1::VoteRequest>,
     ) -> Result<Response<v1::VoteResponse>, Status> {
         self.authorise_raft_call(&request)?;
-        self.past.asked().await;
-        let request = self.candidate(request.into_inner())?;
-        let response = self.raft.pre_vote(request).await.map_err(failed)?;
+        self.rollback.asked().await;
+        let request = self.check_candidate(request.into_inner())?;
+        let response = self.raft.pre_vote(request).await.map_err(error_status)?;
         Ok(Response::new(convert::vote_response_to_wire(response)))
     }
 
@@ -247,9 +248,9 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         request: Request<v1::TransferLeaderRequest>,
     ) -> Result<Response<v1::TransferLeaderResponse>, Status> {
         self.authorise_raft_call(&request)?;
-        self.past.asked().await;
+        self.rollback.asked().await;
         let request = convert::transfer_from_wire(request.into_inner()).map_err(refused)?;
-        let response = self.raft.handle_transfer_leader(request).await.map_err(failed)?;
+        let response = self.raft.handle_transfer_leader(request).await.map_err(error_status)?;
         Ok(Response::new(convert::transfer_response_to_wire(response)))
     }
 
@@ -258,14 +259,15 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         request: Request<Streaming<v1::SnapshotChunk>>,
     ) -> Result<Response<v1::SnapshotResponse>, Status> {
         self.authorise_raft_call(&request)?;
-        self.past.asked().await;
-        let part = Part::read(request.metadata());
-        let (vote, received) = self.arrivals.receive::<RT>(part, request.into_inner()).await?;
+        self.rollback.asked().await;
+        let part = SnapshotOffset::read(request.metadata());
+        let (vote, received) =
+            self.snapshot_inbox.receive::<RT>(part, request.into_inner()).await?;
         let (meta, snapshot) = (received.meta.clone(), received.clone());
         let snapshot = openraft::storage::Snapshot { meta, snapshot };
         let response = self.raft.install_full_snapshot(vote, snapshot).await;
-        self.arrivals.forget::<RT>(received).await;
-        let response = response.map_err(failed)?;
+        self.snapshot_inbox.release::<RT>(received).await;
+        let response = response.map_err(error_status)?;
         let vote = Some(vote_to_stored(&response.vote));
         let mut response = Response::new(v1::SnapshotResponse { vote });
         insert_boot_number(self.directory.start(), response.metadata_mut());
@@ -301,7 +303,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         request: Request<v1::ReadIndexRequest>,
     ) -> Result<Response<v1::ReadIndexResponse>, Status> {
         use v1::read_index_response::Result as Wire;
-        self.check(&request)?;
+        self.authenticate_peer(&request)?;
         let result = match self.raft.get_read_log_id(ReadPolicy::ReadIndex).await {
             Ok((read, _)) => Wire::Index(read.log_id().index),
             Err(_) => Wire::NotLeader(v1::NotLeader { leader: self.raft.current_leader().await }),
@@ -313,7 +315,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::MembersRequest>,
     ) -> Result<Response<v1::MembersResponse>, Status> {
-        self.check(&request)?;
+        self.authenticate_peer(&request)?;
         let members = self.directory.all();
         let members = members.iter().map(|(node, member)| member_to_stored(*node, member));
         Ok(Response::new(v1::MembersResponse { members: members.collect() }))
@@ -323,10 +325,10 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::FetchAuthorityRequest>,
     ) -> Result<Response<v1::FetchAuthorityResponse>, Status> {
-        let node = self.check(&request)?;
+        let node = self.authenticate_peer(&request)?;
         let is_leaving = {
             let view = self.state.view();
-            view.centre().node(acd::ids::NodeId(node)).is_some_and(|known| known.leaving)
+            view.centre().node(acd::ids::NodeId(node)).is_some_and(|member| member.leaving)
         };
         // Use the committed membership, so that a node whose promotion is still pending does not
         // get the key.
@@ -339,10 +341,11 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         if is_leaving || !is_voter {
             return Err(Status::permission_denied("only voters may hold the CA key"));
         }
-        let keeper = self.keeper.clone();
-        let kept = RT::spawn_blocking(move || keeper.authority()).await.map_err(failed)?;
-        let kept = kept.map_err(|_| failed("the CA key cannot be read on this node"))?;
-        let pem = kept.map_or_else(Vec::new, |authority| authority.to_pem().into_bytes());
+        let secret_store = self.secret_store.clone();
+        let loaded =
+            RT::spawn_blocking(move || secret_store.authority()).await.map_err(error_status)?;
+        let loaded = loaded.map_err(|_| error_status("the CA key cannot be read on this node"))?;
+        let pem = loaded.map_or_else(Vec::new, |ca| ca.to_pem().into_bytes());
         Ok(Response::new(v1::FetchAuthorityResponse { pem: pem.into() }))
     }
 
@@ -350,7 +353,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::RenewRequest>,
     ) -> Result<Response<v1::RenewResponse>, Status> {
-        let node = self.check(&request)?;
+        let node = self.authenticate_peer(&request)?;
         let own = self.directory.own().node;
         let (is_voter, is_member) = {
             let metrics = self.raft.metrics();
@@ -359,25 +362,26 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             let is_voter = committed.voter_ids().any(|voter| voter == own);
             // The caller was authenticated as this disk, so the committed membership must name the
             // same disk, not just the same node.
-            let known = self.directory.get(node);
-            (is_voter, known.is_some() && committed.get_node(&node) == known.as_ref())
+            let member = self.directory.get(node);
+            (is_voter, member.is_some() && committed.get_node(&node) == member.as_ref())
         };
         if !is_voter {
             return Err(Status::failed_precondition("this node is not a voter"));
         }
         if !is_member {
-            let words = format!("node {node} is not in this node's committed membership");
-            return Err(Status::permission_denied(words));
+            let message = format!("node {node} is not in this node's committed membership");
+            return Err(Status::permission_denied(message));
         }
         let signing_request = &request.get_ref().signing_request;
         let signing_request = SigningRequest::parse(signing_request).map_err(refused)?;
-        let keeper = self.keeper.clone();
-        let kept = RT::spawn_blocking(move || keeper.authority()).await.map_err(failed)?;
-        let kept = kept.map_err(|_| failed("this node cannot read the CA key"))?;
+        let secret_store = self.secret_store.clone();
+        let loaded =
+            RT::spawn_blocking(move || secret_store.authority()).await.map_err(error_status)?;
+        let loaded = loaded.map_err(|_| error_status("this node cannot read the CA key"))?;
         let no_key = || Status::failed_precondition("this node does not hold the CA key");
-        let authority = kept.ok_or_else(no_key)?;
+        let ca = loaded.ok_or_else(no_key)?;
         let (for_whom, now_ms) = (acd::ids::NodeId(node), self.clock.wall_ms());
-        let signed = authority.certify(for_whom, &signing_request, now_ms).map_err(failed)?;
+        let signed = ca.certify_node(for_whom, &signing_request, now_ms).map_err(error_status)?;
         tracing::info!(node, "renewed node certificate");
         Ok(Response::new(v1::RenewResponse { certificate: signed.to_vec().into() }))
     }
@@ -386,9 +390,9 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::DrillServiceRequest>,
     ) -> Result<Response<v1::DrillServiceResponse>, Status> {
-        self.check(&request)?;
+        self.authenticate_peer(&request)?;
         let drill = acd::ids::DrillId(request.into_inner().drill);
-        let service = self.islands.as_ref().and_then(Islands::last).and_then(|island| {
+        let service = self.islands.as_ref().and_then(Islands::latest).and_then(|island| {
             let (now, records) = (island.now(), island.state().recent_records());
             let (island, cluster) = (island.state().view(), self.state.view());
             let drill = cluster.centre().drill(drill)?;
@@ -401,7 +405,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::EndDrillRequest>,
     ) -> Result<Response<v1::EndDrillResponse>, Status> {
-        self.check(&request)?;
+        self.authenticate_peer(&request)?;
         let drill = acd::ids::DrillId(request.into_inner().drill);
         let (applied, last) = {
             let view = self.state.view();
@@ -417,7 +421,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         // `applied` was read before lifting the fence, so it reflects nothing received since the
         // fence was raised.
         self.fence.lift(drill, applied);
-        let applied = self.fence.cut_off_at(drill).as_ref().map(log_id_to_stored);
+        let applied = self.fence.last_applied_at_lift(drill).as_ref().map(log_id_to_stored);
         Ok(Response::new(v1::EndDrillResponse { applied }))
     }
 
@@ -425,36 +429,39 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::HandOverRequest>,
     ) -> Result<Response<TransferLeaderResponse>, Status> {
-        self.check(&request)?;
-        let wish = decode_submission(&request.into_inner().submission).map_err(refused)?;
-        Ok(Response::new(self.lead.transfer_as_leader(wish).await.to_wire()))
+        self.authenticate_peer(&request)?;
+        let submission = decode_submission(&request.into_inner().submission).map_err(refused)?;
+        Ok(Response::new(self.leadership.transfer_as_leader(submission).await.to_wire()))
     }
 
     async fn raise_version(
         &self,
         request: Request<v1::RaiseVersionRequest>,
     ) -> Result<Response<Answer>, Status> {
-        self.check(&request)?;
-        let wish = decode_submission(&request.into_inner().submission).map_err(refused)?;
-        Ok(Response::new(answer_to_wire(self.lead.raise_level_as_leader(wish).await)))
+        self.authenticate_peer(&request)?;
+        let submission = decode_submission(&request.into_inner().submission).map_err(refused)?;
+        Ok(Response::new(answer_to_wire(self.leadership.raise_level_as_leader(submission).await)))
     }
 
     async fn probe(
         &self,
         request: Request<v1::ProbeRequest>,
     ) -> Result<Response<v1::ProbeResponse>, Status> {
-        let asks = self.check(&request)?;
-        self.directory.note_call(asks, request.metadata());
-        self.neighbours.called::<RT>(asks);
+        let requester = self.authenticate_peer(&request)?;
+        self.directory.record_call(requester, request.metadata());
+        self.peer_probes.on_probe::<RT>(requester);
         let lines = match request.get_ref().lines {
-            true => convert::links_to_wire(&self.neighbours.lines()),
+            true => convert::links_to_wire(&self.peer_probes.links()),
             false => Vec::new(),
         };
         let remembered = match request.get_ref().began {
-            true => remembered(&self.raft, asks, self.neighbours.has_had(asks)).await,
+            true => {
+                report_for_peer(&self.raft, requester, self.peer_probes.last_durable(requester))
+                    .await
+            }
             false => None,
         };
-        let Vitals { disk, certificate_until_ms, records_missing, went_back } =
+        let Vitals { disk, certificate_expiry_ms, records_missing, rollback } =
             self.vitals.read::<RT>();
         let lacks_records = self.records.is_index_incomplete();
         let confirmed = self.clock.last_quorum().map(|at| self.clock.time_at(at));
@@ -467,29 +474,35 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             index,
             hash: hash.to_be_bytes().to_vec().into(),
         });
-        let Program { rules, version } = Program::own(self.lead.rules);
+        let SoftwareVersion { feature_level, version } =
+            SoftwareVersion::own(self.leadership.max_feature_level);
         let mut response = Response::new(v1::ProbeResponse {
             wall_ms: self.clock.wall_ms(),
             applied: view.applied().map_or(0, |id| id.index),
             checkpoint,
-            rules: Some(rules),
+            rules: Some(feature_level),
             program: version,
-            keeps_authority: self.key_kept.is_so(),
+            keeps_authority: self.ca_key_presence.is_present(),
             disk_free: disk.map_or(0, |room| room.free),
             disk_size: disk.map_or(0, |room| room.size),
-            certificate_until_ms,
+            certificate_until_ms: certificate_expiry_ms,
             lacks_records,
             merged_until_ms: merge.until.map(|until| until.0),
             has_unmerged_island: merge.has_island,
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
-            records_lacking: convert::ranges_to_wire(&self.records.lacking()),
+            records_lacking: convert::ranges_to_wire(&self.records.unavailable()),
             lines,
             applied_id: view.applied().as_ref().map(log_id_to_stored),
-            went_back: went_back.is_some(),
-            lacks_log: went_back == Some(RollbackState::MissingEntries),
+            went_back: rollback.is_some(),
+            lacks_log: rollback == Some(RollbackState::MissingEntries),
             remembered,
-            asker_runs_at: self.directory.copies().of(asks).map(Vec::from).unwrap_or_default(),
+            asker_runs_at: self
+                .directory
+                .clone_detector()
+                .of(requester)
+                .map(Vec::from)
+                .unwrap_or_default(),
         });
         insert_boot_number(self.directory.start(), response.metadata_mut());
         Ok(response)

@@ -18,11 +18,11 @@ use proto::peer::v1::peer_client::PeerClient;
 use time::OffsetDateTime;
 use tonic::Status;
 
-use super::{PeerService, failed, refused};
-use crate::peers::{Pace, convert};
+use super::{PeerService, error_status, refused};
+use crate::environment::DiskSpace;
+use crate::peers::{Pacer, convert};
 use crate::raft::NodeId;
 use crate::rpc::Channel;
-use crate::seams::DiskSpace;
 use crate::storage::records::{LoggedRecord, Period, SegmentInfo};
 
 /// Retry interval when no other node has any of the missing records.
@@ -92,7 +92,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     pub(super) async fn stream_records(
         &self,
         request: v1::FetchRecordsRequest,
-        pace: Pace<RT>,
+        pace: Pacer<RT>,
     ) -> Result<BoxStream<'static, Result<v1::RecordsChunk, Status>>, Status> {
         let v1::FetchRecordsRequest { from, to, latest } = request;
         if latest {
@@ -100,7 +100,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
         if self.records.is_missing(from) {
             // Older releases assume that anything before the first record received was deleted.
-            return Err(failed("this node is still fetching these records"));
+            return Err(error_status("this node is still fetching these records"));
         }
         let within = |segment: &SegmentInfo| segment.from.max(from)..=segment.to.min(to);
         let mut ranges: Vec<_> = self.records.segments().iter().map(within).collect();
@@ -110,10 +110,12 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         let chunks = stream::iter(ranges).then(move |range| {
             let (store, pace) = (store.clone(), pace.clone());
             async move {
-                let (begins, covered_to) = (*range.start(), *range.end());
+                let (first_index, covered_to) = (*range.start(), *range.end());
                 let records = RT::spawn_blocking(move || store.records(range)).await;
-                match records.map_err(failed).and_then(|read| read.map_err(failed)) {
-                    Ok(records) => chunks(records, begins, covered_to, pace).map(Ok).left_stream(),
+                match records.map_err(error_status).and_then(|read| read.map_err(error_status)) {
+                    Ok(records) => {
+                        chunks(records, first_index, covered_to, pace).map(Ok).left_stream()
+                    }
                     Err(status) => stream::iter([Err(status)]).right_stream(),
                 }
             }
@@ -125,12 +127,12 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     async fn stream_latest_records(
         &self,
         range: RangeInclusive<u64>,
-        pace: Pace<RT>,
+        pace: Pacer<RT>,
     ) -> Result<BoxStream<'static, Result<v1::RecordsChunk, Status>>, Status> {
         let (from, to) = (*range.start(), *range.end());
         let store = self.records.clone();
         let read = RT::spawn_blocking(move || store.latest(range)).await;
-        if let Some((range, records)) = read.map_err(failed)?.map_err(failed)? {
+        if let Some((range, records)) = read.map_err(error_status)?.map_err(error_status)? {
             let chunks = chunks(records, *range.start(), *range.end(), pace);
             return Ok(Box::pin(chunks.map(Ok)));
         }
@@ -141,7 +143,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
         if to <= self.state.last_applied() && !self.records.is_missing(to) {
             // The records are only in memory. A snapshot flushes them in time for the peer's retry.
-            self.raft.trigger().snapshot().await.map_err(failed)?;
+            self.raft.trigger().snapshot().await.map_err(error_status)?;
         }
         Ok(Box::pin(stream::empty()))
     }
@@ -160,13 +162,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         loop {
             let mut missing = self.records.missing();
             if missing.is_empty() {
-                self.records.torn().await;
+                self.records.wait_gap().await;
                 continue;
             }
             let now = RT::Instant::now();
             in_vain.retain(|(_, at)| now.saturating_duration_since(*at) < RANGE_RETRY_DELAY);
             missing.retain(|range| in_vain.iter().all(|(other, _)| other != range));
-            let has_room = self.has_room().await;
+            let has_room = self.has_disk_space().await;
             // Newest first, since recent records are queried most.
             let Some(range) = missing.pop().filter(|_| has_room) else {
                 RT::sleep(BACKFILL_INTERVAL).await;
@@ -183,8 +185,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         loop {
             if let Some(Period { from, to }) = self.records.missing_period() {
                 let to = to.min(self.state.view().centre().now());
-                let (from, to) = (written(from), written(to));
-                match self.has_room().await {
+                let (from, to) = (format_time(from), format_time(to));
+                match self.has_disk_space().await {
                     true => tracing::info!(
                         from,
                         to,
@@ -204,9 +206,9 @@ impl<RT: AsyncRuntime> PeerService<RT> {
 
     /// Returns whether the disk has space for backfill. The node can run without this data, but not
     /// with a full disk.
-    pub(super) async fn has_room(&self) -> bool {
+    pub(super) async fn has_disk_space(&self) -> bool {
         let is_enough = |DiskSpace { free, size }| free >= size / 100 * DISK_FREE_PERCENT_MIN;
-        self.vitals.room.now::<RT>().await.is_none_or(is_enough)
+        self.vitals.disk_space.measure_now::<RT>().await.is_none_or(is_enough)
     }
 
     /// Fetches the newest records of a missing range from any peer that has them. Returns `true` if
@@ -289,17 +291,17 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         records: Vec<LoggedRecord>,
     ) -> Result<(), Status> {
         let store = self.records.clone();
-        let begun = RT::Instant::now();
+        let started = RT::Instant::now();
         let written = RT::spawn_blocking(move || store.write_segment(range, records)).await;
-        written.map_err(failed)?.map_err(failed)?;
+        written.map_err(error_status)?.map_err(error_status)?;
         // Leave the disk to Raft at least half of the time.
-        RT::sleep(RT::Instant::now().saturating_duration_since(begun)).await;
+        RT::sleep(RT::Instant::now().saturating_duration_since(started)).await;
         Ok(())
     }
 }
 
 /// Formats a log time in UTC for log messages.
-fn written(at: LogTime) -> String {
+fn format_time(at: LogTime) -> String {
     match OffsetDateTime::from_unix_timestamp((at.0 / 1_000) as i64) {
         Ok(time) if at.0 > 0 => {
             let (hour, minute, _) = time.to_hms();
@@ -314,13 +316,13 @@ fn chunks<RT: AsyncRuntime>(
     records: Vec<LoggedRecord>,
     from: u64,
     covered_to: u64,
-    pace: Pace<RT>,
+    pace: Pacer<RT>,
 ) -> impl Stream<Item = v1::RecordsChunk> {
     stream::unfold(Some(records.into_iter()), move |rest| {
         let pace = pace.clone();
         async move {
             let mut rest = rest?;
-            let piece_bytes = pace.piece_bytes();
+            let piece_bytes = pace.chunk_bytes();
             let (mut records, mut bytes) = (Vec::new(), 0);
             while bytes < piece_bytes
                 && let Some(record) = rest.next()
@@ -329,7 +331,7 @@ fn chunks<RT: AsyncRuntime>(
                 bytes += record.record.len();
                 records.push(record);
             }
-            pace.pass(bytes).await;
+            pace.throttle(bytes).await;
             let is_last = bytes < piece_bytes;
             let covered_to = is_last.then_some(covered_to);
             let chunk = v1::RecordsChunk { from, records, covered_to, deleted: false };
@@ -349,19 +351,24 @@ mod tests {
 
     fn record(index: u64, ordinal: u32) -> LoggedRecord {
         let olena = PrincipalId::new("olena").unwrap();
-        let act = AuditRecord::new(LogTime(1), olena, ClusterCommand::Tick.into());
-        LoggedRecord { index, ordinal, stamp: LogTime(1), record: Record::Audit(Box::new(act)) }
+        let audit_record = AuditRecord::new(LogTime(1), olena, ClusterCommand::Tick.into());
+        LoggedRecord {
+            index,
+            ordinal,
+            timestamp: LogTime(1),
+            record: Record::Audit(Box::new(audit_record)),
+        }
     }
 
     #[tokio::test(start_paused = true)]
     async fn record_chunks_grow_with_link_throughput() {
-        let pace = Pace::<TokioRuntime>::new(Duration::from_millis(100));
+        let pace = Pacer::<TokioRuntime>::new(Duration::from_millis(100));
         let all = (0..20_000).map(|index| record(index, 0)).collect();
         let mut chunks = Box::pin(chunks(all, 0, 19_999, pace.clone()));
         let mut counts = Vec::new();
         while let Some(chunk) = chunks.next().await {
             // Heartbeats are acknowledged immediately.
-            pace.ask().answered();
+            pace.start_request().on_response();
             counts.push(chunk.records.len());
             assert_eq!(chunk.covered_to.is_some(), counts.iter().sum::<usize>() == 20_000);
         }
@@ -405,7 +412,7 @@ mod tests {
 
     #[test]
     fn log_times_are_formatted_as_utc() {
-        assert_eq!(written(LogTime(1_775_026_800_000)), "2026-04-01 07:00 UTC");
-        assert_eq!(written(LogTime(0)), "the beginning");
+        assert_eq!(format_time(LogTime(1_775_026_800_000)), "2026-04-01 07:00 UTC");
+        assert_eq!(format_time(LogTime(0)), "the beginning");
     }
 }

@@ -85,7 +85,7 @@ struct ArrivalTracker<RT: AsyncRuntime> {
     last: RT::Instant,
     /// Number of consecutive single-entry requests. When idle, the leader sends an empty request,
     /// which resets the count.
-    in_a_row: u32,
+    streak: u32,
     /// Number of entries since the latest measurement started.
     counted: u32,
     /// Moving average of the interval between entries.
@@ -95,11 +95,11 @@ struct ArrivalTracker<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> ArrivalTracker<RT> {
-    fn note(&mut self, append: &Append<RT>) {
+    fn record(&mut self, append: &Append<RT>) {
         let since = append.at.saturating_duration_since(self.last);
         self.last = append.at;
-        self.in_a_row = if append.is_single() { self.in_a_row.saturating_add(1) } else { 0 };
-        if self.in_a_row < 2 {
+        self.streak = if append.is_single() { self.streak.saturating_add(1) } else { 0 };
+        if self.streak < 2 {
             return;
         }
         self.counted = self.counted % BASELINE_PERIOD_ENTRIES + 1;
@@ -117,7 +117,7 @@ impl<RT: AsyncRuntime> ArrivalTracker<RT> {
 
     /// Returns whether to hold back the latest entry because the next is likely to arrive in time.
     fn should_hold_back(&self) -> bool {
-        self.in_a_row >= STREAK_MIN
+        self.streak >= STREAK_MIN
             && self.counted > BASELINE_ENTRIES
             && self.interval <= self.interval_max
     }
@@ -129,22 +129,22 @@ pub(super) fn batch_appends<RT: AsyncRuntime>(
     appends: impl Stream<Item = Append<RT>> + Send + Unpin,
     is_spare: impl Fn(NodeId) -> bool + Send,
 ) -> impl Stream<Item = Append<RT>> + Send {
-    let course = ArrivalTracker::<RT> {
+    let tracker = ArrivalTracker::<RT> {
         last: RT::Instant::now(),
-        in_a_row: 0,
+        streak: 0,
         counted: 0,
         interval: Duration::ZERO,
         interval_max: Duration::ZERO,
     };
-    let begin = (appends.fuse(), None, course, is_spare);
-    stream::unfold(begin, |(mut appends, next, mut course, is_spare)| async move {
+    let begin = (appends.fuse(), None, tracker, is_spare);
+    stream::unfold(begin, |(mut appends, next, mut tracker, is_spare)| async move {
         let mut taken: Append<RT> = match next {
             Some(next) => next,
             None => appends.next().await?,
         };
         let mut next = None;
-        course.note(&taken);
-        let waits = course.should_hold_back() && is_spare(taken.request.vote.leader_id.node_id);
+        tracker.record(&taken);
+        let waits = tracker.should_hold_back() && is_spare(taken.request.vote.leader_id.node_id);
         let until = taken.at + WAIT_MAX;
         while waits
             && taken.at < until
@@ -154,10 +154,10 @@ pub(super) fn batch_appends<RT: AsyncRuntime>(
                 next = Some(append);
                 break;
             }
-            course.note(&append);
+            tracker.record(&append);
             taken.add(append);
         }
-        Some((taken, (appends, next, course, is_spare)))
+        Some((taken, (appends, next, tracker, is_spare)))
     })
 }
 

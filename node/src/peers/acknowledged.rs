@@ -22,14 +22,14 @@ const ACKNOWLEDGED_HEADER: &str = "quorumcall-had-bin";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Reminder {
     pub(super) leader: LeaderId,
-    pub(super) had: LogId,
+    pub(super) acknowledged: LogId,
 }
 
 impl Reminder {
     pub(super) fn write(self, call: &mut MetadataMap) {
         let vote = vote_to_stored(&Vote { leader_id: self.leader, committed: true });
-        let had = Some(log_id_to_stored(&self.had));
-        let message = v1::Remembered { had, last: None, vote: Some(vote) };
+        let acknowledged = Some(log_id_to_stored(&self.acknowledged));
+        let message = v1::Remembered { had: acknowledged, last: None, vote: Some(vote) };
         call.insert_bin(ACKNOWLEDGED_HEADER, MetadataValue::from_bytes(&message.encode_to_vec()));
     }
 
@@ -38,13 +38,13 @@ impl Reminder {
         let message =
             v1::Remembered::decode(call.get_bin(ACKNOWLEDGED_HEADER)?.to_bytes().ok()?).ok()?;
         let leader = vote_from_stored(message.vote?).leader_id;
-        Some(Self { leader, had: log_id_from_stored(message.had?) })
+        Some(Self { leader, acknowledged: log_id_from_stored(message.had?) })
     }
 }
 
 /// The log positions that one peer has acknowledged. Clones share state.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Acknowledged(Arc<Mutex<Inner>>);
+pub(super) struct AckedPositions(Arc<Mutex<Inner>>);
 
 #[derive(Debug, Default)]
 struct Inner {
@@ -54,7 +54,7 @@ struct Inner {
     matched: Option<Reminder>,
 }
 
-impl Acknowledged {
+impl AckedPositions {
     fn inner(&self) -> MutexGuard<'_, Inner> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -66,16 +66,16 @@ impl Acknowledged {
     }
 
     /// Records that the peer confirmed to `leader` that its log matches up to `had`.
-    pub(super) fn matches(&self, leader: LeaderId, had: LogId) {
+    pub(super) fn record_match(&self, leader: LeaderId, acknowledged: LogId) {
         let mut inner = self.inner();
-        inner.matched = inner.matched.max(Some(Reminder { leader, had }));
+        inner.matched = inner.matched.max(Some(Reminder { leader, acknowledged }));
     }
 
     /// Returns the reminder for `leader` to send, or `None` if nothing is known about the peer.
     pub(super) fn reminder(&self, leader: LeaderId) -> Option<Reminder> {
         let inner = self.inner();
         let matched = inner.matched.filter(|matched| matched.leader == leader);
-        matched.max(inner.committed.map(|had| Reminder { leader, had }))
+        matched.max(inner.committed.map(|acknowledged| Reminder { leader, acknowledged }))
     }
 }
 
@@ -87,14 +87,14 @@ mod tests {
     fn later_leader_reminds_only_of_committed_entries() {
         let [first, second] = [1, 2].map(|term| LeaderId { term, node_id: 1 });
         let entry = |index| LogId::new(first, index);
-        let peer = Acknowledged::default();
+        let peer = AckedPositions::default();
         assert_eq!(peer.reminder(first), None);
         peer.record_committed(Some(entry(5)));
-        peer.matches(first, entry(9));
-        for (leader, had) in [(first, entry(9)), (second, entry(5))] {
+        peer.record_match(first, entry(9));
+        for (leader, acknowledged) in [(first, entry(9)), (second, entry(5))] {
             let mut call = MetadataMap::new();
             peer.reminder(leader).unwrap().write(&mut call);
-            assert_eq!(Reminder::read(&call), Some(Reminder { leader, had }));
+            assert_eq!(Reminder::read(&call), Some(Reminder { leader, acknowledged }));
         }
     }
 }

@@ -23,34 +23,34 @@ const STREAK_MIN: u32 = 3;
 /// Recent request pattern for one follower.
 struct RequestPattern<RT: AsyncRuntime> {
     /// When the last commit-only request was sent, if no entries have followed.
-    told: Option<RT::Instant>,
+    commit_sent_at: Option<RT::Instant>,
     /// Number of consecutive times that entries followed such a request within `PIGGYBACK_WAIT`.
-    soon: u32,
+    streak: u32,
 }
 
 /// Drops commit-only requests that are immediately followed by entries.
 pub(super) fn with_entries<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send + Unpin,
 ) -> impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send {
-    let course = RequestPattern::<RT> { told: None, soon: 0 };
-    stream::unfold((requests, course), |(mut requests, mut course)| async move {
+    let pattern = RequestPattern::<RT> { commit_sent_at: None, streak: 0 };
+    stream::unfold((requests, pattern), |(mut requests, mut pattern)| async move {
         let mut request = requests.next().await?;
-        if request.entries.is_empty() && course.soon >= STREAK_MIN {
+        if request.entries.is_empty() && pattern.streak >= STREAK_MIN {
             match RT::timeout(PIGGYBACK_WAIT, requests.next()).await {
                 // The next request has the same leader and at least the same commit index.
                 Ok(Some(next)) => request = next,
                 Ok(None) => {}
-                Err(_) => course.soon = 0,
+                Err(_) => pattern.streak = 0,
             }
         }
         let now = RT::Instant::now();
         if request.entries.is_empty() {
-            course.told = Some(now);
-        } else if let Some(told) = course.told.take() {
-            let is_soon = now.saturating_duration_since(told) <= PIGGYBACK_WAIT;
-            course.soon = if is_soon { course.soon.saturating_add(1) } else { 0 };
+            pattern.commit_sent_at = Some(now);
+        } else if let Some(sent_at) = pattern.commit_sent_at.take() {
+            let is_soon = now.saturating_duration_since(sent_at) <= PIGGYBACK_WAIT;
+            pattern.streak = if is_soon { pattern.streak.saturating_add(1) } else { 0 };
         }
-        Some((request, (requests, course)))
+        Some((request, (requests, pattern)))
     })
 }
 
@@ -79,7 +79,7 @@ mod tests {
     }
 
     /// Returns the entry count and commit index of a request.
-    fn told(request: Option<Request>) -> (usize, u64) {
+    fn summary(request: Option<Request>) -> (usize, u64) {
         let request = request.expect("a request");
         (request.entries.len(), request.leader_commit.expect("an index").index)
     }
@@ -93,27 +93,27 @@ mod tests {
                 |mut receive| async move { Some((receive.recv().await?, receive)) },
             );
         let mut sent = Box::pin(with_entries::<TokioRuntime>(Box::pin(requests)));
-        let began = tokio::time::Instant::now();
+        let started = tokio::time::Instant::now();
         for index in 1..=u64::from(STREAK_MIN) {
             send.send(request(None, index)).expect("the peer reads the data");
-            assert_eq!(told(sent.next().await), (0, index));
+            assert_eq!(summary(sent.next().await), (0, index));
             send.send(request(Some(index + 1), index)).expect("the peer reads the data");
-            assert_eq!(told(sent.next().await), (1, index));
+            assert_eq!(summary(sent.next().await), (1, index));
         }
         send.send(request(None, 7)).expect("the peer reads the data");
         assert!(sent.next().now_or_never().is_none(), "the stream waits for the next entry");
         send.send(request(Some(8), 7)).expect("the peer reads the data");
-        assert_eq!(told(sent.next().await), (1, 7));
-        assert_eq!(began.elapsed(), Duration::ZERO);
+        assert_eq!(summary(sent.next().await), (1, 7));
+        assert_eq!(started.elapsed(), Duration::ZERO);
 
         // The run's last commit is slightly delayed. The one after it is sent immediately.
         send.send(request(None, 8)).expect("the peer reads the data");
-        assert_eq!(told(sent.next().await), (0, 8));
-        let waited = began.elapsed();
+        assert_eq!(summary(sent.next().await), (0, 8));
+        let waited = started.elapsed();
         assert!((PIGGYBACK_WAIT..=2 * PIGGYBACK_WAIT).contains(&waited), "{waited:?}");
         send.send(request(None, 9)).expect("the peer reads the data");
-        assert_eq!(told(sent.next().await), (0, 9));
-        assert_eq!(began.elapsed(), waited);
+        assert_eq!(summary(sent.next().await), (0, 9));
+        assert_eq!(started.elapsed(), waited);
 
         // The leader closes the stream.
         drop(send);

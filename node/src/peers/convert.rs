@@ -14,16 +14,16 @@ use openraft_rt::AsyncRuntime;
 use proto::peer::v1;
 use proto::stored::v1 as stored;
 
-use super::lines::{Line, NodeLinks};
+use super::links::{LinkState, NodeLinks};
 use crate::raft::stored::{
-    Malformed, log_id_from_stored, log_id_to_stored, payload_from_bytes, payload_to_bytes,
+    DecodeError, log_id_from_stored, log_id_to_stored, payload_from_bytes, payload_to_bytes,
     vote_from_stored, vote_to_stored,
 };
 use crate::raft::{Entry, NodeId, Types, Vote};
 use crate::storage::records::LoggedRecord;
 
-fn vote(stored: Option<stored::Vote>) -> Result<Vote, Malformed> {
-    stored.map(vote_from_stored).ok_or(Malformed { what: "vote" })
+fn vote(stored: Option<stored::Vote>) -> Result<Vote, DecodeError> {
+    stored.map(vote_from_stored).ok_or(DecodeError { what: "vote" })
 }
 
 pub(crate) fn append_to_wire<RT: AsyncRuntime>(
@@ -46,9 +46,9 @@ pub(crate) fn append_to_wire<RT: AsyncRuntime>(
 
 pub(crate) fn append_from_wire<RT: AsyncRuntime>(
     request: v1::AppendRequest,
-) -> Result<AppendEntriesRequest<Types<RT>>, Malformed> {
+) -> Result<AppendEntriesRequest<Types<RT>>, DecodeError> {
     let entries = request.entries.into_iter().map(|entry| {
-        let log_id = entry.log_id.ok_or(Malformed { what: "log entry" })?;
+        let log_id = entry.log_id.ok_or(DecodeError { what: "log entry" })?;
         Ok(Entry {
             log_id: log_id_from_stored(log_id),
             payload: payload_from_bytes(entry.payload)?,
@@ -76,9 +76,9 @@ pub(crate) fn append_response_to_wire<RT: AsyncRuntime>(
 
 pub(crate) fn append_response_from_wire<RT: AsyncRuntime>(
     response: v1::AppendResponse,
-) -> Result<StreamAppendResult<Types<RT>>, Malformed> {
+) -> Result<StreamAppendResult<Types<RT>>, DecodeError> {
     use v1::append_response::Result as Wire;
-    Ok(match response.result.ok_or(Malformed { what: "append response" })? {
+    Ok(match response.result.ok_or(DecodeError { what: "append response" })? {
         Wire::Matched(matched) => Ok(matched.log_id.map(log_id_from_stored)),
         Wire::Conflict(log_id) => Err(StreamAppendError::Conflict(log_id_from_stored(log_id))),
         Wire::HigherVote(vote) => Err(StreamAppendError::HigherVote(vote_from_stored(vote))),
@@ -97,7 +97,7 @@ pub(crate) fn vote_request_to_wire<RT: AsyncRuntime>(
 
 pub(crate) fn vote_request_from_wire<RT: AsyncRuntime>(
     request: v1::VoteRequest,
-) -> Result<VoteRequest<Types<RT>>, Malformed> {
+) -> Result<VoteRequest<Types<RT>>, DecodeError> {
     Ok(VoteRequest {
         vote: vote(request.vote)?,
         last_log_id: request.last.map(log_id_from_stored),
@@ -117,7 +117,7 @@ pub(crate) fn vote_response_to_wire<RT: AsyncRuntime>(
 
 pub(crate) fn vote_response_from_wire<RT: AsyncRuntime>(
     response: v1::VoteResponse,
-) -> Result<VoteResponse<Types<RT>>, Malformed> {
+) -> Result<VoteResponse<Types<RT>>, DecodeError> {
     Ok(VoteResponse {
         vote: vote(response.vote)?,
         vote_granted: response.granted,
@@ -137,7 +137,7 @@ pub(crate) fn transfer_to_wire<RT: AsyncRuntime>(
 
 pub(crate) fn transfer_from_wire<RT: AsyncRuntime>(
     request: v1::TransferLeaderRequest,
-) -> Result<TransferLeaderRequest<Types<RT>>, Malformed> {
+) -> Result<TransferLeaderRequest<Types<RT>>, DecodeError> {
     let last = request.last.map(log_id_from_stored);
     Ok(TransferLeaderRequest::new(vote(request.from)?, request.to, last))
 }
@@ -146,7 +146,7 @@ pub(crate) fn transfer_response_to_wire<RT: AsyncRuntime>(
     response: TransferLeaderResponse<Types<RT>>,
 ) -> v1::TransferLeaderResponse {
     use v1::transfer_leader_response::{NotFlushed, Refusal};
-    let refusal = match response {
+    let rejection = match response {
         Ok(()) => None,
         Err(TransferLeaderError::VoteChanged { actual, .. }) => {
             Some(Refusal::VoteChanged(vote_to_stored(&actual)))
@@ -155,7 +155,7 @@ pub(crate) fn transfer_response_to_wire<RT: AsyncRuntime>(
             Some(Refusal::NotFlushed(NotFlushed { last: actual.as_ref().map(log_id_to_stored) }))
         }
     };
-    v1::TransferLeaderResponse { refusal }
+    v1::TransferLeaderResponse { refusal: rejection }
 }
 
 pub(crate) fn transfer_response_from_wire<RT: AsyncRuntime>(
@@ -180,14 +180,19 @@ pub(crate) fn record_to_wire(logged: &LoggedRecord) -> v1::LoggedRecord {
     v1::LoggedRecord {
         index: logged.index,
         ordinal: logged.ordinal,
-        stamp_ms: logged.stamp.0,
+        stamp_ms: logged.timestamp.0,
         record: encode_record(&logged.record).into(),
     }
 }
 
 pub(crate) fn record_from_wire(wire: v1::LoggedRecord) -> Result<LoggedRecord, Rejection> {
     let v1::LoggedRecord { index, ordinal, stamp_ms, record } = wire;
-    Ok(LoggedRecord { index, ordinal, stamp: LogTime(stamp_ms), record: decode_record(record)? })
+    Ok(LoggedRecord {
+        index,
+        ordinal,
+        timestamp: LogTime(stamp_ms),
+        record: decode_record(record)?,
+    })
 }
 
 /// Flattens log ranges into pairs of first and last index.
@@ -200,10 +205,10 @@ pub(crate) fn ranges_from_wire(wire: &[u64]) -> Vec<RangeInclusive<u64>> {
 }
 
 pub(crate) fn links_to_wire(lines: &NodeLinks) -> Vec<v1::Line> {
-    let to_wire = |(node, line): (&NodeId, &Line)| {
+    let to_wire = |(node, line): (&NodeId, &LinkState)| {
         let round_trip_us = match line {
-            Line::Works(round_trip) => Some(round_trip.as_micros() as u64),
-            Line::Broken => None,
+            LinkState::Up(round_trip) => Some(round_trip.as_micros() as u64),
+            LinkState::Down => None,
         };
         v1::Line { node: *node, round_trip_us }
     };
@@ -212,8 +217,8 @@ pub(crate) fn links_to_wire(lines: &NodeLinks) -> Vec<v1::Line> {
 
 pub(crate) fn links_from_wire(wire: &[v1::Line]) -> NodeLinks {
     let from_wire = |line: &v1::Line| match line.round_trip_us {
-        Some(us) => (line.node, Line::Works(Duration::from_micros(us))),
-        None => (line.node, Line::Broken),
+        Some(us) => (line.node, LinkState::Up(Duration::from_micros(us))),
+        None => (line.node, LinkState::Down),
     };
     wire.iter().map(from_wire).collect()
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::MembersRequest;
 
-use super::members::Directory;
+use super::members::MemberDirectory;
 use super::network::Peers;
 use crate::raft::stored::member_from_stored;
 
@@ -15,13 +15,13 @@ const DISCOVERY_INTERVAL: Duration = Duration::from_secs(2);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Requests the member list from all known members whenever an unknown node calls.
-pub async fn discover<RT: AsyncRuntime>(directory: Directory, peers: Peers<RT>) {
+pub async fn discover<RT: AsyncRuntime>(directory: MemberDirectory, peers: Peers<RT>) {
     loop {
         directory.wait_for_unknown_caller().await;
         for (node, member) in directory.others() {
             let mut peer = peers.urgent(node, &member);
-            let asked = RT::timeout(REQUEST_TIMEOUT, peer.members(MembersRequest {})).await;
-            let Ok(Ok(answer)) = asked else { continue };
+            let response = RT::timeout(REQUEST_TIMEOUT, peer.members(MembersRequest {})).await;
+            let Ok(Ok(answer)) = response else { continue };
             let members = answer.into_inner().members.into_iter();
             match members.map(member_from_stored).collect::<Result<Vec<_>, _>>() {
                 Ok(members) => directory.introduce(members.into_iter().collect()),

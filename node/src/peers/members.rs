@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 use tonic::Status;
 use tonic::metadata::MetadataMap;
 
-use super::copies::Copies;
+use super::cloned_disk::CloneDetector;
 use crate::identity::node_of;
 use crate::raft::{Member, NodeId};
 use crate::rpc::Caller;
@@ -39,8 +39,8 @@ pub const CA_KEY_HELD_HEADER: &str = "quorumcall-authority-kept";
 pub type Headers = Vec<(HeaderName, HeaderValue)>;
 
 /// Returns the headers for calls to member `to`.
-pub(super) fn headers(directory: &Directory, to: &Member) -> Headers {
-    let Directory { own, process, .. } = directory;
+pub(super) fn headers(directory: &MemberDirectory, to: &Member) -> Headers {
+    let MemberDirectory { own, process, .. } = directory;
     let mut headers = vec![
         (CLUSTER, hex(own.cluster)),
         (FROM, HeaderValue::from(own.node)),
@@ -67,12 +67,12 @@ fn hex(number: u128) -> HeaderValue {
 
 /// The members known to this node, kept in sync with the Raft membership. Clones share state.
 #[derive(Clone, Debug)]
-pub struct Directory {
+pub struct MemberDirectory {
     own: Arc<DiskIdentity>,
     process: Arc<Option<ProcessIdentity>>,
-    copies: Copies,
-    known: Arc<RwLock<KnownMembers>>,
-    stranger: Arc<Notify>,
+    clone_detector: CloneDetector,
+    members: Arc<RwLock<KnownMembers>>,
+    unknown_caller: Arc<Notify>,
 }
 
 /// Identifies this node's current process to its peers.
@@ -94,22 +94,22 @@ struct KnownMembers {
     introduced: BTreeMap<NodeId, Member>,
 }
 
-impl Directory {
+impl MemberDirectory {
     /// Creates a directory from the bootstrap members, or from those learnt when joining.
     pub fn new(own: DiskIdentity, members: BTreeMap<NodeId, Member>) -> Self {
         let known = KnownMembers { members, introduced: BTreeMap::new() };
         Self {
             own: Arc::new(own),
             process: Arc::default(),
-            copies: Copies::default(),
-            known: Arc::new(RwLock::new(known)),
-            stranger: Arc::default(),
+            clone_detector: CloneDetector::default(),
+            members: Arc::new(RwLock::new(known)),
+            unknown_caller: Arc::default(),
         }
     }
 
     /// Sets the boot number and address that are sent to peers, so that they can detect a cloned
     /// disk.
-    pub fn started(self, start: u64, address: String) -> Self {
+    pub fn with_boot(self, start: u64, address: String) -> Self {
         Self { process: Arc::new(Some(ProcessIdentity { start, address })), ..self }
     }
 
@@ -124,15 +124,15 @@ impl Directory {
     }
 
     /// Returns the cloned-disk detector.
-    pub fn copies(&self) -> &Copies {
-        &self.copies
+    pub fn clone_detector(&self) -> &CloneDetector {
+        &self.clone_detector
     }
 
     /// Records a periodic call from a member that has already been authorised.
-    pub fn note_call(&self, node: NodeId, metadata: &MetadataMap) {
+    pub fn record_call(&self, node: NodeId, metadata: &MetadataMap) {
         let address = metadata.get(FROM_ADDRESS.as_str()).and_then(|address| address.to_str().ok());
         if let (Some(start), Some(address)) = (caller_boot_number(metadata), address) {
-            self.copies.called(node, start, address);
+            self.clone_detector.record_call(node, start, address);
         }
     }
 
@@ -143,7 +143,9 @@ impl Directory {
     ///
     /// Returns `PermissionDenied` if the caller is the clone.
     pub fn check_not_clone(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
-        if caller_boot_number(metadata).is_some_and(|start| self.copies.is_clone(node, start)) {
+        if caller_boot_number(metadata)
+            .is_some_and(|start| self.clone_detector.is_clone(node, start))
+        {
             return Err(Status::permission_denied(format!(
                 "the data directory of node {node} is in use by two processes, and this one is \
                  not at the member's address: stop it and delete its data directory"
@@ -160,7 +162,7 @@ impl Directory {
     /// Replaces the members with the Raft membership. A membership without this node predates its
     /// join, so previously known members are kept in that case.
     pub fn replace(&self, members: BTreeMap<NodeId, Member>) {
-        let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.members.write().unwrap_or_else(PoisonError::into_inner);
         if known.members == members {
             return;
         }
@@ -176,7 +178,7 @@ impl Directory {
 
     /// Adds members learnt from a peer.
     pub fn introduce(&self, members: BTreeMap<NodeId, Member>) {
-        let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.members.write().unwrap_or_else(PoisonError::into_inner);
         let KnownMembers { members: own, introduced } = &mut *known;
         let new = members.into_iter().filter(|(node, _)| !own.contains_key(node));
         introduced.extend(new);
@@ -184,17 +186,17 @@ impl Directory {
 
     /// Waits until an unknown node calls.
     pub async fn wait_for_unknown_caller(&self) {
-        self.stranger.notified().await;
+        self.unknown_caller.notified().await;
     }
 
     pub fn get(&self, node: NodeId) -> Option<Member> {
-        let known = self.known.read().unwrap_or_else(PoisonError::into_inner);
+        let known = self.members.read().unwrap_or_else(PoisonError::into_inner);
         known.members.get(&node).or_else(|| known.introduced.get(&node)).cloned()
     }
 
     /// Returns all members, sorted by node id.
     pub fn all(&self) -> Vec<(NodeId, Member)> {
-        let known = self.known.read().unwrap_or_else(PoisonError::into_inner);
+        let known = self.members.read().unwrap_or_else(PoisonError::into_inner);
         let all = known.members.iter().chain(&known.introduced);
         let mut all: Vec<_> = all.map(|(node, member)| (*node, member.clone())).collect();
         all.sort_unstable_by_key(|(node, _)| *node);
@@ -227,11 +229,11 @@ impl Directory {
                 caller.principal
             )));
         };
-        self.check_marker(node, metadata)?;
+        self.check_disk_identity(node, metadata)?;
         Ok(node)
     }
 
-    fn check_marker(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
+    fn check_disk_identity(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
         let number = |name: &HeaderName| {
             let text = metadata.get(name.as_str())?.to_str().ok()?;
             u128::from_str_radix(text, 16).ok()
@@ -249,7 +251,7 @@ impl Directory {
         }
         let from = metadata.get(FROM.as_str()).and_then(|v| v.to_str().ok()?.parse().ok());
         let Some(member) = self.get(node).filter(|_| from == Some(node)) else {
-            self.stranger.notify_one();
+            self.unknown_caller.notify_one();
             return Err(Status::permission_denied(format!("node {node} is not a cluster member")));
         };
         if number(&FROM_INCARNATION) != Some(member.incarnation) {
@@ -268,10 +270,10 @@ mod tests {
     use acd::time::LogTime;
 
     use super::*;
-    use crate::identity::Signed;
-    use crate::rpc::Proof;
+    use crate::identity::CertificateInfo;
+    use crate::rpc::CallerCredential;
 
-    fn directory(node: NodeId) -> Directory {
+    fn directory(node: NodeId) -> MemberDirectory {
         let member = |n| Member {
             address: format!("node-{n}:7101"),
             site: "kyiv".into(),
@@ -283,13 +285,14 @@ mod tests {
             incarnation: 100 + u128::from(node),
             site: "kyiv".into(),
         };
-        Directory::new(own, (1..=3).map(|n| (n, member(n))).collect())
+        MemberDirectory::new(own, (1..=3).map(|n| (n, member(n))).collect())
     }
 
     fn call(from: &DiskIdentity, to: &Member, principal: &str) -> Result<NodeId, Status> {
-        let from = Directory::new(from.clone(), BTreeMap::new());
+        let from = MemberDirectory::new(from.clone(), BTreeMap::new());
         let headers = headers(&from, to).into_iter().collect();
-        let certificate = Proof::Certificate(Signed { serial: 1, at: LogTime(0) });
+        let certificate =
+            CallerCredential::Certificate(CertificateInfo { serial: 1, at: LogTime(0) });
         let caller = Caller::new(PrincipalId::new(principal).unwrap(), certificate);
         directory(2).check_peer(Some(&caller), &MetadataMap::from_headers(headers))
     }
@@ -322,7 +325,7 @@ mod tests {
         directory.introduce([(5, member(5)), (1, member(9))].into());
         assert_eq!(directory.get(5), Some(member(5)));
         assert_eq!(directory.get(1).unwrap().incarnation, 101, "the membership takes precedence");
-        let numbers = |directory: &Directory| {
+        let numbers = |directory: &MemberDirectory| {
             directory.all().into_iter().map(|(node, _)| node).collect::<Vec<_>>()
         };
         assert_eq!(numbers(&directory), [1, 2, 3, 5]);

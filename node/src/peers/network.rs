@@ -25,22 +25,22 @@ use proto::api::v1::islands_client::IslandsClient;
 use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient as Grpc;
 
-use super::acknowledged::Acknowledged;
+use super::acknowledged::AckedPositions;
+use super::boots::BootTracker;
 use super::commits::with_entries;
 use super::convert;
-use super::members::{Directory, headers};
-use super::pace::{InFlightAppends, Pace};
-use super::part::Part;
-use super::search::Search;
-use super::starts::BootTracker;
+use super::log_match::LogMatcher;
+use super::members::{MemberDirectory, headers};
+use super::pacer::{InFlightAppends, Pacer};
+use super::snapshot_resume::SnapshotOffset;
 use crate::drill::Fence;
+use crate::environment::Connector;
 use crate::identity::{self, ClusterId, Credentials};
 use crate::log_time::LogClock;
 use crate::raft::stored::{vote_from_stored, vote_to_stored};
 use crate::raft::{LogId, Member, NodeId, Types, Vote};
-use crate::replica::State;
-use crate::rpc::{Channel, ClientTls, Dial, Timer};
-use crate::seams::Connector;
+use crate::replica::ReplicaState;
+use crate::rpc::{Channel, ClientTls, DialConfig, Timer};
 use crate::storage::{Snapshot, StorageError};
 
 /// Maximum peer message size in bytes. Requests are split at 1 MiB of entries, but a single entry
@@ -66,18 +66,18 @@ impl<RT: AsyncRuntime> Clone for Peers<RT> {
 }
 
 struct Shared<RT: AsyncRuntime> {
-    directory: Directory,
+    directory: MemberDirectory,
     connector: Arc<dyn Connector>,
     credentials: Credentials,
     timer: Timer<RT>,
-    patience: Patience,
+    timeouts: PeerTimeouts,
     fence: Fence,
     channels: Mutex<BTreeMap<NodeId, (Member, Channels<RT>)>>,
 }
 
 /// Timeouts for peer connections.
 #[derive(Clone, Copy, Debug)]
-pub struct Patience {
+pub struct PeerTimeouts {
     /// Timeout for establishing a connection.
     pub connect: Duration,
     /// Idle time before a keep-alive ping, and also the timeout for its response.
@@ -92,12 +92,12 @@ struct Channels<RT: AsyncRuntime> {
     urgent: Channel<RT>,
     bulk: Channel<RT>,
     /// Throttles catch-up entries, snapshots and records.
-    pace: Pace<RT>,
+    pacer: Pacer<RT>,
     /// Remembers the end of the peer's log from its vote response.
-    search: Search,
+    log_matcher: LogMatcher,
     /// Detects responses that predate the peer's latest restart.
-    starts: BootTracker,
-    acknowledged: Acknowledged,
+    boots: BootTracker,
+    acknowledged: AckedPositions,
 }
 
 impl<RT: AsyncRuntime> Clone for Channels<RT> {
@@ -106,9 +106,9 @@ impl<RT: AsyncRuntime> Clone for Channels<RT> {
             log: self.log.clone(),
             urgent: self.urgent.clone(),
             bulk: self.bulk.clone(),
-            pace: self.pace.clone(),
-            search: self.search.clone(),
-            starts: self.starts.clone(),
+            pacer: self.pacer.clone(),
+            log_matcher: self.log_matcher.clone(),
+            boots: self.boots.clone(),
             acknowledged: self.acknowledged.clone(),
         }
     }
@@ -117,20 +117,20 @@ impl<RT: AsyncRuntime> Clone for Channels<RT> {
 impl<RT: AsyncRuntime> Peers<RT> {
     /// Creates an empty connection pool. No connections exist while `fence` is raised.
     pub fn new(
-        directory: Directory,
+        directory: MemberDirectory,
         connector: Arc<dyn Connector>,
         credentials: Credentials,
         timer: Timer<RT>,
-        patience: Patience,
+        timeouts: PeerTimeouts,
         fence: Fence,
     ) -> Self {
         let channels = Mutex::default();
-        let shared = Shared { directory, connector, credentials, timer, patience, fence, channels };
+        let shared = Shared { directory, connector, credentials, timer, timeouts, fence, channels };
         Self { shared: Arc::new(shared) }
     }
 
     fn channels(&self, node: NodeId, member: &Member) -> Channels<RT> {
-        let Shared { timer, patience, fence, channels, .. } = &*self.shared;
+        let Shared { timer, timeouts, fence, channels, .. } = &*self.shared;
         let mut channels = channels.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((known, channels)) = channels.get(&node)
             && known == member
@@ -138,21 +138,21 @@ impl<RT: AsyncRuntime> Peers<RT> {
             return channels.clone();
         }
         let dial = self.dial(node, member);
-        let channel = |dial| Channel::behind(fence.clone(), dial, timer.clone());
-        let keep_alive = patience.keep_alive.max(BULK_KEEP_ALIVE);
+        let channel = |dial| Channel::with_fence(fence.clone(), dial, timer.clone());
+        let keep_alive = timeouts.keep_alive.max(BULK_KEEP_ALIVE);
         // A node that changed address still has the same disk, which may have been rolled back, so
         // keep its history.
         let before =
             channels.get(&node).filter(|(known, _)| known.incarnation == member.incarnation);
-        let before = before.map(|(_, known)| (known.starts.clone(), known.acknowledged.clone()));
-        let (starts, acknowledged) = before.unwrap_or_default();
+        let before = before.map(|(_, known)| (known.boots.clone(), known.acknowledged.clone()));
+        let (boots, acknowledged) = before.unwrap_or_default();
         let fresh = Channels {
             log: channel(dial.clone()),
             urgent: channel(dial.clone()),
-            bulk: channel(Dial { keep_alive, ..dial }),
-            pace: Pace::new(patience.heartbeat),
-            search: Search::default(),
-            starts,
+            bulk: channel(DialConfig { keep_alive, ..dial }),
+            pacer: Pacer::new(timeouts.heartbeat),
+            log_matcher: LogMatcher::default(),
+            boots,
             acknowledged,
         };
         channels.insert(node, (member.clone(), fresh.clone()));
@@ -160,9 +160,9 @@ impl<RT: AsyncRuntime> Peers<RT> {
     }
 
     /// Returns the connection parameters for a peer.
-    fn dial(&self, node: NodeId, member: &Member) -> Dial {
-        let Shared { directory, connector, credentials, patience, .. } = &*self.shared;
-        Dial {
+    fn dial(&self, node: NodeId, member: &Member) -> DialConfig {
+        let Shared { directory, connector, credentials, timeouts, .. } = &*self.shared;
+        DialConfig {
             connector: connector.clone(),
             address: member.address.clone(),
             server_name: identity::node_name(
@@ -171,8 +171,8 @@ impl<RT: AsyncRuntime> Peers<RT> {
             ),
             tls: ClientTls::Current(credentials.clone()),
             headers: headers(directory, member),
-            connect_timeout: patience.connect,
-            keep_alive: patience.keep_alive,
+            connect_timeout: timeouts.connect,
+            keep_alive: timeouts.keep_alive,
         }
     }
 
@@ -180,7 +180,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
     /// its registered one.
     pub fn probe_at(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         let Shared { fence, timer, .. } = &*self.shared;
-        grpc(Channel::behind(fence.clone(), self.dial(node, member), timer.clone()))
+        grpc(Channel::with_fence(fence.clone(), self.dial(node, member), timer.clone()))
     }
 
     /// Checks that a connection to `address` can be opened.
@@ -188,9 +188,9 @@ impl<RT: AsyncRuntime> Peers<RT> {
     /// # Errors
     ///
     /// Returns the connection error, or `TimedOut`.
-    pub async fn reach(&self, address: &str) -> io::Result<()> {
-        let Shared { connector, patience, .. } = &*self.shared;
-        match RT::timeout(patience.connect, connector.connect(address)).await {
+    pub async fn check_reachable(&self, address: &str) -> io::Result<()> {
+        let Shared { connector, timeouts, .. } = &*self.shared;
+        match RT::timeout(timeouts.connect, connector.connect(address)).await {
             Ok(connected) => connected.map(drop),
             Err(_) => {
                 Err(io::Error::new(io::ErrorKind::TimedOut, "no response before the timeout"))
@@ -224,8 +224,8 @@ impl<RT: AsyncRuntime> Peers<RT> {
     }
 
     /// Returns the pacer for background transfers to a peer.
-    pub fn pace(&self, node: NodeId, member: &Member) -> Pace<RT> {
-        self.channels(node, member).pace
+    pub fn pacer(&self, node: NodeId, member: &Member) -> Pacer<RT> {
+        self.channels(node, member).pacer
     }
 
     /// Records a probe response: the peer's boot number, and a committed entry that it held.
@@ -234,11 +234,11 @@ impl<RT: AsyncRuntime> Peers<RT> {
         node: NodeId,
         member: &Member,
         start: Option<u64>,
-        had: Option<LogId>,
+        held: Option<LogId>,
     ) {
-        let Channels { starts, acknowledged, .. } = self.channels(node, member);
-        starts.on_probe_response(start);
-        acknowledged.record_committed(had);
+        let Channels { boots, acknowledged, .. } = self.channels(node, member);
+        boots.on_probe_response(start);
+        acknowledged.record_committed(held);
     }
 
     /// Returns a client for forwarding commands to a peer. Commands share the log connection, since
@@ -267,7 +267,7 @@ fn grpc<RT: AsyncRuntime>(channel: Channel<RT>) -> Grpc<Channel<RT>> {
 
 pub struct Network<RT: AsyncRuntime> {
     peers: Peers<RT>,
-    state: State,
+    state: ReplicaState,
     clock: LogClock<RT>,
     lease: Duration,
 }
@@ -277,7 +277,12 @@ impl<RT: AsyncRuntime> Network<RT> {
     ///
     /// `state` identifies the former leaders that have entries in the log. Each append reports
     /// whether `clock` has recorded a quorum within `lease`.
-    pub fn new(peers: Peers<RT>, state: State, clock: LogClock<RT>, lease: Duration) -> Self {
+    pub fn new(
+        peers: Peers<RT>,
+        state: ReplicaState,
+        clock: LogClock<RT>,
+        lease: Duration,
+    ) -> Self {
         Self { peers, state, clock, lease }
     }
 
@@ -316,7 +321,7 @@ pub struct PeerClient<RT: AsyncRuntime> {
     member: Member,
     channels: Channels<RT>,
     stream: Lane,
-    state: State,
+    state: ReplicaState,
     clock: LogClock<RT>,
     lease: Duration,
 }
@@ -353,11 +358,11 @@ fn timeout_error<RT: AsyncRuntime>(what: &str, timeout: Duration) -> RPCError<Ty
     )))
 }
 
-fn malformed<RT: AsyncRuntime>(error: &crate::raft::stored::Malformed) -> RPCError<Types<RT>> {
+fn malformed<RT: AsyncRuntime>(error: &crate::raft::stored::DecodeError) -> RPCError<Types<RT>> {
     RPCError::Network(NetworkError::new(error))
 }
 
-fn unreadable(error: impl std::fmt::Display) -> tonic::Status {
+fn malformed_status(error: impl std::fmt::Display) -> tonic::Status {
     tracing::error!(%error, "failed to read snapshot for transfer");
     tonic::Status::unavailable(error.to_string())
 }
@@ -368,21 +373,21 @@ async fn send_snapshot<RT: AsyncRuntime>(
     vote: Vote,
     snapshot: Snapshot,
 ) -> Result<tonic::Response<v1::SnapshotResponse>, tonic::Status> {
-    let there = snapshot.clone();
-    let checksum = RT::spawn_blocking(move || there.checksum()).await;
-    let checksum = checksum.map_err(unreadable)?.map_err(unreadable)?;
+    let task_snapshot = snapshot.clone();
+    let checksum = RT::spawn_blocking(move || task_snapshot.checksum()).await;
+    let checksum = checksum.map_err(malformed_status)?.map_err(malformed_status)?;
     let request = |from| {
-        let chunks = snapshot_chunks(vote, snapshot.clone(), from, channels.pace.clone());
+        let chunks = snapshot_chunks(vote, snapshot.clone(), from, channels.pacer.clone());
         let mut request = tonic::Request::new(chunks);
-        Part { checksum, from }.write(request.metadata_mut());
+        SnapshotOffset { checksum, from }.write(request.metadata_mut());
         request
     };
     let mut peer = grpc(channels.bulk.clone());
     match peer.install_snapshot(request(0)).await {
-        Err(status) => match Part::read(status.metadata()) {
-            Some(has) if has.checksum == checksum => {
-                tracing::info!(from = has.from, "resuming snapshot transfer to peer");
-                peer.install_snapshot(request(has.from)).await
+        Err(status) => match SnapshotOffset::read(status.metadata()) {
+            Some(received) if received.checksum == checksum => {
+                tracing::info!(from = received.from, "resuming snapshot transfer to peer");
+                peer.install_snapshot(request(received.from)).await
             }
             _ => Err(status),
         },
@@ -434,13 +439,13 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
             let mut input = input.fuse();
             let Some(first) = input.next().await else { return Ok(stream::empty().boxed()) };
             if self.stream == Lane::Log
-                && let Some(known) = self.channels.search.answer(&first)
+                && let Some(known) = self.channels.log_matcher.infer_response(&first)
             {
                 return Ok(stream::iter([Ok(known)]).boxed());
             }
             let (leader, acknowledged) = (first.vote.leader_id, self.channels.acknowledged.clone());
             let requests = stream::iter([first]).chain(input);
-            let flight = InFlightAppends::new(self.channels.pace.clone());
+            let flight = InFlightAppends::new(self.channels.pacer.clone());
             let (clock, lease) = (self.clock.clone(), self.lease);
             let to_wire = move |request: AppendEntriesRequest<Types<RT>>| {
                 convert::append_to_wire::<RT>(request, clock.has_quorum_within(lease))
@@ -459,11 +464,11 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                     let timeout = option.soft_ttl();
                     let requests = requests.map(to_wire);
                     let call = async { grpc(self.channels.urgent.clone()).append(requests).await };
-                    let asked = self.channels.pace.ask();
+                    let timed_request = self.channels.pacer.start_request();
                     match RT::timeout(timeout, call).await {
                         Ok(opened) => {
                             if opened.is_ok() {
-                                asked.answered();
+                                timed_request.on_response();
                             }
                             opened
                         }
@@ -478,16 +483,16 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                     return Err(rpc_error(&status));
                 }
             };
-            let starts = self.channels.starts.clone();
-            let answering = starts.note::<RT>(responses.metadata()).await;
+            let starts = self.channels.boots.clone();
+            let answering = starts.record::<RT>(responses.metadata()).await;
             let answers = responses.into_inner().map(move |response| match response {
-                Ok(_) if !starts.is_last(answering) => Err(peer_restarted_error()),
+                Ok(_) if !starts.is_current(answering) => Err(peer_restarted_error()),
                 Ok(response) => {
-                    flight.answered();
+                    flight.on_response();
                     let answer = convert::append_response_from_wire(response)
                         .map_err(|error| malformed(&error))?;
                     if let Ok(Some(entry)) = answer {
-                        acknowledged.matches(leader, entry);
+                        acknowledged.record_match(leader, entry);
                     }
                     Ok(answer)
                 }
@@ -504,15 +509,15 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     ) -> Result<VoteResponse<Types<RT>>, RPCError<Types<RT>>> {
         let timeout = option.soft_ttl();
         let mut peer = grpc(self.channels.urgent.clone());
-        self.channels.search.begin(request.vote.leader_id);
+        self.channels.log_matcher.on_vote_request(request.vote.leader_id);
         let call = peer.vote(convert::vote_request_to_wire(request.clone()));
         let response = RT::timeout(timeout, call).await;
         let response = response.map_err(|_| timeout_error("a vote", timeout))?;
         let response = response.map_err(|status| rpc_error(&status))?.into_inner();
         let response =
             convert::vote_response_from_wire(response).map_err(|error| malformed(&error))?;
-        let has_followed = |leader| self.state.has_followed(leader);
-        self.channels.search.note(&request, &response, has_followed);
+        let has_followed = |leader| self.state.has_entry_from(leader);
+        self.channels.log_matcher.on_vote_response(&request, &response, has_followed);
         Ok(response)
     }
 
@@ -537,16 +542,16 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         option: RPCOption,
     ) -> Result<SnapshotResponse<Types<RT>>, StreamingError<Types<RT>>> {
-        self.channels.search.close(vote.leader_id);
+        self.channels.log_matcher.close(vote.leader_id);
         let timeout = option.hard_ttl();
         let call = send_snapshot(self.channels.clone(), vote, snapshot.snapshot);
         let cancel = Box::pin(cancel);
         let response = match RT::select2(cancel, RT::timeout(timeout, call)).await {
             Select2::First(closed) => return Err(StreamingError::Closed(closed)),
             Select2::Second(Ok(Ok(response))) => {
-                let starts = &self.channels.starts;
-                let answering = starts.note::<RT>(response.metadata()).await;
-                if !starts.is_last(answering) {
+                let starts = &self.channels.boots;
+                let answering = starts.record::<RT>(response.metadata()).await;
+                if !starts.is_current(answering) {
                     return Err(peer_restarted_error::<RT>().into());
                 }
                 response.into_inner()
@@ -603,7 +608,7 @@ fn snapshot_chunks<RT: AsyncRuntime>(
     vote: Vote,
     snapshot: Snapshot,
     from: u64,
-    pace: Pace<RT>,
+    pace: Pacer<RT>,
 ) -> impl Stream<Item = v1::SnapshotChunk> {
     use v1::snapshot_chunk::Chunk;
     let length = snapshot.length();
@@ -613,18 +618,18 @@ fn snapshot_chunks<RT: AsyncRuntime>(
     let rest = stream::unfold((snapshot, from), move |(snapshot, offset)| {
         let pace = pace.clone();
         async move {
-            let mut piece = vec![0; pace.piece_bytes()];
+            let mut piece = vec![0; pace.chunk_bytes()];
             let read = RT::spawn_blocking(move || {
                 let length = snapshot.read_raw(offset, &mut piece)?;
                 piece.truncate(length);
                 Ok::<_, StorageError>((piece, snapshot))
             });
-            let read = read.await.map_err(unreadable).ok()?;
-            let (piece, snapshot) = read.map_err(unreadable).ok()?;
+            let read = read.await.map_err(malformed_status).ok()?;
+            let (piece, snapshot) = read.map_err(malformed_status).ok()?;
             if piece.is_empty() {
                 return None;
             }
-            pace.pass(piece.len()).await;
+            pace.throttle(piece.len()).await;
             let next = offset + piece.len() as u64;
             Some((chunk(Chunk::Data(Bytes::from(piece))), (snapshot, next)))
         }

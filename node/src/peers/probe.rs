@@ -13,21 +13,21 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::peer::v1::{ProbeRequest, ProbeResponse};
 use proto::stored::v1 as stored;
 
+use super::boots::boot_number_in;
 use super::convert::{links_from_wire, ranges_from_wire};
-use super::lines::{Lines, NodeLinks};
-use super::members::{CA_KEY_HELD_HEADER, Directory, REMOVED_HEADER};
+use super::links::{LinkTracker, NodeLinks};
+use super::members::{CA_KEY_HELD_HEADER, MemberDirectory, REMOVED_HEADER};
 use super::network::Peers;
-use super::starts::boot_number_in;
 use super::vitals::Vitals;
+use crate::environment::WallClock;
 use crate::raft::stored::log_id_from_stored;
 use crate::raft::{LogId, NodeId};
-use crate::seams::WallClock;
 
 pub(super) const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Measurements from a peer's latest probe response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reading {
+pub struct ProbeReading {
     /// The peer's wall clock minus this node's, in ms, at the midpoint of the round trip.
     pub clock_offset_ms: i64,
     pub round_trip: Duration,
@@ -35,9 +35,9 @@ pub struct Reading {
     pub applied: u64,
     /// Number of entries that this node had applied when it sent the probe, but the peer had not
     /// when it responded.
-    pub behind: u64,
+    pub lag: u64,
     /// Whether the peer holds the cluster's CA key.
-    pub keeps_authority: bool,
+    pub has_ca_key: bool,
     pub vitals: Vitals,
 }
 
@@ -55,24 +55,24 @@ const VERSION_BYTES_MAX: usize = 64;
 
 /// The software that a node runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Program {
+pub struct SoftwareVersion {
     /// The highest supported feature level.
-    pub rules: u32,
+    pub feature_level: u32,
     /// The release version. Empty if unknown.
     pub version: String,
 }
 
-impl Program {
+impl SoftwareVersion {
     /// Describes this binary, with `rules` as its highest feature level.
-    pub fn own(rules: u32) -> Self {
-        Self { rules, version: env!("CARGO_PKG_VERSION").to_owned() }
+    pub fn own(feature_level: u32) -> Self {
+        Self { feature_level, version: env!("CARGO_PKG_VERSION").to_owned() }
     }
 
     fn of(answer: &ProbeResponse) -> Self {
         let is_proper = |c: &char| c.is_ascii_graphic();
         let version = answer.program.chars().filter(is_proper).take(VERSION_BYTES_MAX).collect();
         // A release that reports no feature level supports only level 1.
-        Self { rules: answer.rules.unwrap_or(1), version }
+        Self { feature_level: answer.rules.unwrap_or(1), version }
     }
 }
 
@@ -85,11 +85,11 @@ pub(super) fn age_of<RT: AsyncRuntime>(event: RT::Instant) -> Age {
 
 /// A peer's latest probe response.
 #[derive(Clone)]
-struct Heard {
-    reading: Reading,
-    program: Program,
+struct LastProbe {
+    reading: ProbeReading,
+    software: SoftwareVersion,
     /// Log ranges whose records the peer cannot supply.
-    lacking: Vec<RangeInclusive<u64>>,
+    missing_records: Vec<RangeInclusive<u64>>,
     merge: MergeStatus,
     age: Age,
 }
@@ -107,18 +107,18 @@ struct HeldEntries {
 /// The latest probe results for all peers. Clones share state.
 #[derive(Clone, Default)]
 pub struct PeerProbes {
-    readings: Arc<Mutex<BTreeMap<NodeId, Reading>>>,
+    readings: Arc<Mutex<BTreeMap<NodeId, ProbeReading>>>,
     /// Each member's latest response, with its age.
-    heard: Arc<Mutex<BTreeMap<NodeId, Heard>>>,
+    last_probes: Arc<Mutex<BTreeMap<NodeId, LastProbe>>>,
     /// Retained across a missed probe, because the hash comparison needs every vote.
     checkpoints: Arc<Mutex<BTreeMap<NodeId, (u64, u128)>>>,
     /// The entries that each member has held, for disk rollback detection.
-    had: Arc<Mutex<BTreeMap<NodeId, HeldEntries>>>,
+    held: Arc<Mutex<BTreeMap<NodeId, HeldEntries>>>,
     /// The addresses at which this node's disk is running, if peers report it as cloned.
-    runs_at: Arc<Mutex<Vec<String>>>,
-    lines: Lines,
+    clone_addresses: Arc<Mutex<Vec<String>>>,
+    links: LinkTracker,
     removed: Arc<AtomicBool>,
-    authority_is_kept: Arc<AtomicBool>,
+    is_ca_key_held: Arc<AtomicBool>,
 }
 
 /// Returns whether `status` is a removal notice from a member with this incarnation.
@@ -132,105 +132,113 @@ fn is_removal_notice(status: &tonic::Status, incarnation: u128) -> bool {
 pub const CLOCK_ERROR_MAX_MS: i64 = 500;
 
 impl PeerProbes {
-    pub fn readings(&self) -> BTreeMap<NodeId, Reading> {
+    pub fn readings(&self) -> BTreeMap<NodeId, ProbeReading> {
         self.readings.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Returns each member's latest reading and its age.
-    pub fn heard(&self) -> BTreeMap<NodeId, (Reading, Duration)> {
-        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        heard.iter().map(|(node, heard)| (*node, (heard.reading, (heard.age)()))).collect()
+    pub fn aged_readings(&self) -> BTreeMap<NodeId, (ProbeReading, Duration)> {
+        let last_probe = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
+        last_probe
+            .iter()
+            .map(|(node, last_probe)| (*node, (last_probe.reading, (last_probe.age)())))
+            .collect()
     }
 
     /// Returns the software of each member that has ever responded, with the age of its latest
     /// response.
-    pub fn programs(&self) -> BTreeMap<NodeId, (Program, Duration)> {
-        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        let program = |heard: &Heard| (heard.program.clone(), (heard.age)());
-        heard.iter().map(|(node, heard)| (*node, program(heard))).collect()
+    pub fn software_versions(&self) -> BTreeMap<NodeId, (SoftwareVersion, Duration)> {
+        let last_probe = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
+        let program = |last_probe: &LastProbe| (last_probe.software.clone(), (last_probe.age)());
+        last_probe.iter().map(|(node, last_probe)| (*node, program(last_probe))).collect()
     }
 
     /// Returns the log ranges whose records each member cannot supply, as last reported.
     pub fn missing_record_ranges(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
-        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        heard.iter().map(|(node, heard)| (*node, heard.lacking.clone())).collect()
+        let last_probe = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
+        last_probe
+            .iter()
+            .map(|(node, last_probe)| (*node, last_probe.missing_records.clone()))
+            .collect()
     }
 
     /// Returns the merge status and applied index from a member's latest response, and the age of
     /// that response.
     pub fn merge_status(&self, node: NodeId) -> Option<(MergeStatus, u64, Duration)> {
-        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        heard.get(&node).map(|heard| (heard.merge, heard.reading.applied, (heard.age)()))
+        let last_probe = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
+        last_probe
+            .get(&node)
+            .map(|last_probe| (last_probe.merge, last_probe.reading.applied, (last_probe.age)()))
     }
 
     /// Returns a member's software, as last reported.
-    pub fn program(&self, node: NodeId) -> Option<Program> {
-        let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        heard.get(&node).map(|heard| heard.program.clone())
+    pub fn software_version(&self, node: NodeId) -> Option<SoftwareVersion> {
+        let last_probe = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
+        last_probe.get(&node).map(|last_probe| last_probe.software.clone())
     }
 
     /// Returns the links from this node to its peers.
-    pub fn lines(&self) -> NodeLinks {
-        self.lines.own()
+    pub fn links(&self) -> NodeLinks {
+        self.links.own_links()
     }
 
     /// Returns the links of each reachable peer, with the age of its report.
     pub fn peer_links(&self) -> BTreeMap<NodeId, (NodeLinks, Duration)> {
-        self.lines.reported()
+        self.links.reported_links()
     }
 
     /// Records a probe received from a peer.
-    pub(crate) fn called<RT: AsyncRuntime>(&self, node: NodeId) {
-        self.lines.called(node, age_of::<RT>(RT::Instant::now()));
+    pub(crate) fn on_probe<RT: AsyncRuntime>(&self, node: NodeId) {
+        self.links.on_probe(node, age_of::<RT>(RT::Instant::now()));
     }
 
     /// Returns the nodes that make outbound calls but are unreachable at their registered
     /// addresses, for example because of NAT, a firewall or an address change. This node, `own`, is
     /// included based on its peers' reports.
-    pub fn unreached(&self, own: NodeId) -> BTreeSet<NodeId> {
-        self.lines.unreached(own)
+    pub fn unreachable_nodes(&self, own: NodeId) -> BTreeSet<NodeId> {
+        self.links.unreachable_nodes(own)
     }
 
     /// Requests peers' link states every second for the next few seconds, on behalf of a watcher.
     pub fn watch_links(&self) {
-        self.lines.watch();
+        self.links.watch();
     }
 
     /// Probes all peers concurrently, keeps their connections warm and stores the responses.
     /// `applied` is this node's last applied index.
-    pub(crate) async fn ask<RT: AsyncRuntime>(
+    pub(crate) async fn probe_all<RT: AsyncRuntime>(
         &self,
         peers: &Peers<RT>,
-        directory: &Directory,
+        directory: &MemberDirectory,
         wall: &Arc<dyn WallClock>,
         applied: u64,
     ) {
-        let lines = self.lines.begin();
-        let questions = directory.others().into_iter().map(|(node, member)| {
+        let lines = self.links.start_round();
+        let probes = directory.others().into_iter().map(|(node, member)| {
             peers.keep_connected(node, &member);
             let mut peer = peers.urgent(node, &member);
-            let pace = peers.pace(node, &member);
+            let pace = peers.pacer(node, &member);
             let (wall, this) = (wall.clone(), self);
             async move {
-                let waits = pace.ask();
-                let asked = RT::Instant::now();
-                this.lines.asked(node, age_of::<RT>(asked));
+                let waits = pace.start_request();
+                let sent_at = RT::Instant::now();
+                this.links.asked(node, age_of::<RT>(sent_at));
                 let wall_ms = wall.now_ms();
-                let question = ProbeRequest { wall_ms, lines, ..Default::default() };
-                let answer = RT::timeout(PROBE_TIMEOUT, peer.probe(question)).await;
-                let round_trip = RT::Instant::now().saturating_duration_since(asked);
+                let request = ProbeRequest { wall_ms, lines, ..Default::default() };
+                let answer = RT::timeout(PROBE_TIMEOUT, peer.probe(request)).await;
+                let round_trip = RT::Instant::now().saturating_duration_since(sent_at);
                 let answer = answer.ok()?;
-                waits.answered();
+                waits.on_response();
                 if let Err(status) = &answer
                     && is_removal_notice(status, member.incarnation)
                 {
                     this.removed.store(true, Ordering::Relaxed);
                     if status.metadata().contains_key(CA_KEY_HELD_HEADER) {
-                        this.authority_is_kept.store(true, Ordering::Relaxed);
+                        this.is_ca_key_held.store(true, Ordering::Relaxed);
                     }
                 }
                 if let Err(status) = &answer
-                    && this.lines.take_outage_notice(node)
+                    && this.links.take_outage_notice(node)
                 {
                     let (address, why) = (&member.address, status.message());
                     tracing::warn!(node, address, why, "peer is unreachable");
@@ -238,68 +246,68 @@ impl PeerProbes {
                 let answer = answer.ok()?;
                 let start = boot_number_in(answer.metadata());
                 if let Some(start) = start {
-                    directory.copies().answered(node, start);
+                    directory.clone_detector().record_response(node, start);
                 }
                 let answer = answer.into_inner();
-                let age = age_of::<RT>(asked + round_trip);
+                let age = age_of::<RT>(sent_at + round_trip);
                 let of_peer = lines.then(|| links_from_wire(&answer.lines));
-                this.lines.answered(node, round_trip, age.clone(), of_peer);
+                this.links.on_response(node, round_trip, age.clone(), of_peer);
                 let reading = reading(&answer, wall_ms, round_trip, applied);
-                let program = Program::of(&answer);
-                let lacking = ranges_from_wire(&answer.records_lacking);
+                let software = SoftwareVersion::of(&answer);
+                let missing_records = ranges_from_wire(&answer.records_lacking);
                 this.record_applied(node, answer.applied_id);
-                peers.record_probe(node, &member, start, this.has_had(node));
+                peers.record_probe(node, &member, start, this.last_durable(node));
                 let until = answer.merged_until_ms.map(LogTime);
                 let merge = MergeStatus { until, has_island: answer.has_unmerged_island };
-                let heard = Heard { reading, program, lacking, merge, age };
-                Some((node, checkpoint(&answer), heard, answer.asker_runs_at))
+                let last_probe = LastProbe { reading, software, missing_records, merge, age };
+                Some((node, checkpoint(&answer), last_probe, answer.asker_runs_at))
             }
         });
-        let answers = join_all(questions).await.into_iter().flatten();
+        let answers = join_all(probes).await.into_iter().flatten();
         let mut runs_at = Vec::new();
-        let answers = answers.map(|(node, checkpoint, heard, at)| {
+        let answers = answers.map(|(node, checkpoint, last_probe, at)| {
             if !at.is_empty() {
                 runs_at = at;
             }
-            (node, checkpoint, heard)
+            (node, checkpoint, last_probe)
         });
         let answers: Vec<_> = answers.collect();
-        *self.runs_at.lock().unwrap_or_else(PoisonError::into_inner) = runs_at;
-        self.lines.retain(|node| directory.get(node).is_some());
-        let mut heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
-        heard.retain(|node, _| directory.get(*node).is_some());
-        heard.extend(answers.iter().map(|(node, _, heard)| (*node, heard.clone())));
-        drop(heard);
-        self.had().retain(|node, _| directory.get(*node).is_some());
+        *self.clone_addresses.lock().unwrap_or_else(PoisonError::into_inner) = runs_at;
+        self.links.retain(|node| directory.get(node).is_some());
+        let mut last_probe = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
+        last_probe.retain(|node, _| directory.get(*node).is_some());
+        last_probe.extend(answers.iter().map(|(node, _, last_probe)| (*node, last_probe.clone())));
+        drop(last_probe);
+        self.held().retain(|node, _| directory.get(*node).is_some());
         let mut checkpoints = self.checkpoints.lock().unwrap_or_else(PoisonError::into_inner);
         checkpoints.extend(answers.iter().filter_map(|(node, kept, _)| Some((*node, (*kept)?))));
         drop(checkpoints);
         let readings: BTreeMap<_, _> =
-            answers.into_iter().map(|(node, _, heard)| (node, heard.reading)).collect();
+            answers.into_iter().map(|(node, _, last_probe)| (node, last_probe.reading)).collect();
         *self.readings.lock().unwrap_or_else(PoisonError::into_inner) = readings;
     }
 
-    fn had(&self) -> MutexGuard<'_, BTreeMap<NodeId, HeldEntries>> {
-        self.had.lock().unwrap_or_else(PoisonError::into_inner)
+    fn held(&self) -> MutexGuard<'_, BTreeMap<NodeId, HeldEntries>> {
+        self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records a peer's last applied entry.
     fn record_applied(&self, node: NodeId, applied: Option<stored::LogId>) {
-        let mut had = self.had();
-        let HeldEntries { durable, applied: before } = had.entry(node).or_default();
+        let mut held = self.held();
+        let HeldEntries { durable, applied: before } = held.entry(node).or_default();
         *durable = (*durable).max(*before);
         *before = applied.map(log_id_from_stored);
     }
 
     /// Returns the addresses at which this node's disk is running, if peers report it as cloned.
     pub(crate) fn clone_addresses(&self) -> Option<[String; 2]> {
-        let at = self.runs_at.lock().unwrap_or_else(PoisonError::into_inner);
+        let at = self.clone_addresses.lock().unwrap_or_else(PoisonError::into_inner);
         at.clone().try_into().ok()
     }
 
     /// Returns the last entry known to have been durable on a peer's disk.
-    pub(crate) fn has_had(&self, node: NodeId) -> Option<LogId> {
-        self.had().get(&node)?.durable
+    pub(crate) fn last_durable(&self, node: NodeId) -> Option<LogId> {
+        self.held().get(&node)?.durable
     }
 
     /// Returns whether a peer has reported that this node was removed. Peers are authenticated by
@@ -310,8 +318,8 @@ impl PeerProbes {
 
     /// Returns whether another node holds the CA key, as far as a removed node can tell.
     pub fn has_ca_key_holder(&self) -> bool {
-        self.authority_is_kept.load(Ordering::Relaxed)
-            || self.heard().values().any(|(reading, _)| reading.keeps_authority)
+        self.is_ca_key_held.load(Ordering::Relaxed)
+            || self.aged_readings().values().any(|(reading, _)| reading.has_ca_key)
     }
 
     /// Returns each peer's latest checkpoint as a log index and state hash.
@@ -323,13 +331,13 @@ impl PeerProbes {
     /// Learners are ignored, so that skewed or absent learners cannot affect the result.
     pub fn has_clock_quorum(&self, own: NodeId, voters: &[NodeId]) -> bool {
         let readings = self.readings();
-        let is_near = |reading: &Reading| reading.clock_offset_ms.abs() <= CLOCK_ERROR_MAX_MS;
+        let is_near = |reading: &ProbeReading| reading.clock_offset_ms.abs() <= CLOCK_ERROR_MAX_MS;
         let agrees = |node: &&NodeId| **node == own || readings.get(node).is_some_and(is_near);
         voters.iter().filter(agrees).count() > voters.len() / 2
     }
 
     /// Returns the readings of peers whose clocks are within tolerance.
-    pub fn accurate_readings(&self) -> BTreeMap<NodeId, Reading> {
+    pub fn accurate_readings(&self) -> BTreeMap<NodeId, ProbeReading> {
         // Offsets are relative to this node's clock, which may itself be skewed.
         let median = self.clock_error_ms().map_or(0, |error| -error);
         let mut readings = self.readings();
@@ -363,20 +371,25 @@ impl PeerProbes {
 }
 
 fn checkpoint(answer: &ProbeResponse) -> Option<(u64, u128)> {
-    let kept = answer.checkpoint.as_ref()?;
-    let hash = <[u8; 16]>::try_from(&*kept.hash).ok()?;
-    Some((kept.index, u128::from_be_bytes(hash)))
+    let checkpoint = answer.checkpoint.as_ref()?;
+    let hash = <[u8; 16]>::try_from(&*checkpoint.hash).ok()?;
+    Some((checkpoint.index, u128::from_be_bytes(hash)))
 }
 
-fn reading(answer: &ProbeResponse, asked_ms: u64, round_trip: Duration, applied: u64) -> Reading {
-    let here = asked_ms.saturating_add(round_trip.as_millis() as u64 / 2);
-    let offset = i128::from(answer.wall_ms) - i128::from(here);
-    Reading {
+fn reading(
+    answer: &ProbeResponse,
+    asked_ms: u64,
+    round_trip: Duration,
+    applied: u64,
+) -> ProbeReading {
+    let local_ms = asked_ms.saturating_add(round_trip.as_millis() as u64 / 2);
+    let offset = i128::from(answer.wall_ms) - i128::from(local_ms);
+    ProbeReading {
         clock_offset_ms: offset.clamp(i64::MIN.into(), i64::MAX.into()) as i64,
         round_trip,
         applied: answer.applied,
-        behind: applied.saturating_sub(answer.applied),
-        keeps_authority: answer.keeps_authority,
+        lag: applied.saturating_sub(answer.applied),
+        has_ca_key: answer.keeps_authority,
         vitals: Vitals::of(answer),
     }
 }
@@ -384,17 +397,17 @@ fn reading(answer: &ProbeResponse, asked_ms: u64, round_trip: Duration, applied:
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seams::DiskSpace;
+    use crate::environment::DiskSpace;
 
     fn neighbours(offsets: &[i64]) -> PeerProbes {
         let reading = |(node, offset): (u64, &i64)| {
             let round_trip = Duration::ZERO;
-            let reading = Reading {
+            let reading = ProbeReading {
                 clock_offset_ms: *offset,
                 round_trip,
                 applied: node,
-                behind: 0,
-                keeps_authority: false,
+                lag: 0,
+                has_ca_key: false,
                 vitals: Vitals::default(),
             };
             (node, reading)
@@ -450,11 +463,11 @@ mod tests {
 
     #[test]
     fn peer_lag_is_relative_to_index_at_probe_time() {
-        let behind = |applied| {
+        let lag = |applied| {
             let answer = ProbeResponse { applied, ..ProbeResponse::default() };
-            reading(&answer, 0, Duration::ZERO, 100).behind
+            reading(&answer, 0, Duration::ZERO, 100).lag
         };
-        assert_eq!((behind(70), behind(100), behind(130)), (30, 0, 0));
+        assert_eq!((lag(70), lag(100), lag(130)), (30, 0, 0));
     }
 
     #[test]
@@ -469,20 +482,24 @@ mod tests {
 
     #[test]
     fn missing_feature_level_defaults_to_one() {
-        let silent = Program { rules: 1, version: String::new() };
-        assert_eq!(Program::of(&ProbeResponse::default()), silent);
+        let unversioned = SoftwareVersion { feature_level: 1, version: String::new() };
+        assert_eq!(SoftwareVersion::of(&ProbeResponse::default()), unversioned);
         let program = format!("1.2.3\u{1b}[2J {}", "x".repeat(100));
         let answer = ProbeResponse { rules: Some(7), program, ..ProbeResponse::default() };
-        let Program { rules, version } = Program::of(&answer);
-        assert_eq!((rules, version.len(), &version[..9]), (7, VERSION_BYTES_MAX, "1.2.3[2Jx"));
+        let SoftwareVersion { feature_level, version } = SoftwareVersion::of(&answer);
+        assert_eq!(
+            (feature_level, version.len(), &version[..9]),
+            (7, VERSION_BYTES_MAX, "1.2.3[2Jx")
+        );
     }
 
     #[test]
     fn removal_notice_requires_matching_incarnation() {
         let mut status = tonic::Status::permission_denied("node 2 was removed");
         assert!(!is_removal_notice(&status, 0xfeed));
-        let whose = tonic::metadata::MetadataValue::try_from(format!("{:032x}", 0xfeed)).unwrap();
-        status.metadata_mut().insert(REMOVED_HEADER, whose);
+        let incarnation =
+            tonic::metadata::MetadataValue::try_from(format!("{:032x}", 0xfeed)).unwrap();
+        status.metadata_mut().insert(REMOVED_HEADER, incarnation);
         assert!(is_removal_notice(&status, 0xfeed));
         // After a recovery that excluded this node, the same peer belongs to a different cluster.
         assert!(!is_removal_notice(&status, 0xbeef));

@@ -6,10 +6,10 @@ use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::ProbeResponse;
 
-use super::last_room::DiskSpaceCache;
-use super::went_back::{Past, RollbackState};
+use super::disk_space::DiskSpaceCache;
+use super::rollback::{RollbackState, RollbackTracker};
+use crate::environment::{Disk, DiskSpace};
 use crate::identity::{Credentials, HttpsReports};
-use crate::seams::{Disk, DiskSpace};
 use crate::storage::records::{Period, RecordStore};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -17,27 +17,32 @@ pub struct Vitals {
     /// Space on the log disk, or `None` if unknown.
     pub disk: Option<DiskSpace>,
     /// Certificate expiry in ms since the Unix epoch, or `None` if unknown.
-    pub certificate_until_ms: Option<u64>,
+    pub certificate_expiry_ms: Option<u64>,
     /// The period of records still to be backfilled. `None` if the node has them all or does not
     /// report this.
     pub records_missing: Option<Period>,
     /// The state of a recent disk rollback, if any.
-    pub went_back: Option<RollbackState>,
+    pub rollback: Option<RollbackState>,
 }
 
 impl Vitals {
     pub(super) fn of(answer: &ProbeResponse) -> Self {
-        let ProbeResponse { disk_free: free, disk_size: size, certificate_until_ms, .. } = *answer;
+        let ProbeResponse {
+            disk_free: free,
+            disk_size: size,
+            certificate_until_ms: certificate_expiry_ms,
+            ..
+        } = *answer;
         let lacks =
             if answer.lacks_log { RollbackState::MissingEntries } else { RollbackState::CaughtUp };
         let missing = answer.records_missing_from_ms.zip(answer.records_missing_to_ms);
         Self {
             // Free space can legitimately be 0, so a size of 0 marks an unreported disk.
             disk: (size > 0).then_some(DiskSpace { free, size }),
-            certificate_until_ms,
+            certificate_expiry_ms,
             records_missing: missing
                 .map(|(from, to)| Period { from: LogTime(from), to: LogTime(to) }),
-            went_back: answer.went_back.then_some(lacks),
+            rollback: answer.went_back.then_some(lacks),
         }
     }
 }
@@ -46,12 +51,12 @@ impl Vitals {
 #[derive(Clone)]
 pub struct OwnVitals {
     /// Space on the log disk.
-    pub room: DiskSpaceCache,
+    pub disk_space: DiskSpaceCache,
     pub credentials: Credentials,
     /// The HTTPS certificates that gateways have reported to this node.
     pub https_reports: HttpsReports,
     pub records: Arc<RecordStore>,
-    past: Past,
+    rollback: RollbackTracker,
 }
 
 impl OwnVitals {
@@ -60,22 +65,22 @@ impl OwnVitals {
         disk: Arc<dyn Disk>,
         credentials: Credentials,
         records: Arc<RecordStore>,
-        past: Past,
+        rollback: RollbackTracker,
     ) -> Self {
         // Disk errors are reported elsewhere.
-        let room = DiskSpaceCache::new::<RT>(move || disk.room().ok());
-        Self { room, credentials, https_reports: HttpsReports::default(), records, past }
+        let disk_space = DiskSpaceCache::new::<RT>(move || disk.space().ok());
+        Self { disk_space, credentials, https_reports: HttpsReports::default(), records, rollback }
     }
 
     /// Returns the vitals without blocking. The disk space may be a few seconds old.
     pub fn read<RT: AsyncRuntime>(&self) -> Vitals {
         // Omit the expiry if it is unknown.
-        let expires_s = self.credentials.held().expires_s().ok();
+        let expires_s = self.credentials.current().expires_s().ok();
         Vitals {
-            disk: self.room.get::<RT>(),
-            certificate_until_ms: expires_s.map(|s| s.saturating_mul(1_000)),
+            disk: self.disk_space.get::<RT>(),
+            certificate_expiry_ms: expires_s.map(|s| s.saturating_mul(1_000)),
             records_missing: self.records.missing_period(),
-            went_back: self.past.went_back(),
+            rollback: self.rollback.state(),
         }
     }
 }

@@ -2,14 +2,14 @@
 
 use std::process::ExitCode;
 
-use crate::recovery::{LogPosition, MemberReport, Range, Report, VoteReport, survey};
-use crate::seams::{SystemClock, WallClock};
+use crate::environment::{SystemClock, WallClock};
+use crate::recovery::{DirReport, EntryRange, LogPosition, MemberReport, VoteReport, inspect_dir};
 use language::{Language, date, fixed, quoted, received, tr};
 
-use super::exit_codes::REFUSED;
+use super::exit_codes::REJECTED;
 use super::failure::Failure;
 use super::say::say;
-use super::{CheckArguments, Output};
+use super::{CheckArguments, OutputFormat};
 
 /// Minimum width of the name column.
 const NAME_WIDTH: usize = 12;
@@ -17,34 +17,34 @@ const NAME_WIDTH: usize = 12;
 /// Checks a node's data directory.
 pub fn check(arguments: &CheckArguments) -> ExitCode {
     match try_check(arguments) {
-        Ok(report) if report.is_well() => ExitCode::SUCCESS,
-        Ok(_) => ExitCode::from(REFUSED),
+        Ok(report) if report.is_healthy() => ExitCode::SUCCESS,
+        Ok(_) => ExitCode::from(REJECTED),
         Err(failure) => failure.report(),
     }
 }
 
-fn try_check(arguments: &CheckArguments) -> Result<Report, Failure> {
+fn try_check(arguments: &CheckArguments) -> Result<DirReport, Failure> {
     let language = match arguments.output {
-        Output::Table => Language::current(),
+        OutputFormat::Table => Language::current(),
         // JSON is read by scripts and by `recover` on another surviving node.
-        Output::Json => Language::English,
+        OutputFormat::Json => Language::English,
     };
-    let report = language.within(|| survey(&arguments.data, SystemClock.now_ms()))?.report;
+    let report = language.within(|| inspect_dir(&arguments.data, SystemClock.now_ms()))?.report;
     match arguments.output {
-        Output::Table => say(text(&report).trim_end()),
+        OutputFormat::Table => say(text(&report).trim_end()),
         // Cannot fail: the report contains only numbers and strings.
-        Output::Json => say(&serde_json::to_string_pretty(&report).unwrap_or_default()),
+        OutputFormat::Json => say(&serde_json::to_string_pretty(&report).unwrap_or_default()),
     }
     Ok(report)
 }
 
 /// Formats a log position in the user's language.
-pub(super) fn place(place: Option<LogPosition>) -> String {
+pub(super) fn format_position(place: Option<LogPosition>) -> String {
     place.map_or(tr!("value-nothing").to_owned(), |place| place.to_string())
 }
 
 /// Formats a timestamp as human-readable UTC, to the second.
-pub(super) fn moment(ms: u64) -> String {
+pub(super) fn format_time(ms: u64) -> String {
     let seconds = i64::try_from(ms / 1_000).ok();
     let at = seconds.and_then(|seconds| time::OffsetDateTime::from_unix_timestamp(seconds).ok());
     let Some(at) = at else { return tr!("check-time-since-epoch", ms) };
@@ -53,14 +53,14 @@ pub(super) fn moment(ms: u64) -> String {
     format!("{day} {hour:02}:{minute:02}:{second:02} UTC")
 }
 
-fn ranges(ranges: &[Range]) -> String {
-    let words: Vec<_> =
-        ranges.iter().map(|Range { from, to }| tr!("check-entry-range", from, to)).collect();
-    words.join(", ")
+fn format_ranges(ranges: &[EntryRange]) -> String {
+    let texts: Vec<_> =
+        ranges.iter().map(|EntryRange { from, to }| tr!("check-entry-range", from, to)).collect();
+    texts.join(", ")
 }
 
 /// Returns the report as rows of name and value.
-fn facts(report: &Report) -> Vec<(&'static str, String)> {
+fn report_rows(report: &DirReport) -> Vec<(&'static str, String)> {
     let mut facts = Vec::new();
     let mut fact = |name: &'static str, value: String| facts.push((fixed(name), value));
     fact("directory", report.folder.clone());
@@ -78,7 +78,7 @@ fn facts(report: &Report) -> Vec<(&'static str, String)> {
         );
     }
     if let Some(log) = report.log {
-        let last = place(log.last);
+        let last = format_position(log.last);
         let mut entries = match log.first {
             Some(first) => tr!("check-log-range", first, last),
             None => tr!("check-log-empty", last),
@@ -87,11 +87,14 @@ fn facts(report: &Report) -> Vec<(&'static str, String)> {
             entries += tr!("check-log-torn");
         }
         fact("log", entries);
-        fact("committed", tr!("check-committed-position", place = place(report.committed())));
+        fact(
+            "committed",
+            tr!("check-committed-position", place = format_position(report.committed())),
+        );
     }
-    fact("snapshot", tr!("check-snapshot-position", place = place(report.snapshot)));
+    fact("snapshot", tr!("check-snapshot-position", place = format_position(report.snapshot)));
     if let (Some(applied), Some(hash)) = (report.applied, &report.state_hash) {
-        let time = report.log_time_ms.map(moment).unwrap_or_default();
+        let time = report.log_time_ms.map(format_time).unwrap_or_default();
         fact("state", tr!("check-state-summary", hash, applied, time));
     }
     for MemberReport { node, site, address, voter } in &report.members {
@@ -100,11 +103,11 @@ fn facts(report: &Report) -> Vec<(&'static str, String)> {
     }
     if let Some(records) = &report.records {
         let covers =
-            records.covers.map_or(tr!("value-nothing").to_owned(), |range| ranges(&[range]));
+            records.covers.map_or(tr!("value-nothing").to_owned(), |range| format_ranges(&[range]));
         let (count, segments) = (records.records, records.segments);
         let mut found = tr!("check-records-summary", count, segments, covers);
         if !records.missing.is_empty() {
-            found += &tr!("check-records-missing", ranges = ranges(&records.missing));
+            found += &tr!("check-records-missing", ranges = format_ranges(&records.missing));
         }
         if !records.indexed {
             found += tr!("check-records-unindexed");
@@ -120,15 +123,15 @@ fn facts(report: &Report) -> Vec<(&'static str, String)> {
     facts
 }
 
-fn text(report: &Report) -> String {
-    let facts = facts(report);
+fn text(report: &DirReport) -> String {
+    let facts = report_rows(report);
     let longest = facts.iter().map(|(name, _)| name.chars().count()).max().unwrap_or_default();
     let width = NAME_WIDTH.max(longest + 2);
     let mut text = String::new();
     for (name, value) in facts {
         text.push_str(&format!("{name:<width$}{value}\n"));
     }
-    if report.is_well() {
+    if report.is_healthy() {
         text.push_str(&format!("\n{}\n", tr!("check-no-problems")));
     }
     for finding in &report.findings {
@@ -149,14 +152,14 @@ mod tests {
     use super::*;
 
     /// Returns a detailed sample report.
-    fn report() -> Report {
+    fn report() -> DirReport {
         let at = |index| Some(LogPosition { term: 2, node: 1, index });
         let log = LogReport { first: Some(3), last: at(9), committed: at(7), torn: true };
         let records = RecordReport {
             segments: 2,
             records: 40,
-            covers: Some(Range { from: 0, to: 5 }),
-            missing: vec![Range { from: 2, to: 3 }],
+            covers: Some(EntryRange { from: 0, to: 5 }),
+            missing: vec![EntryRange { from: 2, to: 3 }],
             indexed: false,
         };
         let member = MemberReport {
@@ -172,7 +175,7 @@ mod tests {
             remedy: "fetch them from a peer, or restore them from a backup".to_owned(),
             state_in_doubt: false,
         };
-        Report {
+        DirReport {
             folder: "/srv/node".to_owned(),
             cluster: Some("00ff".to_owned()),
             node: Some(1),
@@ -188,7 +191,7 @@ mod tests {
             records: Some(records),
             authority: true,
             findings: vec![finding],
-            ..Report::default()
+            ..DirReport::default()
         }
     }
 
@@ -212,7 +215,7 @@ records: records has no records for log entries 2 to 3 (E-SEGMENT-MISSING)
   fix: fetch them from a peer, or restore them from a backup
 "
         );
-        let empty = Report { folder: "/srv/node".to_owned(), ..Report::default() };
+        let empty = DirReport { folder: "/srv/node".to_owned(), ..DirReport::default() };
         assert_eq!(
             Language::English.within(|| text(&empty)),
             "\

@@ -15,14 +15,14 @@ pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
     let text = proto::files::open(path)
         .and_then(|file| proto::text_file::read_from(file, LIST_BYTES_MAX))
         .map_err(failed)?;
-    text.parse().map_err(|what| BackupError::List { path: path.to_owned(), what })
+    text.parse().map_err(|what| BackupError::BadErasureList { path: path.to_owned(), what })
 }
 
 /// Prompts for the path of the list. Returns `None` if the command is not interactive or the user
 /// has no list.
-pub(super) fn ask() -> Result<Option<PathBuf>, BackupError> {
-    let question = tr!("restore-erased-list-prompt");
-    let answer = ask_typist(question);
+pub(super) fn prompt_for_path() -> Result<Option<PathBuf>, BackupError> {
+    let prompt = tr!("restore-erased-list-prompt");
+    let answer = ask_typist(prompt);
     let answer = answer.map_err(|error| BackupError::File { path: "-".into(), error })?;
     Ok(erased::named(&answer))
 }

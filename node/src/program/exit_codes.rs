@@ -3,7 +3,7 @@
 use crate::panics;
 
 /// The command was rejected, or the node stopped on its own.
-pub const REFUSED: u8 = 1;
+pub const REJECTED: u8 = 1;
 /// Invalid usage or configuration.
 pub const USAGE_ERROR: u8 = 2;
 /// A required resource is unavailable.
@@ -11,7 +11,7 @@ pub const UNAVAILABLE: u8 = 3;
 
 pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
     (
-        REFUSED,
+        REJECTED,
         &[
             "E-BACKUP-DAMAGED",
             "E-BACKUP-NOT-EMPTY",

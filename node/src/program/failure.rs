@@ -16,9 +16,9 @@ use crate::setup::SetupError;
 use crate::storage::StorageError;
 use language::{quoted, received, tr};
 
-use super::exit_codes::{REFUSED, UNAVAILABLE, USAGE_ERROR, exit_code};
+use super::exit_codes::{REJECTED, UNAVAILABLE, USAGE_ERROR, exit_code};
 use super::json_output::{self, json_error};
-use super::logging::end_log;
+use super::logging::flush_log;
 use super::name::adapt_to_invocation;
 
 /// A fatal error and its exit code.
@@ -31,7 +31,7 @@ pub struct Failure {
 /// Makes any panic exit the process, with an explanation in the same format as other failures.
 pub(super) fn exit_on_panic() {
     // Translate now, since the translation code could be what panics.
-    panics::install_panic_hook(end_log, Failure::panicked().renderer());
+    panics::install_panic_hook(flush_log, Failure::panicked().renderer());
 }
 
 impl Failure {
@@ -43,21 +43,22 @@ impl Failure {
 
     /// Returns the explanation in the user's language.
     pub(super) fn text(&self) -> String {
-        let Explanation { code, what, why, remedy } = &self.explanation;
-        let what = tr!("error-heading", code, what = received(what));
+        let Explanation { code, problem, why, remedy } = &self.explanation;
+        let problem = tr!("error-heading", code, what = received(problem));
         let why = tr!("error-cause-line", why = quoted(why));
         let remedy = tr!("error-remedy-line", remedy = received(remedy));
-        adapt_to_invocation(&format!("{what}\n  {why}\n  {remedy}"))
+        adapt_to_invocation(&format!("{problem}\n  {why}\n  {remedy}"))
     }
 
     /// Translates the explanation now, and returns a function that renders it in the log format of this process.
     fn renderer(&self) -> impl Fn() -> String + Send + Sync + use<> {
-        let Explanation { code, what, why, remedy } = &self.explanation;
+        let Explanation { code, problem, why, remedy } = &self.explanation;
         let (code, text) = (*code, self.text());
-        let (what, why) = (adapt_to_invocation(&received(what)), adapt_to_invocation(&quoted(why)));
+        let (problem, why) =
+            (adapt_to_invocation(&received(problem)), adapt_to_invocation(&quoted(why)));
         let remedy = adapt_to_invocation(&received(remedy));
         move || match json_output::is_selected() {
-            true => json_error(code, &what, &why, &remedy),
+            true => json_error(code, &problem, &why, &remedy),
             false => text.clone(),
         }
     }
@@ -101,7 +102,7 @@ impl Failure {
     }
 
     /// Returns the failure for a running node that cannot continue.
-    pub fn ended(why: String) -> Self {
+    pub fn stopped(why: String) -> Self {
         Explanation::new(
             "E-NODE-ENDED",
             "the node cannot continue",
@@ -134,7 +135,7 @@ fn identity_exit_code(error: &IdentityError) -> u8 {
 
 impl From<Explanation> for Failure {
     fn from(explanation: Explanation) -> Self {
-        Self::new(explanation, REFUSED)
+        Self::new(explanation, REJECTED)
     }
 }
 
@@ -154,7 +155,7 @@ impl From<DaemonError> for Failure {
     fn from(error: DaemonError) -> Self {
         let otherwise = match &error {
             DaemonError::Identity(_) => USAGE_ERROR,
-            _ => REFUSED,
+            _ => REJECTED,
         };
         Self::new(error.explain(), otherwise)
     }
@@ -164,7 +165,7 @@ impl From<RecoveryError> for Failure {
     fn from(error: RecoveryError) -> Self {
         let otherwise = match &error {
             RecoveryError::Identity(error) => identity_exit_code(error),
-            _ => REFUSED,
+            _ => REJECTED,
         };
         Self::new(error.explain(), otherwise)
     }
@@ -172,7 +173,7 @@ impl From<RecoveryError> for Failure {
 
 impl From<BackupError> for Failure {
     fn from(error: BackupError) -> Self {
-        let otherwise = if error.is_unavailable() { UNAVAILABLE } else { REFUSED };
+        let otherwise = if error.is_unavailable() { UNAVAILABLE } else { REJECTED };
         Self::new(error.explain(), otherwise)
     }
 }
@@ -193,7 +194,7 @@ impl From<JoinError> for Failure {
     fn from(error: JoinError) -> Self {
         let otherwise = match &error {
             JoinError::Identity(error) => identity_exit_code(error),
-            _ => REFUSED,
+            _ => REJECTED,
         };
         Self::new(error.explain(), otherwise)
     }
@@ -203,7 +204,7 @@ impl From<BootstrapError> for Failure {
     fn from(error: BootstrapError) -> Self {
         let otherwise = match &error {
             BootstrapError::Identity(error) => identity_exit_code(error),
-            _ => REFUSED,
+            _ => REJECTED,
         };
         Self::new(error.explain(), otherwise)
     }

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use crate::daemon::FileSecretStore;
+use crate::environment::{SystemClock, WallClock};
 use crate::identity::Credentials;
-use crate::seams::{SystemClock, WallClock};
 
 /// Installs the SIGHUP handler. If standard error is a regular file, each SIGHUP reopens it by name, as logrotate expects.
 pub(super) fn reopen_log_on_hangup() -> io::Result<()> {
@@ -45,10 +45,10 @@ fn reopen_log(path: &Path) -> io::Result<()> {
 }
 
 /// Reloads the node's certificates from its directory at each signal.
-pub(super) async fn reload_certificates(mut hangup: Signal, folder: PathBuf, own: Credentials) {
+pub(super) async fn reload_certificates(mut hangup: Signal, dir: PathBuf, own: Credentials) {
     while hangup.recv().await.is_some() {
-        let (keeper, own) = (FileSecretStore::new(&folder), own.clone());
-        let reload = move || keeper.reload(&own, SystemClock.now_ms());
+        let (store, own) = (FileSecretStore::new(&dir), own.clone());
+        let reload = move || store.reload(&own, SystemClock.now_ms());
         match tokio::task::spawn_blocking(reload).await {
             Ok(Ok(())) => tracing::info!("certificates reloaded"),
             Ok(Err(error)) => {

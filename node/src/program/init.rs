@@ -3,10 +3,10 @@
 use std::process::ExitCode;
 
 use crate::config::is_unspecified;
+use crate::environment::{SystemClock, WallClock};
 use crate::explain::Explanation;
-use crate::founding::{NewCluster, OPERATOR_FILE, Plan, PlannedNode, Terms};
+use crate::founding::{CertificateValidities, ClusterPlan, NewCluster, OPERATOR_FILE, PlannedNode};
 use crate::identity::Validity;
-use crate::seams::{SystemClock, WallClock};
 use acd::text::is_loopback;
 use language::tr;
 
@@ -39,13 +39,13 @@ pub(super) fn address(listen: &str, address: Option<&String>) -> Result<String, 
 }
 
 fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
-    let InitArguments { cluster, site, listen, data, address: told, admin, profile, replay } =
+    let InitArguments { cluster, site, listen, data, address: advertised, admin, profile, replay } =
         arguments;
     check_owner(data)?;
-    let address = address(listen, told.as_ref())?;
+    let address = address(listen, advertised.as_ref())?;
     let is_for_itself = is_loopback(&address).then(|| address.clone());
     let node = PlannedNode { site: site.clone(), address, listen: listen.clone() };
-    let plan = Plan {
+    let plan = ClusterPlan {
         cluster: cluster.clone(),
         admin: admin.clone(),
         profile: *profile,
@@ -54,11 +54,14 @@ fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
     };
     let now_ms = SystemClock.now_ms();
     // The node holds the CA key, so it renews its own certificate.
-    let terms = Terms { nodes: Validity::of_node(now_ms), others: Validity::lasting(now_ms) };
+    let terms = CertificateValidities {
+        nodes: Validity::of_node(now_ms),
+        long_lived: Validity::long_lived(now_ms),
+    };
     let founded = NewCluster::from_plan(&plan, terms, &mut rand::rng())?;
-    founded.write_alone(data)?;
+    founded.write_single_node(data)?;
     let data = data.display();
-    let (name, id) = (cluster.as_str(), founded.founding.cluster);
+    let (name, id) = (cluster.as_str(), founded.bootstrap.cluster);
     say(&tr!("init-cluster-created", name, id));
     detail(&tr!("init-first-node", site, data));
     let file = format!("{data}/{OPERATOR_FILE}");

@@ -3,9 +3,9 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
+use crate::environment::{SystemClock, WallClock};
 use crate::explain::Explanation;
-use crate::identity::{Authority, IdentityError, Validity};
-use crate::seams::{SystemClock, WallClock};
+use crate::identity::{CertificateAuthority, IdentityError, Validity};
 use acd::ids::NodeId;
 use language::tr;
 use proto::files::{self, Output};
@@ -22,7 +22,7 @@ pub fn issue(arguments: &IssueArguments) -> ExitCode {
 }
 
 pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
-    let IssueArguments { authority, principal, node, p256, endpoints, out } = arguments;
+    let IssueArguments { authority: ca, principal, node, p256, endpoints, out } = arguments;
     if files::would_overwrite(out) {
         // The existing identity may be in use.
         return Err(Explanation::new(
@@ -33,7 +33,7 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
         )
         .into());
     }
-    let authority = Authority::load(authority)?;
+    let ca = CertificateAuthority::load(ca)?;
     if principal.is_some() {
         // Removing a principal invalidates certificates issued in the same second, so wait for the
         // next second in case this identity replaces one.
@@ -41,14 +41,14 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
     }
     let (now_ms, rng) = (SystemClock.now_ms(), &mut rand::rng());
     let identity = match (principal, node) {
-        (Some(principal), _) => authority.issue_to(principal, Validity::lasting(now_ms), rng)?,
+        (Some(principal), _) => ca.issue_to(principal, Validity::long_lived(now_ms), rng)?,
         (None, node) => {
             let node = NodeId(node.unwrap_or_default());
             match p256 {
                 // This certificate cannot be renewed if the CA key is kept offline.
-                true => authority.issue_p256_to_node(node, Validity::lasting(now_ms), rng)?,
+                true => ca.issue_p256_to_node(node, Validity::long_lived(now_ms), rng)?,
                 // The node renews this certificate itself.
-                false => authority.issue_to_node(node, Validity::of_node(now_ms), rng)?,
+                false => ca.issue_to_node(node, Validity::of_node(now_ms), rng)?,
             }
         }
     };
@@ -58,12 +58,12 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
     if files::is_stdout(out) {
         return Ok(());
     }
-    let (file, whose, cluster) = (out.display(), identity.principal(), authority.cluster());
-    say(&tr!("issue-identity-written", file, whose, cluster));
+    let (file, subject, cluster) = (out.display(), identity.principal(), ca.cluster());
+    say(&tr!("issue-identity-written", file, whose = subject, cluster));
     detail(&match node {
-        None => tr!("issue-permissions-notice", whose),
-        Some(_) if *p256 => tr!("issue-p256-install", whose),
-        Some(_) => tr!("issue-node-install", whose),
+        None => tr!("issue-permissions-notice", whose = subject),
+        Some(_) if *p256 => tr!("issue-p256-install", whose = subject),
+        Some(_) => tr!("issue-node-install", whose = subject),
     });
     Ok(())
 }

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use crate::TokioRuntime;
 use crate::config::NodeConfig;
 use crate::daemon::create_data_dir;
+use crate::environment::{SystemClock, TcpAcceptor, TcpConnector};
 use crate::explain::Explanation;
 use crate::founding::CONFIG_FILE;
-use crate::joining::{JoinError, Joined, Pending, Token, ask};
-use crate::seams::{SystemClock, TcpAcceptor, TcpConnector};
+use crate::joining::{JoinError, JoinGrant, PendingJoin, Token, request_join};
 use crate::storage::DiskIdentity;
 use acd::text::is_loopback;
 use futures::future::{Either, select};
@@ -56,7 +56,7 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
     start_logging(&arguments.run)?;
     check_owner(&arguments.data)?;
     exit_on_panic();
-    let JoinArguments { token, listen, data, address: told, no_run, run } = arguments;
+    let JoinArguments { token, listen, data, address: advertised, no_run, run } = arguments;
     let token = read_token(token)?;
     // When resuming an earlier attempt, the existing configuration may set the thread count.
     let config = NodeConfig::load(&data.join(CONFIG_FILE)).ok();
@@ -66,9 +66,9 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
         let acceptor =
             TcpAcceptor::bind(listen).await.map_err(|error| Failure::listen(listen, &error))?;
         let bound = acceptor.address().map_err(|error| Failure::system(&error))?.to_string();
-        let address = address(&bound, told.as_ref())?;
+        let address = address(&bound, advertised.as_ref())?;
         let mut stop = pin!(stop);
-        let pending = Pending::begin(data, &token, rand::rng().random(), &address)?;
+        let pending = PendingJoin::resume_or_start(data, &token, rand::rng().random(), &address)?;
         let is_repeat = pending.is_none();
         if let Some(pending) = pending {
             let addresses = token.addresses.join(", ");
@@ -87,7 +87,7 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
         }
         let setup = load(data)?;
         if setup.identity.cluster() != token.cluster {
-            return Err(JoinError::Folder {
+            return Err(JoinError::Dir {
                 path: data.clone(),
                 what: "it holds a node of a different cluster from the token's",
                 remedy: "choose another directory",
@@ -106,7 +106,7 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
             detail(&tr!("join-start-hint", data = data.display()));
             return Ok(());
         }
-        serve(setup, acceptor, stop, progress::follow).await
+        serve(setup, acceptor, stop, progress::print_progress).await
     })
 }
 
@@ -150,13 +150,13 @@ fn check_repeat(
 /// Requests membership from the cluster and writes the new node's data directory.
 async fn join_cluster(
     token: &Token,
-    pending: Pending,
+    pending: PendingJoin,
     listen: &str,
     address: &str,
 ) -> Result<(), Failure> {
     let (connector, clock) = (Arc::new(TcpConnector), Arc::new(SystemClock));
-    let asked = ask::<TokioRuntime>(connector, clock, token, &pending, address).await;
-    let joined: Joined = match asked {
+    let response = request_join::<TokioRuntime>(connector, clock, token, &pending, address).await;
+    let joined: JoinGrant = match response {
         Ok(joined) => joined,
         Err(error) => {
             // Otherwise the node may already be a member. Keep the pending state, so that a retry
@@ -167,7 +167,7 @@ async fn join_cluster(
             return Err(error.into());
         }
     };
-    let mut config = pending.settle(&joined, listen, address)?;
+    let mut config = pending.write_node_files(&joined, listen, address)?;
     config.data = pending.folder().to_owned();
     let marker = DiskIdentity {
         cluster: token.cluster.0,
@@ -176,6 +176,6 @@ async fn join_cluster(
         site: joined.site.to_string(),
     };
     create_data_dir(&config, &marker).await?;
-    pending.end()?;
+    pending.finish()?;
     Ok(())
 }

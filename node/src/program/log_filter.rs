@@ -13,7 +13,7 @@ use tracing_subscriber::filter::{LevelFilter, LevelParseError, Targets};
 pub(super) fn log_filter(text: &str) -> Result<Targets, LevelParseError> {
     let mut filter = Targets::new();
     let is_read = |part: &&str| !part.is_empty() && !part.contains(['[', ']']);
-    for part in parts(text).into_iter().map(str::trim).filter(is_read) {
+    for part in split_directives(text).into_iter().map(str::trim).filter(is_read) {
         filter = match part.split_once('=') {
             Some((module, level)) if is_module(module) => {
                 let level = match level.trim_start() {
@@ -33,7 +33,7 @@ pub(super) fn log_filter(text: &str) -> Result<Targets, LevelParseError> {
 }
 
 /// Splits a filter at commas, except those inside a span directive.
-fn parts(text: &str) -> Vec<&str> {
+fn split_directives(text: &str) -> Vec<&str> {
     let brackets = ['[', ']'];
     let is_in_brackets = |at: usize| {
         text[..at].rmatches(brackets).next() == Some("[")

@@ -21,16 +21,19 @@ pub(super) struct RaftLogThrottle {
     /// Off if the filter selects openraft's `info` events: that reader wants the details.
     is_active: bool,
     /// When each statement last passed, by its name, which has the file and line.
-    passed: Mutex<BTreeMap<&'static str, Instant>>,
+    last_logged: Mutex<BTreeMap<&'static str, Instant>>,
 }
 
 impl RaftLogThrottle {
     pub(super) fn new(filter: &Targets) -> Self {
-        Self { is_active: !filter.would_enable(TARGET, &Level::INFO), passed: Mutex::default() }
+        Self {
+            is_active: !filter.would_enable(TARGET, &Level::INFO),
+            last_logged: Mutex::default(),
+        }
     }
 
     fn admit(&self, statement: &'static str, now: Instant) -> bool {
-        let mut passed = self.passed.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut passed = self.last_logged.lock().unwrap_or_else(PoisonError::into_inner);
         let is_due = passed.get(statement).is_none_or(|last| now.duration_since(*last) >= INTERVAL);
         if is_due {
             passed.insert(statement, now);
@@ -58,7 +61,7 @@ mod tests {
     use super::*;
 
     /// Logs three rounds of warnings, and counts the lines of each statement.
-    fn lines(filter: &str) -> [usize; 3] {
+    fn count_lines(filter: &str) -> [usize; 3] {
         let filter: Targets = filter.parse().unwrap();
         let (mut reader, writer) = std::io::pipe().unwrap();
         let output = tracing_subscriber::fmt::layer().with_writer(Mutex::new(writer));
@@ -84,8 +87,8 @@ mod tests {
 
     #[test]
     fn repeated_raft_warnings_are_logged_once() {
-        assert_eq!(lines("info,openraft=warn"), [1, 1, 3]);
-        assert_eq!(lines("info,openraft=info"), [3, 3, 3]);
+        assert_eq!(count_lines("info,openraft=warn"), [1, 1, 3]);
+        assert_eq!(count_lines("info,openraft=info"), [3, 3, 3]);
     }
 
     #[test]

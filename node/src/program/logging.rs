@@ -30,7 +30,7 @@ use super::{LogFormat, RunOptions};
 /// Capacity of the buffer, in lines. An incident produces a few hundred lines per second.
 const BUFFER_LINES_MAX: usize = 8_192;
 /// The message that reports dropped lines.
-const MISSING: &str = "log lines dropped: the log reader was too slow";
+const DROPPED_LINES_MESSAGE: &str = "log lines dropped: the log reader was too slow";
 /// Maximum time to wait for the final flush. On a busy disk, writing a line can take seconds.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -44,7 +44,7 @@ struct LogWriterThread {
     written: Receiver<()>,
 }
 
-/// Initialises logging. The process must call [`end_log`] before exiting.
+/// Initialises logging. The process must call [`flush_log`] before exiting.
 pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
     json_output::select(options.log_format);
     let filter = log_filter(&options.log).map_err(|error| {
@@ -75,17 +75,17 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
 }
 
 /// Flushes the log, giving up after a timeout if the reader is blocked. Later lines are lost.
-pub(super) fn end_log() {
+pub(super) fn flush_log() {
     // Hold the lock throughout, since another thread may also be about to exit the process.
     let mut running = WRITER_THREAD.lock().unwrap_or_else(PoisonError::into_inner);
     let Some(LogWriterThread { guard, written }) = running.take() else { return };
     // If the reader is blocked, dropping the guard may print to standard output, which may itself
     // be blocked or closed.
-    let tell = move || {
+    let notify = move || {
         let _ = contain_panic(|| drop(guard));
     };
     // If the spawn fails, the closure and its guard are dropped on this thread instead.
-    let _ = thread::Builder::new().name("log end".to_owned()).spawn(tell);
+    let _ = thread::Builder::new().name("log end".to_owned()).spawn(notify);
     // Nothing is ever sent: this waits for the disconnect.
     let _ = written.recv_timeout(FLUSH_TIMEOUT);
 }
@@ -98,7 +98,7 @@ fn spawn_log_writer(
 ) -> (NonBlocking, LogWriterThread) {
     let left_out = Arc::<OnceLock<ErrorCounter>>::default();
     let (running, written) = channel();
-    let lines = LogOutput { to, format, left_out: left_out.clone(), told: 0, _running: running };
+    let lines = LogOutput { to, format, dropped: left_out.clone(), reported: 0, _running: running };
     let thread = NonBlockingBuilder::default().buffered_lines_limit(waiting_max).thread_name("log");
     let (writer, guard) = thread.finish(lines);
     // Cannot fail: this is the only place that sets it.
@@ -111,9 +111,9 @@ struct LogOutput<W> {
     to: W,
     format: LogFormat,
     /// Total number of dropped lines.
-    left_out: Arc<OnceLock<ErrorCounter>>,
+    dropped: Arc<OnceLock<ErrorCounter>>,
     /// Number of dropped lines already reported.
-    told: usize,
+    reported: usize,
     /// Dropped when the thread exits.
     _running: Sender<()>,
 }
@@ -126,11 +126,11 @@ impl<W: Write> Write for LogOutput<W> {
     /// Called when the buffer is empty and at shutdown. Errors are ignored, as there is nowhere to
     /// report them.
     fn flush(&mut self) -> io::Result<()> {
-        let left_out = self.left_out.get().map_or(0, ErrorCounter::dropped_lines);
-        if left_out > self.told {
-            let line = missing(self.format, left_out - self.told);
+        let left_out = self.dropped.get().map_or(0, ErrorCounter::dropped_lines);
+        if left_out > self.reported {
+            let line = format_dropped(self.format, left_out - self.reported);
             if self.to.write_all(line.as_bytes()).is_ok() {
-                self.told = left_out;
+                self.reported = left_out;
             }
         }
         Ok(())
@@ -139,14 +139,16 @@ impl<W: Write> Write for LogOutput<W> {
 
 /// Formats the dropped-lines warning like a regular log line. It bypasses the buffer, which may be
 /// full again or closed.
-fn missing(format: LogFormat, lines: usize) -> String {
+fn format_dropped(format: LogFormat, lines: usize) -> String {
     let (mut time, target) = (String::new(), module_path!());
     // Writing to a string cannot fail.
     let _ = SystemTime.format_time(&mut Writer::new(&mut time));
     match format {
-        LogFormat::Text => format!("{time}  WARN {target}: {MISSING} lines={lines}\n"),
+        LogFormat::Text => {
+            format!("{time}  WARN {target}: {DROPPED_LINES_MESSAGE} lines={lines}\n")
+        }
         LogFormat::Json => {
-            let fields = json!({ "message": MISSING, "lines": lines });
+            let fields = json!({ "message": DROPPED_LINES_MESSAGE, "lines": lines });
             let line =
                 json!({ "timestamp": time, "level": "WARN", "fields": fields, "target": target });
             format!("{line}\n")
@@ -175,18 +177,20 @@ mod tests {
             }
 
             let mut lines = BufReader::new(reader).lines().map(Result::unwrap);
-            let (mut written, mut told) = (0, String::new());
-            while !told.contains(MISSING) {
-                written += usize::from(!told.is_empty());
-                told = lines.next().unwrap();
+            let (mut written, mut report) = (0, String::new());
+            while !report.contains(DROPPED_LINES_MESSAGE) {
+                written += usize::from(!report.is_empty());
+                report = lines.next().unwrap();
             }
             assert!((2..=3).contains(&written), "{written}");
             let missing = 10 - written;
             match format {
-                LogFormat::Text => assert!(told.ends_with(&format!(" lines={missing}")), "{told}"),
+                LogFormat::Text => {
+                    assert!(report.ends_with(&format!(" lines={missing}")), "{report}")
+                }
                 LogFormat::Json => {
-                    let told: Value = serde_json::from_str(&told).unwrap();
-                    assert_eq!(told["fields"]["lines"], missing);
+                    let report: Value = serde_json::from_str(&report).unwrap();
+                    assert_eq!(report["fields"]["lines"], missing);
                 }
             }
         }

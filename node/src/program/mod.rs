@@ -3,11 +3,11 @@
 //! Exit codes: 0 success; 1 rejected, or the node stopped on its own; 2 invalid usage or
 //! configuration; 3 required resource unavailable; 4 panic.
 
+mod bootstrap;
 mod check;
 mod erased_list;
 mod exit_codes;
 mod failure;
-mod found;
 mod hangup;
 mod huge_pages;
 mod init;
@@ -38,11 +38,11 @@ use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 use language::{Language, parse_language};
 
 use crate::config::{Profile, is_address};
-use crate::folder;
+use crate::dir;
 pub use exit_codes::exit_code;
 pub use failure::Failure;
 pub use json_output::json_error;
-pub use name::{ALONE, is_standalone};
+pub use name::{STANDALONE_NAME, is_standalone};
 pub use run::{end_foreground, run_in_foreground};
 
 /// A node of Quorumcall, the distributed contact centre.
@@ -68,7 +68,7 @@ pub enum Command {
     Join(JoinArguments),
     /// Bootstrap a multi-node cluster: generate its keys and a data directory for each node
     #[command(alias = "found")]
-    Bootstrap(FoundArguments),
+    Bootstrap(BootstrapArguments),
     /// Issue an identity to an ingress, a desktop, an operator, or a node whose identity has
     /// expired
     Issue(IssueArguments),
@@ -95,14 +95,14 @@ pub fn version() -> &'static str {
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments: Vec<_> = arguments.into_iter().collect();
     language::set_language_from_args(&arguments);
-    folder::restrict_umask();
+    dir::restrict_umask();
     match Arguments::parse_from(arguments).command {
         Command::Init(arguments) => init::init(&arguments),
         Command::Join(arguments) => {
             huge_pages::without_huge_pages();
             join::join(&arguments)
         }
-        Command::Bootstrap(arguments) => found::found(&arguments),
+        Command::Bootstrap(arguments) => bootstrap::bootstrap_cluster(&arguments),
         Command::Check(arguments) => check::check(&arguments),
         Command::Recover(arguments) => recover::recover(&arguments),
         Command::Restore(arguments) => restore::restore(&arguments),
@@ -124,18 +124,18 @@ pub struct RestoreArguments {
     #[arg(long, value_name = "SITE", value_parser = site)]
     pub site: SiteId,
     /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", value_parser = listen)]
+    #[arg(long, value_name = "HOST:PORT", value_parser = parse_listen)]
     pub listen: String,
     /// Data directory, empty or not yet created. Rerunning the command starts over
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
     /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
     /// wildcard
-    #[arg(long, value_name = "HOST:PORT", value_parser = others)]
+    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
     pub address: Option<String>,
     /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms. The
     /// backup does not include it, so use the value from the old node.toml
-    #[arg(long, value_name = "city|metro|wan", value_parser = profile)]
+    #[arg(long, value_name = "city|metro|wan", value_parser = parse_profile)]
     pub profile: Profile,
     /// File whose first line is the passphrase of the CA key or of an encrypted backup; `-` reads
     /// standard input
@@ -150,7 +150,7 @@ pub struct RestoreArguments {
     pub new_authority: bool,
     /// Owner of the first identity issued by a new CA. Default: the first admin in alphabetical
     /// order
-    #[arg(long, value_name = "NAME", value_parser = person)]
+    #[arg(long, value_name = "NAME", value_parser = parse_person)]
     pub admin: Option<PrincipalId>,
     /// Latest list of erased customers from `quorumcall customer erased`, as the backup may predate
     /// some erasures. Use /dev/null if there are none. Prompted for if omitted in an interactive
@@ -158,7 +158,7 @@ pub struct RestoreArguments {
     #[arg(long, value_name = "FILE")]
     pub erased: Option<PathBuf>,
     /// Reason to record in the audit log: 1 to 200 bytes
-    #[arg(long, value_name = "TEXT", value_parser = label)]
+    #[arg(long, value_name = "TEXT", value_parser = parse_label)]
     pub reason: Option<Label>,
 }
 
@@ -170,12 +170,12 @@ pub struct CheckArguments {
     pub data: PathBuf,
     /// Output format
     #[arg(short, long, value_enum, default_value = "table")]
-    pub output: Output,
+    pub output: OutputFormat,
 }
 
 /// Output format.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum Output {
+pub enum OutputFormat {
     /// Human-readable text.
     Table,
     /// Machine-readable JSON with stable fields.
@@ -195,7 +195,7 @@ pub struct RecoverArguments {
     #[arg(long, requires = "reason")]
     pub yes: bool,
     /// Reason to record in the audit log: 1 to 200 bytes
-    #[arg(long, value_name = "TEXT", value_parser = label)]
+    #[arg(long, value_name = "TEXT", value_parser = parse_label)]
     pub reason: Option<Label>,
 }
 
@@ -203,26 +203,26 @@ pub struct RecoverArguments {
 #[derive(Args)]
 pub struct InitArguments {
     /// Display name of the cluster
-    #[arg(long, value_name = "NAME", value_parser = label)]
+    #[arg(long, value_name = "NAME", value_parser = parse_label)]
     pub cluster: Label,
     /// Site of the node: up to 63 characters from a-z, 0-9, `.`, `_` and `-`
     #[arg(long, value_name = "SITE", value_parser = site)]
     pub site: SiteId,
     /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", value_parser = listen)]
+    #[arg(long, value_name = "HOST:PORT", value_parser = parse_listen)]
     pub listen: String,
     /// Data directory, empty or not yet created
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
     /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
     /// wildcard
-    #[arg(long, value_name = "HOST:PORT", value_parser = others)]
+    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
     pub address: Option<String>,
     /// Name of the first operator
-    #[arg(long, value_name = "NAME", value_parser = person, default_value = "operator")]
+    #[arg(long, value_name = "NAME", value_parser = parse_person, default_value = "operator")]
     pub admin: PrincipalId,
     /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms
-    #[arg(long, value_name = "city|metro|wan", value_parser = profile, default_value = "metro")]
+    #[arg(long, value_name = "city|metro|wan", value_parser = parse_profile, default_value = "metro")]
     pub profile: Profile,
     /// Let clients control the cluster's clock, for replays and tests
     #[arg(long)]
@@ -237,14 +237,14 @@ pub struct JoinArguments {
     #[arg(long, value_name = "TOKEN")]
     pub token: String,
     /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", value_parser = others)]
+    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
     pub listen: String,
     /// Data directory, empty or not yet created. Rerunning the command resumes the join
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
     /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
     /// wildcard
-    #[arg(long, value_name = "HOST:PORT", value_parser = others)]
+    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
     pub address: Option<String>,
     /// Only create the data directory; start the node later with `run`
     #[arg(long)]
@@ -256,7 +256,7 @@ pub struct JoinArguments {
 
 /// Arguments of `bootstrap`.
 #[derive(Args)]
-pub struct FoundArguments {
+pub struct BootstrapArguments {
     /// Plan file with the cluster's name, first operator and nodes
     #[arg(long, value_name = "FILE")]
     pub plan: PathBuf,
@@ -273,7 +273,7 @@ pub struct IssueArguments {
     pub authority: PathBuf,
     /// Name of the principal: up to 63 characters from a-z, 0-9, `.`, `_` and `-`. Permissions are
     /// set in the cluster, not in the identity
-    #[arg(long, value_name = "NAME", value_parser = principal)]
+    #[arg(long, value_name = "NAME", value_parser = parse_principal)]
     #[arg(required_unless_present = "node")]
     pub principal: Option<PrincipalId>,
     /// ID of a node whose certificate expired while it was down
@@ -292,14 +292,14 @@ pub struct IssueArguments {
     pub out: PathBuf,
 }
 
-fn principal(text: &str) -> Result<PrincipalId, String> {
+fn parse_principal(text: &str) -> Result<PrincipalId, String> {
     PrincipalId::new(text).map_err(|refused| refused.to_string())
 }
 
-fn person(text: &str) -> Result<PrincipalId, String> {
+fn parse_person(text: &str) -> Result<PrincipalId, String> {
     match text.starts_with("node-") {
         true => Err("names of the form node-NUMBER are reserved for nodes".to_owned()),
-        false => principal(text),
+        false => parse_principal(text),
     }
 }
 
@@ -307,24 +307,24 @@ fn site(text: &str) -> Result<SiteId, String> {
     SiteId::new(text).map_err(|refused| refused.to_string())
 }
 
-fn label(text: &str) -> Result<Label, String> {
+fn parse_label(text: &str) -> Result<Label, String> {
     Label::new(text).map_err(|refused| refused.to_string())
 }
 
-fn profile(text: &str) -> Result<Profile, String> {
-    let found = Profile::ALL.into_iter().find(|profile| profile.word() == text);
+fn parse_profile(text: &str) -> Result<Profile, String> {
+    let found = Profile::ALL.into_iter().find(|profile| profile.keyword() == text);
     found.ok_or_else(|| "expected city, metro or wan".to_owned())
 }
 
-fn listen(text: &str) -> Result<String, String> {
-    address(text, true)
+fn parse_listen(text: &str) -> Result<String, String> {
+    parse_address(text, true)
 }
 
-fn others(text: &str) -> Result<String, String> {
-    address(text, false)
+fn parse_advertised(text: &str) -> Result<String, String> {
+    parse_address(text, false)
 }
 
-fn address(text: &str, port_zero: bool) -> Result<String, String> {
+fn parse_address(text: &str, port_zero: bool) -> Result<String, String> {
     match is_address(text, port_zero) {
         true => Ok(text.to_owned()),
         false => {

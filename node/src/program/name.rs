@@ -4,7 +4,7 @@ use std::env;
 use std::path::Path;
 
 /// The name of the standalone daemon binary.
-pub const ALONE: &str = "quorumcall-node";
+pub const STANDALONE_NAME: &str = "quorumcall-node";
 /// The subcommands that messages may mention.
 const SUBCOMMANDS: [&str; 8] =
     ["run", "init", "join", "bootstrap", "issue", "check", "recover", "restore"];
@@ -12,7 +12,7 @@ const SUBCOMMANDS: [&str; 8] =
 /// Returns whether this process was invoked as the standalone daemon.
 pub fn is_standalone() -> bool {
     let name = env::args_os().next().unwrap_or_default();
-    Path::new(&name).file_name().is_some_and(|name| name == ALONE)
+    Path::new(&name).file_name().is_some_and(|name| name == STANDALONE_NAME)
 }
 
 /// Adapts a message to how the binary was invoked. Messages are written with
@@ -26,7 +26,7 @@ pub(super) fn adapt_to_invocation(text: &str) -> String {
 
 fn for_combined_binary(text: &str) -> String {
     SUBCOMMANDS.iter().fold(text.to_owned(), |text, verb| {
-        text.replace(&format!("{ALONE} {verb}"), &format!("quorumcall node {verb}"))
+        text.replace(&format!("{STANDALONE_NAME} {verb}"), &format!("quorumcall node {verb}"))
     })
 }
 

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use crate::dir::is_foreign_owned;
 use crate::explain::Explanation;
-use crate::folder::is_foreign_owned;
 use language::tr;
 
 use super::failure::Failure;

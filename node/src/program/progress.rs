@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::{Node, TokioRuntime};
 use acd::ids::NodeId;
-use acd::members::{Seat, spread_replacing};
+use acd::members::{VoterCandidate, spread_replacing};
 use acd::site::NodeRole;
 use language::tr;
 use openraft_rt::watch::WatchReceiver;
@@ -15,14 +15,14 @@ use super::say::say;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Prints the node's progress to standard output until it has its intended role.
-pub async fn follow(node: Node<TokioRuntime>) {
+pub async fn print_progress(node: Node<TokioRuntime>) {
     let mut last = String::new();
     loop {
-        let (words, is_done) = join_progress(&node);
-        if words != last {
-            last.clone_from(&words);
+        let (message, is_done) = join_progress(&node);
+        if message != last {
+            last.clone_from(&message);
             // A blocked terminal must not stall the node. An error means the node is shutting down.
-            let _ = tokio::task::spawn_blocking(move || say(&words)).await;
+            let _ = tokio::task::spawn_blocking(move || say(&message)).await;
         }
         if is_done {
             return;
@@ -35,13 +35,14 @@ pub async fn follow(node: Node<TokioRuntime>) {
 fn learner_reason(node: &Node<TokioRuntime>) -> &'static str {
     let view = node.state().view();
     let members: Vec<_> = view.centre().members().collect();
-    let meant = members.iter().filter(|(known, _)| known.role.votes() && !known.leaving);
+    let voters = members.iter().filter(|(known, _)| known.role.votes() && !known.leaving);
     let votes = |member: NodeId| node.raft().voter_ids().any(|voter| voter == member.0);
-    let seats = meant.map(|(known, site)| Seat { node: known.id, site, votes: votes(known.id) });
-    let seats: Vec<_> = seats.collect();
+    let candidates =
+        voters.map(|(known, site)| VoterCandidate { node: known.id, site, votes: votes(known.id) });
+    let candidates: Vec<_> = candidates.collect();
     let vacated = members.iter().filter(|(known, _)| known.leaving && votes(known.id));
     let vacated: Vec<_> = vacated.map(|(_, site)| *site).collect();
-    match spread_replacing(&seats, &vacated).contains(&NodeId(node.number())) {
+    match spread_replacing(&candidates, &vacated).contains(&NodeId(node.number())) {
         true => tr!("join-progress-awaiting-promotion"),
         false => tr!("join-progress-stays-learner"),
     }
@@ -63,7 +64,7 @@ fn join_progress(node: &Node<TokioRuntime>) -> (String, bool) {
         return (tr!("join-progress-awaiting-leader").to_owned(), false);
     }
     let (applied, committed) = (freshness.applied, freshness.applied + freshness.lag);
-    let wished = node.state().view().centre().node(NodeId(number)).map(|known| known.role);
+    let wished = node.state().view().centre().node(NodeId(number)).map(|member| member.role);
     match wished {
         _ if is_voter => (tr!("join-progress-voter", voters), true),
         Some(NodeRole::Learner) if freshness.lag == 0 => {

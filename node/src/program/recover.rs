@@ -3,17 +3,17 @@
 use std::path::Path;
 use std::process::ExitCode;
 
+use crate::environment::{SystemClock, WallClock};
 use crate::founding;
-use crate::recovery::{self, DirInspection, Plan, RecoveryError, Report, survey};
-use crate::seams::{SystemClock, WallClock};
+use crate::recovery::{self, DirInspection, DirReport, RecoveryError, RecoveryPlan, inspect_dir};
 use language::{received, tr};
 use rand::RngExt;
 
 use super::RecoverArguments;
-use super::check::{moment, place};
+use super::check::{format_position, format_time};
 use super::failure::Failure;
 use super::owner::check_owner;
-use super::run::runtime;
+use super::run::build_runtime;
 use super::say::{command, detail, say};
 
 /// Maximum size of a survivor report, in bytes.
@@ -40,10 +40,10 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
         print_recovered(data, &done);
         return Ok(());
     }
-    let survey = survey(data, now_ms)?;
-    let others: Vec<Report> =
-        survivor.iter().map(|path| report(path, now_ms)).collect::<Result<_, _>>()?;
-    let plan = Plan::make(&survey, &others)?;
+    let survey = inspect_dir(data, now_ms)?;
+    let others: Vec<DirReport> =
+        survivor.iter().map(|path| load_report(path, now_ms)).collect::<Result<_, _>>()?;
+    let plan = RecoveryPlan::build(&survey, &others)?;
     print!("{}", format_plan(&plan, &survey));
     let (true, Some(reason)) = (yes, reason) else {
         say("");
@@ -51,11 +51,11 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
         return Ok(());
     };
     // State exists, so it alone determines whether bootstrap completed.
-    founding::close(data).map_err(|error| Failure::system(&error))?;
+    founding::mark_complete(data).map_err(|error| Failure::system(&error))?;
     let mut rng = rand::rng();
     // Set the top bit, because a cluster's first epoch is a small number.
     let chance = (rng.random(), rng.random::<u64>() | 1 << 63);
-    let done = runtime(None)?.block_on(recovery::recover(
+    let done = build_runtime(None)?.block_on(recovery::recover(
         survey,
         &plan,
         reason.clone(),
@@ -67,14 +67,14 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
 }
 
 /// Returns the node's data directory if it holds an unfinished recovery.
-fn unfinished_recovery_dir(folder: &Path) -> Option<std::path::PathBuf> {
-    let config = crate::config::NodeConfig::load(&folder.join(founding::CONFIG_FILE));
-    let data = config.map_or_else(|_| folder.to_owned(), |config| config.data);
+fn unfinished_recovery_dir(dir: &Path) -> Option<std::path::PathBuf> {
+    let config = crate::config::NodeConfig::load(&dir.join(founding::CONFIG_FILE));
+    let data = config.map_or_else(|_| dir.to_owned(), |config| config.data);
     recovery::is_unfinished(&data).then_some(data)
 }
 
 fn print_recovered(data: &Path, done: &recovery::Recovered) {
-    let (data, aside) = (data.display(), done.aside.display());
+    let (data, aside) = (data.display(), done.replaced_dir.display());
     say("");
     say(&tr!("recover-succeeded", aside));
     detail(&tr!("recover-start-hint", data));
@@ -86,44 +86,48 @@ fn print_recovered(data: &Path, done: &recovery::Recovered) {
 }
 
 /// Returns the report for another surviving node, from its directory or a report file.
-fn report(path: &Path, now_ms: u64) -> Result<Report, Failure> {
-    let failed = |what: String| RecoveryError::Survivor { path: path.to_owned(), what };
-    let report: Report = if path.is_dir() {
-        survey(path, now_ms)?.report
+fn load_report(path: &Path, now_ms: u64) -> Result<DirReport, Failure> {
+    let failed = |what: String| RecoveryError::MalformedReport { path: path.to_owned(), what };
+    let report: DirReport = if path.is_dir() {
+        inspect_dir(path, now_ms)?.report
     } else {
         let text = proto::files::open(path)
             .and_then(|file| proto::text_file::read_from(file, REPORT_BYTES_MAX))
             .map_err(|error| failed(error.to_string()))?;
         serde_json::from_str(&text).map_err(|error| failed(error.to_string()))?
     };
-    match report.doubt() {
+    match report.blocking_finding() {
         None => Ok(report),
         Some(finding) => Err(failed(format!("{}: {}", finding.part, finding.why)).into()),
     }
 }
 
-fn format_plan(plan: &Plan, survey: &DirInspection) -> String {
+fn format_plan(plan: &RecoveryPlan, survey: &DirInspection) -> String {
     let name = survey.report.name.as_deref().unwrap_or_default();
     let (node, site) = (plan.node, &plan.site);
     let mut text = tr!("recover-plan-heading", name, node, site);
     let mut more = |line: &str| text.push_str(&format!("\n  {line}"));
     more(&tr!(
         "recover-plan-log-end",
-        place = place(Some(plan.last)),
-        time = moment(plan.log_time_ms)
+        place = format_position(Some(plan.last)),
+        time = format_time(plan.log_time_ms)
     ));
-    more(&tr!("recover-plan-committed", place = place(plan.committed)));
-    more(&match plan.undecided {
+    more(&tr!("recover-plan-committed", place = format_position(plan.committed)));
+    more(&match plan.uncommitted {
         0 => tr!("recover-plan-no-later-entries").to_owned(),
         count => tr!("recover-plan-undecided-entries", count),
     });
     for other in &plan.others {
-        more(&tr!("recover-plan-survivor-not-ahead", node = other.node, place = place(other.last)));
+        more(&tr!(
+            "recover-plan-survivor-not-ahead",
+            node = other.node,
+            place = format_position(other.last)
+        ));
     }
-    let Plan { voters, silent, .. } = plan;
+    let RecoveryPlan { voters, unknown_voters, .. } = plan;
     more(&match plan.others.len() {
-        0 => tr!("recover-plan-loss-one-survivor", voters, silent),
-        _ => tr!("recover-plan-loss-several-survivors", voters, silent),
+        0 => tr!("recover-plan-loss-one-survivor", voters, silent = unknown_voters),
+        _ => tr!("recover-plan-loss-several-survivors", voters, silent = unknown_voters),
     });
     for member in &plan.dropped {
         more(&tr!(
@@ -137,7 +141,7 @@ fn format_plan(plan: &Plan, survey: &DirInspection) -> String {
         more(&tr!("recover-plan-island-kept", epoch));
     }
     more(tr!("recover-plan-tokens-revoked"));
-    if !plan.authority {
+    if !plan.has_ca_key {
         more(tr!("recover-plan-no-ca-key"));
     }
     for remark in &plan.remarks {

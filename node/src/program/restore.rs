@@ -5,20 +5,20 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use crate::backup::{BackupError, Passphrase, Request, restore as restore_backup};
-use crate::founding::{OPERATOR_FILE, Terms};
-use crate::identity::{Authority, Validity};
-use crate::seams::{SystemClock, WallClock};
+use crate::environment::{SystemClock, WallClock};
+use crate::founding::{CertificateValidities, OPERATOR_FILE};
+use crate::identity::{CertificateAuthority, Validity};
 use language::tr;
 use proto::files;
 use rand::RngExt;
 
 use super::RestoreArguments;
-use super::check::moment;
+use super::check::format_time;
 use super::erased_list;
 use super::failure::Failure;
 use super::init::address;
 use super::owner::check_owner;
-use super::run::runtime;
+use super::run::build_runtime;
 use super::say::{detail, say};
 
 /// Creates a new node's data directory from a backup.
@@ -29,7 +29,7 @@ pub fn restore(arguments: &RestoreArguments) -> ExitCode {
     }
 }
 
-fn passphrase(path: &Path) -> Result<Passphrase, BackupError> {
+fn read_passphrase(path: &Path) -> Result<Passphrase, BackupError> {
     match files::open(path).and_then(proto::passphrase::read_line) {
         Ok(line) => Passphrase::new(&line),
         Err(error) if error.kind() == ErrorKind::InvalidData => {
@@ -46,7 +46,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         site,
         listen,
         data,
-        address: told,
+        address: advertised,
         profile,
         passphrase_file,
         authority,
@@ -64,7 +64,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     }
     let erased = match erased {
         // Prompt only if standard input is unused, or the passphrase could be read as the answer.
-        None if from_stdin == 0 => erased_list::ask()?,
+        None if from_stdin == 0 => erased_list::prompt_for_path()?,
         given => given.clone(),
     };
     if erased.is_none() {
@@ -77,21 +77,24 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         data: data.clone(),
         site: site.clone(),
         listen: listen.clone(),
-        address: address(listen, told.as_ref())?,
+        address: address(listen, advertised.as_ref())?,
         profile: *profile,
-        passphrase: passphrase_file.as_deref().map(passphrase).transpose()?,
-        authority: authority.as_deref().map(Authority::load).transpose()?,
-        new_authority: *new_authority,
+        passphrase: passphrase_file.as_deref().map(read_passphrase).transpose()?,
+        ca: authority.as_deref().map(CertificateAuthority::load).transpose()?,
+        new_ca: *new_authority,
         admin: admin.clone(),
-        terms: Terms { nodes: Validity::of_node(now_ms), others: Validity::lasting(now_ms) },
+        validity: CertificateValidities {
+            nodes: Validity::of_node(now_ms),
+            long_lived: Validity::long_lived(now_ms),
+        },
         // Set the top bit, because a cluster's first epoch is a small number.
-        chance: (rng.random(), rng.random::<u64>() | 1 << 63, rng.random()),
+        random_ids: (rng.random(), rng.random::<u64>() | 1 << 63, rng.random()),
         reason: reason.clone(),
         erased: erased.as_deref().map(erased_list::read).transpose()?.unwrap_or_default(),
     };
-    let restored = runtime(None)?.block_on(restore_backup(request, &mut rng))?;
+    let restored = build_runtime(None)?.block_on(restore_backup(request, &mut rng))?;
     let (name, id, node) = (&restored.name, restored.cluster, restored.node.0);
-    let (data, taken) = (data.display(), moment(restored.taken_ms));
+    let (data, taken) = (data.display(), format_time(restored.taken_ms));
     say(&tr!("restore-succeeded", name, id, node, site));
     let (entry, hash) = (restored.at, format!("{:032x}", restored.state_hash));
     detail(&tr!("restore-state-summary", entry, hash));

@@ -7,14 +7,14 @@ use std::pin::{Pin, pin};
 use std::process::ExitCode;
 
 use crate::config;
-use crate::daemon::{Daemon, FileSecretStore, Last};
-use crate::folder;
+use crate::daemon::{Daemon, FileSecretStore, FinalState};
+use crate::dir;
+use crate::environment::{SystemClock, TcpAcceptor, WallClock};
 use crate::founding::IDENTITY_FILE;
 use crate::identity::Identity;
 use crate::joining::renew_at_start;
 use crate::panics::exit_after_timeout;
-use crate::seams::{SystemClock, TcpAcceptor, WallClock};
-use crate::setup::Setup;
+use crate::setup::NodeSetup;
 use crate::{Node, TokioRuntime};
 use futures::future::{Either, select};
 use tokio::runtime::{Builder, Handle, Runtime};
@@ -23,7 +23,7 @@ use tracing::info;
 
 use super::failure::{Failure, exit_on_panic};
 use super::hangup::{reload_certificates, reopen_log_on_hangup};
-use super::logging::{end_log, start_logging};
+use super::logging::{flush_log, start_logging};
 use super::{RunArguments, RunOptions};
 
 /// Runs a node until it receives a shutdown signal.
@@ -48,7 +48,7 @@ pub fn end_foreground(failed: Option<u8>) {
     if let Some(exit_code) = failed {
         exit_after_timeout(exit_code.into());
     }
-    end_log();
+    flush_log();
 }
 
 fn try_run(arguments: &RunArguments) -> Result<(), Failure> {
@@ -67,10 +67,10 @@ fn try_run(arguments: &RunArguments) -> Result<(), Failure> {
 
 /// Loads a node's data directory. If the certificate expired while the node was down and the node
 /// holds the CA key, renews the certificate first.
-pub(super) fn load(data: &Path) -> Result<Setup, Failure> {
+pub(super) fn load(data: &Path) -> Result<NodeSetup, Failure> {
     let now_ms = SystemClock.now_ms();
     // A missing directory is reported below.
-    if let Err(error) = folder::close(data)
+    if let Err(error) = dir::restrict_permissions(data)
         && error.kind() != io::ErrorKind::NotFound
     {
         tracing::warn!(%error, "the data directory may be accessible to other users");
@@ -83,12 +83,12 @@ pub(super) fn load(data: &Path) -> Result<Setup, Failure> {
             "renewed the node certificate, which was not valid according to the local clock"
         );
     }
-    Ok(Setup::load(data, now_ms)?)
+    Ok(NodeSetup::load(data, now_ms)?)
 }
 
 /// Builds a node's runtime with the configured thread count. With one thread, all short tasks run
 /// on the calling thread. The log, records, snapshots and long queries have their own threads.
-pub(super) fn runtime(threads: Option<usize>) -> Result<Runtime, Failure> {
+pub(super) fn build_runtime(threads: Option<usize>) -> Result<Runtime, Failure> {
     let mut builder = match config::threads(threads) {
         1 => Builder::new_current_thread(),
         threads => {
@@ -105,7 +105,7 @@ pub(super) fn run_to_completion(
     threads: Option<usize>,
     node: impl Future<Output = Result<(), Failure>>,
 ) -> Result<(), Failure> {
-    let runtime = runtime(threads)?;
+    let runtime = build_runtime(threads)?;
     let ended = runtime.block_on(node);
     runtime.shutdown_background();
     ended
@@ -113,10 +113,10 @@ pub(super) fn run_to_completion(
 
 /// Runs the node until `stop` completes or the node fails. `beside` runs concurrently.
 pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
-    setup: Setup,
+    setup: NodeSetup,
     acceptor: TcpAcceptor,
     stop: impl Future<Output = &'static str>,
-    beside: impl FnOnce(Node<TokioRuntime>) -> B,
+    background: impl FnOnce(Node<TokioRuntime>) -> B,
 ) -> Result<(), Failure> {
     let address = acceptor.address().map_err(|error| Failure::system(&error))?;
     info!(
@@ -128,27 +128,27 @@ pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
         "the node listens"
     );
     let hangup = signal(SignalKind::hangup()).map_err(|error| Failure::system(&error))?;
-    let folder = setup.folder.clone();
+    let dir = setup.folder.clone();
     let daemon = Daemon::start(setup, acceptor).await?;
     let credentials = daemon.node().own_vitals().credentials.clone();
-    let reloads = tokio::spawn(reload_certificates(hangup, folder, credentials));
+    let reloads = tokio::spawn(reload_certificates(hangup, dir, credentials));
     info!(applied = daemon.node().state().last_applied(), "the node runs");
-    let beside = tokio::spawn(beside(daemon.node().clone()));
-    let failed = match select(pin!(stop), pin!(daemon.node().failed())).await {
+    let background = tokio::spawn(background(daemon.node().clone()));
+    let failed = match select(pin!(stop), pin!(daemon.node().wait_for_failure())).await {
         Either::Left((why, _)) => {
             info!(why, "node shutting down");
             None
         }
         Either::Right((why, _)) => Some(why),
     };
-    beside.abort();
+    background.abort();
     reloads.abort();
-    let Last { applied, state_hash, leader } = daemon.stop().await;
+    let FinalState { applied, state_hash, leader } = daemon.stop().await;
     let state_hash = format!("{state_hash:032x}");
     info!(applied, state_hash, leader, "the node has stopped");
     match failed {
         None => Ok(()),
-        Some(why) => Err(Failure::ended(why)),
+        Some(why) => Err(Failure::stopped(why)),
     }
 }
 
@@ -172,10 +172,10 @@ pub fn run_in_foreground<T, F: Future<Output = T>>(
     options: &RunOptions,
     work: impl FnOnce(Pin<Box<dyn Future<Output = ()> + Send>>) -> F,
 ) -> Result<T, Failure> {
-    folder::restrict_umask();
+    dir::restrict_umask();
     start_logging(options)?;
     exit_on_panic();
-    runtime(Some(auxiliary_thread_count())).and_then(|runtime| {
+    build_runtime(Some(auxiliary_thread_count())).and_then(|runtime| {
         runtime.block_on(async {
             let stop = shutdown_signal(options.stop_at_end_of_input);
             let stop = stop.map_err(|error| Failure::system(&error))?;

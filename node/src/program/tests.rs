@@ -23,25 +23,25 @@ use crate::StartError;
 use crate::backup::{BackupError, Passphrase};
 use crate::config::NodeConfig;
 use crate::daemon::DaemonError;
+use crate::environment::{SystemClock, WallClock};
 use crate::explain::{Explain, Explanation};
 use crate::founding::{
-    BOOTSTRAP_DONE_FILE, BootstrapConfig, BootstrapError, CONFIG_FILE, FOUNDING_FILE, NewCluster,
-    Plan,
+    BOOTSTRAP_DONE_FILE, BOOTSTRAP_FILE, BootstrapConfig, BootstrapError, CONFIG_FILE, ClusterPlan,
+    NewCluster,
 };
 use crate::identity::{
-    Authority, ClusterId, Identity, IdentityError, NewKey, SigningRequest, Validity, principal_of,
-    write_private,
+    CertificateAuthority, ClusterId, Identity, IdentityError, NewKey, SigningRequest, Validity,
+    principal_of, write_private,
 };
 use crate::joining::{JOINED_FILE, JoinError, JoinedRecord, Token};
 use crate::raft::Member;
 use crate::recovery::{Finding, LogPosition, RecoveryError};
-use crate::replica::Halt;
-use crate::seams::{SystemClock, WallClock};
-use crate::setup::Setup;
+use crate::replica::HaltReason;
+use crate::setup::NodeSetup;
 use crate::storage::StorageError;
 
 /// Errors whose cause is a library's own message.
-const OF_OTHERS: [&str; 4] = ["E-CONFIG-SYNTAX", "E-CRYPTO", "E-LOG-FILTER", "E-RAFT-START"];
+const LIBRARY_ERRORS: [&str; 4] = ["E-CONFIG-SYNTAX", "E-CRYPTO", "E-LOG-FILTER", "E-RAFT-START"];
 
 const NODE: &str = "node = 1\nsite = \"kyiv\"\nlisten = \"0.0.0.0:7400\"\n\
                     address = \"kyiv-1:7400\"\nprofile = \"city\"\n";
@@ -50,21 +50,21 @@ const PLAN: &str = "cluster = \"Two cities\"\nadmin = \"olena\"\nprofile = \"cit
                     [[nodes]]\nsite = \"lviv\"\naddress = \"lviv-1:7400\"\n";
 
 /// Returns the errors from parsing `good` with each of `changes` applied.
-fn of_changes<T, E: Explain>(
-    good: &str,
+fn parse_errors<T, E: Explain>(
+    valid: &str,
     changes: &[(&str, &str)],
     parse: fn(&str, &Path) -> Result<T, E>,
 ) -> Vec<Explanation> {
     let refused = |&(from, to): &(&str, &str)| {
-        let text = good.replacen(from, to, 1);
-        assert_ne!(text, good, "{from:?} is not in the text");
+        let text = valid.replacen(from, to, 1);
+        assert_ne!(text, valid, "{from:?} is not in the text");
         let error = parse(&text, Path::new("/srv/a node/file.toml")).err();
         error.unwrap_or_else(|| panic!("{to:?} was accepted")).explain()
     };
     changes.iter().map(refused).collect()
 }
 
-fn configurations() -> Vec<Explanation> {
+fn config_errors() -> Vec<Explanation> {
     let profile = "profile = \"city\"";
     let timing = |rtt: u32, heartbeat: u32, shortest: u32, longest: u32| {
         format!(
@@ -73,7 +73,7 @@ fn configurations() -> Vec<Explanation> {
         )
     };
     let both = format!("{profile}\n{}", timing(20, 60, 300, 450));
-    let mut all = of_changes(
+    let mut all = parse_errors(
         NODE,
         &[
             ("node = 1", "node = 0"),
@@ -91,7 +91,7 @@ fn configurations() -> Vec<Explanation> {
         ],
         NodeConfig::parse,
     );
-    all.extend(of_changes(
+    all.extend(parse_errors(
         PLAN,
         &[
             (&PLAN[PLAN.find("[[").unwrap()..], "nodes = []"),
@@ -100,31 +100,30 @@ fn configurations() -> Vec<Explanation> {
             ("olena", "node-1"),
             ("Two cities", ""),
         ],
-        Plan::parse,
+        ClusterPlan::parse,
     ));
     all.push(NodeConfig::load(Path::new("/srv/nobody/node.toml")).unwrap_err().explain());
     all
 }
 
-fn foundings(founded: &NewCluster) -> Vec<Explanation> {
-    let founding = founded.founding.to_toml();
-    let members = &founding[founding.find("[[members]]").unwrap()..];
-    let mut all = of_changes(
-        &founding,
+fn bootstrap_errors(cluster: &NewCluster) -> Vec<Explanation> {
+    let bootstrap = cluster.bootstrap.to_toml();
+    let members = &bootstrap[bootstrap.find("[[members]]").unwrap()..];
+    let mut all = parse_errors(
+        &bootstrap,
         &[("node = 2", "node = 7"), ("cluster = \"", "cluster = \"0"), (members, "members = []")],
         BootstrapConfig::parse,
     );
-    all.extend(of_changes(
+    all.extend(parse_errors(
         &joined().to_toml(),
         &[("incarnation = \"0", "incarnation = \"x")],
         JoinedRecord::parse,
     ));
-    let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join("something"), "").unwrap();
-    all.push(founded.write(folder.path()).unwrap_err().explain());
+    let dir = tempfile::tempdir().unwrap();
+    fs::write(dir.path().join("something"), "").unwrap();
+    all.push(cluster.write(dir.path()).unwrap_err().explain());
     all.push(
-        BootstrapError::Folder { path: "/srv/a node".into(), error: Errno::ACCESS.into() }
-            .explain(),
+        BootstrapError::Dir { path: "/srv/a node".into(), error: Errno::ACCESS.into() }.explain(),
     );
     all
 }
@@ -136,40 +135,40 @@ fn joined() -> JoinedRecord {
 }
 
 /// Returns the errors for data directories with mismatched files.
-fn setups(founded: &NewCluster) -> Vec<Explanation> {
+fn setup_errors(cluster: &NewCluster) -> Vec<Explanation> {
     let refused = |node: &str, file: &str, text: String| {
         let out = tempfile::tempdir().unwrap();
-        founded.write(out.path()).unwrap();
-        let folder = out.path().join(node);
-        fs::write(folder.join(file), text).unwrap();
-        Setup::load(&folder, SystemClock.now_ms()).unwrap_err().explain()
+        cluster.write(out.path()).unwrap();
+        let dir = out.path().join(node);
+        fs::write(dir.join(file), text).unwrap();
+        NodeSetup::load(&dir, SystemClock.now_ms()).unwrap_err().explain()
     };
-    let (config, _) = &founded.nodes[0];
+    let (config, _) = &cluster.nodes[0];
     let odesa = SiteId::new("odesa").unwrap();
-    let founding = || founded.founding.clone();
-    let alone = vec![founded.founding.members[0].clone()];
+    let bootstrap = || cluster.bootstrap.clone();
+    let single_member = vec![cluster.bootstrap.members[0].clone()];
     vec![
         refused("node-1", CONFIG_FILE, NodeConfig { node: NodeId(2), ..config.clone() }.to_toml()),
         refused("node-1", CONFIG_FILE, NodeConfig { site: odesa, ..config.clone() }.to_toml()),
         refused(
             "node-1",
-            FOUNDING_FILE,
-            BootstrapConfig { cluster: ClusterId(7), ..founding() }.to_toml(),
+            BOOTSTRAP_FILE,
+            BootstrapConfig { cluster: ClusterId(7), ..bootstrap() }.to_toml(),
         ),
         refused(
             "node-2",
-            FOUNDING_FILE,
-            BootstrapConfig { members: alone, ..founding() }.to_toml(),
+            BOOTSTRAP_FILE,
+            BootstrapConfig { members: single_member, ..bootstrap() }.to_toml(),
         ),
         refused("node-1", BOOTSTRAP_DONE_FILE, String::new()),
         refused("node-1", JOINED_FILE, joined().to_toml()),
     ]
 }
 
-fn identities(founded: &NewCluster) -> Vec<Explanation> {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("a node.identity");
-    let (_, identity) = &founded.nodes[0];
+fn identity_errors(cluster: &NewCluster) -> Vec<Explanation> {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("a node.identity");
+    let (_, identity) = &cluster.nodes[0];
     identity.save(&path).unwrap();
     let good = fs::read_to_string(&path).unwrap();
     let load = |text: &str| {
@@ -177,18 +176,18 @@ fn identities(founded: &NewCluster) -> Vec<Explanation> {
         Identity::load(&path).unwrap_err()
     };
     let (now_ms, rng) = (SystemClock.now_ms(), &mut rand::rng());
-    let valid = Validity::lasting(now_ms);
+    let valid = Validity::long_lived(now_ms);
     let never = Validity { not_before_ms: 2_000, not_after_ms: 1_000 };
     let mut issue = |principal: &str, valid| {
         let principal = PrincipalId::new(principal).unwrap();
-        founded.authority.issue_to(&principal, valid, rng).unwrap_err()
+        cluster.ca.issue_to(&principal, valid, rng).unwrap_err()
     };
     let mut errors = vec![
         load(""),
         load(&good.replace("PRIVATE KEY", "EC PRIVATE KEY")),
         load(&"x".repeat(70_000)),
-        Authority::from_pem(&path, good.as_bytes()).unwrap_err(),
-        Identity::load(&folder.path().join("none")).unwrap_err(),
+        CertificateAuthority::from_pem(&path, good.as_bytes()).unwrap_err(),
+        Identity::load(&dir.path().join("none")).unwrap_err(),
         identity.check(0).unwrap_err(),
         identity.check(valid.not_after_ms + 60_000).unwrap_err(),
         principal_of(identity.certificate(), ClusterId(7)).unwrap_err(),
@@ -198,7 +197,7 @@ fn identities(founded: &NewCluster) -> Vec<Explanation> {
         NewKey::parse(b"x").err().unwrap(),
         IdentityError::BadCertificate,
         IdentityError::NoPrincipal,
-        IdentityError::NotSigned { principal: founded.operator.principal().clone() },
+        IdentityError::NotSigned { principal: cluster.operator.principal().clone() },
         IdentityError::NoCertificate,
     ];
     fs::set_permissions(&path, Permissions::from_mode(0o644)).unwrap();
@@ -206,7 +205,7 @@ fn identities(founded: &NewCluster) -> Vec<Explanation> {
     errors.iter().map(Explain::explain).collect()
 }
 
-fn joining() -> Vec<Explanation> {
+fn join_errors() -> Vec<Explanation> {
     let long = "q".repeat(5_000);
     let tokens = ["x", "qcj1.x", "qcj2.x", &long].map(|text| Token::parse(text).unwrap_err());
     let address = || "kyiv-1:7400".to_owned();
@@ -216,12 +215,12 @@ fn joining() -> Vec<Explanation> {
     ];
     let errors = [
         JoinError::OtherCluster { address: address(), theirs: ClusterId(7) },
-        JoinError::OtherAuthority { address: address() },
-        JoinError::Refused {
+        JoinError::OtherCa { address: address() },
+        JoinError::Rejected {
             code: "token-expired".into(),
             message: "the token has expired".into(),
         },
-        JoinError::NoAnswer { said },
+        JoinError::NoResponse { said },
         JoinError::Unreachable {
             address: "10.99.0.2:7400".into(),
             said: vec![
@@ -232,7 +231,7 @@ fn joining() -> Vec<Explanation> {
             ],
         },
         JoinError::Answer { what: "the response is empty" },
-        JoinError::Folder {
+        JoinError::Dir {
             path: "/srv/a node".into(),
             what: "its join.pending file cannot be read",
             remedy: "choose another directory",
@@ -242,28 +241,28 @@ fn joining() -> Vec<Explanation> {
     tokens.iter().chain(&errors).map(Explain::explain).collect()
 }
 
-fn recoveries() -> Vec<Explanation> {
+fn recovery_errors() -> Vec<Explanation> {
     let at = |index| LogPosition { term: 2, node: 1, index };
     let damaged = StorageError::LogDamaged {
         file: "log".into(),
         at: 7,
         what: "header checksum mismatch".into(),
     };
-    let Explanation { code, what: _, why, remedy } = damaged.explain();
+    let Explanation { code, problem: _, why, remedy } = damaged.explain();
     let (part, code) = ("log".to_owned(), code.to_owned());
     let finding = Box::new(Finding { part, code, why, remedy, state_in_doubt: true });
     let errors = [
-        RecoveryError::Folder { path: "/srv/a node".into(), error: Errno::NOSPC.into() },
+        RecoveryError::Dir { path: "/srv/a node".into(), error: Errno::NOSPC.into() },
         RecoveryError::Unfinished { folder: "/srv/a node".into() },
         RecoveryError::UnreliableData { folder: "/srv/a node".into(), finding },
-        RecoveryError::Nothing { what: "the node's log is empty".into() },
+        RecoveryError::MissingData { what: "the node's log is empty".into() },
         RecoveryError::Inconsistent {
             what: tr!("recover-survivor-same-node", file = "/srv/a node", node = 1),
         },
         RecoveryError::Behind { own: Some(at(5)), node: 2, other: at(9) },
         RecoveryError::Behind { own: None, node: 2, other: at(9) },
-        RecoveryError::Quorum { nodes: vec![1, 2], voters: 3 },
-        RecoveryError::Survivor {
+        RecoveryError::HasQuorum { nodes: vec![1, 2], voters: 3 },
+        RecoveryError::MalformedReport {
             path: "/srv/a report".into(),
             what: io::Error::from(Errno::NOENT).to_string(),
         },
@@ -271,9 +270,9 @@ fn recoveries() -> Vec<Explanation> {
     errors.iter().map(Explain::explain).collect()
 }
 
-fn backups() -> Vec<Explanation> {
-    let folder = tempfile::tempdir().unwrap();
-    let list = folder.path().join("erased customers.txt");
+fn backup_errors() -> Vec<Explanation> {
+    let dir = tempfile::tempdir().unwrap();
+    let list = dir.path().join("erased customers.txt");
     let refused = |text: String| {
         fs::write(&list, text).unwrap();
         erased_list::read(&list).unwrap_err()
@@ -284,7 +283,7 @@ fn backups() -> Vec<Explanation> {
         refused(format!("key {number}\nkey {number}")),
         refused("anna".into()),
         refused(format!("customer {number}")),
-        erased_list::read(&folder.path().join("none")).unwrap_err(),
+        erased_list::read(&dir.path().join("none")).unwrap_err(),
         Passphrase::new("short").unwrap_err(),
         BadBackup::Other.into(),
         BadBackup::Version(9).into(),
@@ -301,20 +300,20 @@ fn backups() -> Vec<Explanation> {
 }
 
 /// Returns the errors that prevent a node from starting or continuing.
-fn ends() -> Vec<Explanation> {
+fn fatal_errors() -> Vec<Explanation> {
     let halts = [
-        Halt::Diverged { index: 7, own: 5 },
-        Halt::VersionUnknown { version: 4, known: 3 },
-        Halt::Removed,
-        Halt::OutOfOrder { index: 9, expected: 7 },
-        Halt::TaskEnded { task: "the session reaper" },
-        Halt::Unreadable { index: 7, why: "the file is truncated".into() },
+        HaltReason::Diverged { index: 7, own: 5 },
+        HaltReason::VersionUnknown { version: 4, known: 3 },
+        HaltReason::Removed,
+        HaltReason::OutOfOrder { index: 9, expected: 7 },
+        HaltReason::TaskEnded { task: "the session reaper" },
+        HaltReason::Unreadable { index: 7, why: "the file is truncated".into() },
     ];
     let listen = || "127.0.0.1:9464".to_owned();
     let mut errors: Vec<DaemonError> =
         halts.into_iter().map(|halt| StartError::Halted(halt).into()).collect();
     errors.extend([
-        DaemonError::Alone { folder: "/srv/a node".into() },
+        DaemonError::NoMembers { folder: "/srv/a node".into() },
         DaemonError::Metrics { listen: listen(), error: Errno::ADDRINUSE.into() },
         DaemonError::Metrics { listen: listen(), error: Errno::ACCESS.into() },
         StartError::Raft("it is full".into()).into(),
@@ -323,7 +322,7 @@ fn ends() -> Vec<Explanation> {
 }
 
 /// Returns a directory owned by another user.
-fn foreign(own: &Path) -> &Path {
+fn foreign_dir(own: &Path) -> &Path {
     // Only root can change a directory's owner. Other users can use `/`, which they do not own.
     match rustix::process::geteuid().is_root() {
         true => {
@@ -335,7 +334,7 @@ fn foreign(own: &Path) -> &Path {
 }
 
 /// Returns the errors that occur before a node exists.
-fn commands() -> Vec<Explanation> {
+fn command_errors() -> Vec<Explanation> {
     let own = tempfile::tempdir().unwrap();
     let options = RunOptions {
         stop_at_end_of_input: false,
@@ -355,13 +354,13 @@ fn commands() -> Vec<Explanation> {
     let failures = [
         init::address("0.0.0.0:7400", None).err().unwrap(),
         issue::try_issue(&issued).err().unwrap(),
-        owner::check_owner(foreign(own.path())).err().unwrap(),
+        owner::check_owner(foreign_dir(own.path())).err().unwrap(),
         logging::start_logging(&options).err().unwrap(),
         listen(Errno::ADDRINUSE.into()),
         listen(Errno::ADDRNOTAVAIL.into()),
         listen(Errno::ACCESS.into()),
         listen(io::Error::other(name)),
-        Failure::ended("this node has stopped".into()),
+        Failure::stopped("this node has stopped".into()),
         Failure::system(&Errno::ACCESS.into()),
         Failure::panicked(),
     ];
@@ -369,7 +368,7 @@ fn commands() -> Vec<Explanation> {
 }
 
 /// Finds two consecutive English words, ignoring commands and settings in backticks.
-fn english(text: &str) -> Option<String> {
+fn find_english(text: &str) -> Option<String> {
     let is_english = |word: &&str| word.len() > 1 && word.bytes().all(|b| b.is_ascii_lowercase());
     text.split('`').step_by(2).find_map(|part| {
         let words: Vec<&str> = part.split_whitespace().collect();
@@ -379,8 +378,13 @@ fn english(text: &str) -> Option<String> {
 }
 
 fn assert_translated(text: &str) {
-    let told = received(text);
-    assert_eq!(english(&told), None, "{:?}: {told}\nof: {text}", Language::current());
+    let translated = received(text);
+    assert_eq!(
+        find_english(&translated),
+        None,
+        "{:?}: {translated}\nof: {text}",
+        Language::current()
+    );
 }
 
 #[test]
@@ -390,34 +394,34 @@ fn every_failure_is_translated_when_it_is_printed() {
 }
 
 fn assert_all_translated() {
-    let plan = Plan::parse(PLAN, Path::new("plan.toml")).unwrap();
-    let valid = Validity::lasting(SystemClock.now_ms());
-    let founded = NewCluster::from_plan(&plan, valid, &mut rand::rng()).unwrap();
+    let plan = ClusterPlan::parse(PLAN, Path::new("plan.toml")).unwrap();
+    let valid = Validity::long_lived(SystemClock.now_ms());
+    let cluster = NewCluster::from_plan(&plan, valid, &mut rand::rng()).unwrap();
     let all: Vec<Explanation> = [
-        configurations(),
-        foundings(&founded),
-        setups(&founded),
-        identities(&founded),
-        joining(),
-        recoveries(),
-        backups(),
-        ends(),
-        commands(),
+        config_errors(),
+        bootstrap_errors(&cluster),
+        setup_errors(&cluster),
+        identity_errors(&cluster),
+        join_errors(),
+        recovery_errors(),
+        backup_errors(),
+        fatal_errors(),
+        command_errors(),
         StorageError::all().iter().map(Explain::explain).collect(),
     ]
     .concat();
-    for Explanation { code, what, why, remedy } in &all {
-        assert_translated(what);
+    for Explanation { code, problem, why, remedy } in &all {
+        assert_translated(problem);
         assert_translated(remedy);
-        if !OF_OTHERS.contains(code) {
+        if !LIBRARY_ERRORS.contains(code) {
             assert_translated(why);
         }
     }
     plan.warnings().iter().for_each(|warning| assert_translated(warning));
 
-    let made: BTreeSet<&str> = all.iter().map(|explanation| explanation.code).collect();
+    let covered: BTreeSet<&str> = all.iter().map(|explanation| explanation.code).collect();
     let codes = EXIT_CODES.iter().flat_map(|(_, codes)| codes.iter().copied());
-    let missing: Vec<_> = codes.filter(|code| !made.contains(code)).collect();
+    let missing: Vec<_> = codes.filter(|code| !covered.contains(code)).collect();
     assert!(missing.is_empty(), "no test case produces {missing:?}");
 }
 
@@ -426,8 +430,8 @@ fn parser_error_is_quoted_after_its_line_number() {
     let text = NODE.replace("city", "galaxy");
     let failure = || Failure::from(NodeConfig::parse(&text, Path::new("node.toml")).unwrap_err());
     assert_eq!(failure().text(), failure().explanation.to_string());
-    let told = Language::Ukrainian.within(|| failure().text());
-    let begins = "помилка E-CONFIG-SYNTAX: не вдалося розібрати node.toml, рядок 5\n  \
+    let translated = Language::Ukrainian.within(|| failure().text());
+    let prefix = "помилка E-CONFIG-SYNTAX: не вдалося розібрати node.toml, рядок 5\n  \
                   чому: «unknown variant `galaxy`";
-    assert!(told.starts_with(begins), "{told}");
+    assert!(translated.starts_with(prefix), "{translated}");
 }

@@ -7,7 +7,7 @@ use acd::time::LogTime;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt::AsyncRuntime;
 
-use super::stored::stamp;
+use super::stored::timestamp;
 use super::{Member, NodeId, Payload, Types};
 
 /// Batch size for reading the log backwards. At most 16 MiB if every entry has the maximum size.
@@ -16,7 +16,7 @@ const SCAN_BATCH_ENTRIES: u64 = 64;
 #[derive(Default)]
 pub(crate) struct LogEnd {
     /// The last timestamp, or 0 if there is none.
-    pub stamp: LogTime,
+    pub timestamp: LogTime,
     /// The last membership, committed or not, if any.
     pub members: Option<BTreeMap<NodeId, Member>>,
 }
@@ -35,7 +35,7 @@ pub(crate) async fn scan_log_backwards<RT: AsyncRuntime, L: RaftLogStorage<Types
     while to > first && (stamped.is_none() || end.members.is_none()) {
         let from = to.saturating_sub(SCAN_BATCH_ENTRIES).max(first);
         for entry in reader.try_get_log_entries(from..to).await?.iter().rev() {
-            stamped = stamped.or_else(|| stamp(&entry.payload));
+            stamped = stamped.or_else(|| timestamp(&entry.payload));
             if let (Payload::Membership(members), None) = (&entry.payload, &end.members) {
                 let members = members.nodes().map(|(node, member)| (*node, member.clone()));
                 end.members = Some(members.collect());
@@ -43,6 +43,6 @@ pub(crate) async fn scan_log_backwards<RT: AsyncRuntime, L: RaftLogStorage<Types
         }
         to = from;
     }
-    end.stamp = stamped.unwrap_or_default();
+    end.timestamp = stamped.unwrap_or_default();
     Ok(end)
 }

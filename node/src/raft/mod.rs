@@ -6,6 +6,6 @@ mod types;
 
 pub(crate) use log_end::scan_log_backwards;
 pub use types::{
-    Answers, Entry, EntryBytes, LeaderId, LogId, Member, Membership, NodeId, Payload, SnapshotMeta,
-    StoredMembership, Types, Vote,
+    CommandResults, Entry, EntryBytes, LeaderId, LogId, Member, Membership, NodeId, Payload,
+    SnapshotMeta, StoredMembership, Types, Vote,
 };

@@ -14,7 +14,7 @@ use super::types::{
 /// An error returned when bytes do not decode to a valid value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("malformed {what}")]
-pub struct Malformed {
+pub struct DecodeError {
     pub what: &'static str,
 }
 
@@ -47,9 +47,9 @@ pub fn member_to_stored(node: NodeId, member: &Member) -> v1::Member {
     }
 }
 
-pub fn member_from_stored(stored: v1::Member) -> Result<(NodeId, Member), Malformed> {
+pub fn member_from_stored(stored: v1::Member) -> Result<(NodeId, Member), DecodeError> {
     let v1::Member { node, address, site, incarnation } = stored;
-    let malformed = Malformed { what: "incarnation" };
+    let malformed = DecodeError { what: "incarnation" };
     let incarnation = <[u8; 16]>::try_from(&*incarnation).map_err(|_| malformed)?;
     Ok((node, Member { address, site, incarnation: u128::from_be_bytes(incarnation) }))
 }
@@ -63,8 +63,8 @@ pub fn membership_to_stored(membership: &Membership) -> v1::Membership {
     }
 }
 
-pub fn membership_from_stored(stored: v1::Membership) -> Result<Membership, Malformed> {
-    let malformed = Malformed { what: "membership" };
+pub fn membership_from_stored(stored: v1::Membership) -> Result<Membership, DecodeError> {
+    let malformed = DecodeError { what: "membership" };
     let members = stored.members.into_iter().map(member_from_stored);
     let members: Vec<_> = members.collect::<Result<_, _>>()?;
     let members: BTreeMap<_, _> = members.into_iter().collect();
@@ -82,9 +82,9 @@ pub fn stored_membership_to_stored(membership: &StoredMembership) -> v1::StoredM
 
 pub fn stored_membership_from_stored(
     stored: v1::StoredMembership,
-) -> Result<StoredMembership, Malformed> {
+) -> Result<StoredMembership, DecodeError> {
     let v1::StoredMembership { log_id, membership } = stored;
-    let membership = membership.ok_or(Malformed { what: "membership" })?;
+    let membership = membership.ok_or(DecodeError { what: "membership" })?;
     Ok(StoredMembership::new(log_id.map(log_id_from_stored), membership_from_stored(membership)?))
 }
 
@@ -99,9 +99,9 @@ pub fn payload_to_bytes(payload: &Payload) -> Vec<u8> {
 }
 
 /// Decodes a log entry's payload. A state machine entry shares the allocation of `bytes`.
-pub fn payload_from_bytes(bytes: Bytes) -> Result<Payload, Malformed> {
+pub fn payload_from_bytes(bytes: Bytes) -> Result<Payload, DecodeError> {
     use v1::log_payload as wire;
-    let malformed = Malformed { what: "log payload" };
+    let malformed = DecodeError { what: "log payload" };
     let stored = v1::LogPayload::decode(bytes).map_err(|_| malformed.clone())?;
     match stored.payload.ok_or(malformed)? {
         wire::Payload::Blank(wire::Blank {}) => Ok(Payload::Blank),
@@ -112,7 +112,7 @@ pub fn payload_from_bytes(bytes: Bytes) -> Result<Payload, Malformed> {
 
 /// Returns the log time of a state machine entry, or `None` for other payloads. The rest of the
 /// entry is skipped without copying.
-pub fn stamp(payload: &Payload) -> Option<LogTime> {
+pub fn timestamp(payload: &Payload) -> Option<LogTime> {
     match payload {
         Payload::Normal(entry) => Some(LogTime(v1::EntryStamp::decode(&*entry.0).ok()?.stamp_ms)),
         _ => None,
@@ -150,8 +150,9 @@ mod tests {
     fn malformed_bytes_are_rejected() {
         assert!(payload_from_bytes(Bytes::from_static(b"\xff\xff")).is_err());
         assert!(payload_from_bytes(Bytes::new()).is_err());
-        let wrong = v1::Member { incarnation: Bytes::from_static(b"short"), ..Default::default() };
-        let stored = v1::Membership { voters: vec![], members: vec![wrong] };
+        let malformed =
+            v1::Member { incarnation: Bytes::from_static(b"short"), ..Default::default() };
+        let stored = v1::Membership { voters: vec![], members: vec![malformed] };
         assert!(membership_from_stored(stored).is_err());
     }
 }

@@ -57,14 +57,14 @@ impl fmt::Display for EntryBytes {
 
 /// The results of an entry's commands, in order. Empty for entries without commands.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Answers(pub Vec<Result<Reply, Rejection>>);
+pub struct CommandResults(pub Vec<Result<Reply, Rejection>>);
 
 /// The Raft type configuration for a runtime, either tokio or the simulator.
 pub struct Types<RT>(PhantomData<fn() -> RT>);
 
 impl<RT: AsyncRuntime> RaftTypeConfig for Types<RT> {
     type D = EntryBytes;
-    type R = Answers;
+    type R = CommandResults;
     type NodeId = NodeId;
     type Node = Member;
     type Term = u64;

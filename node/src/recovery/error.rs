@@ -16,7 +16,7 @@ pub enum RecoveryError {
     Storage(#[from] StorageError),
     Identity(#[from] IdentityError),
     /// A directory or file is inaccessible.
-    Folder {
+    Dir {
         path: PathBuf,
         error: io::Error,
     },
@@ -30,7 +30,7 @@ pub enum RecoveryError {
         finding: Box<Finding>,
     },
     /// The directory lacks data that recovery needs.
-    Nothing {
+    MissingData {
         what: String,
     },
     /// An argument or the data found is inconsistent with the cluster.
@@ -44,12 +44,12 @@ pub enum RecoveryError {
         other: LogPosition,
     },
     /// The survivors form a quorum, so no recovery is needed.
-    Quorum {
+    HasQuorum {
         nodes: Vec<u64>,
         voters: usize,
     },
     /// Another survivor's report is malformed.
-    Survivor {
+    MalformedReport {
         path: PathBuf,
         what: String,
     },
@@ -61,7 +61,7 @@ impl RecoveryError {
         matches!(
             self,
             Self::Storage(StorageError::Io { .. } | StorageError::LogInUse { .. })
-                | Self::Folder { .. }
+                | Self::Dir { .. }
                 | Self::Identity(IdentityError::File { .. })
         )
     }
@@ -72,26 +72,26 @@ impl Explain for RecoveryError {
         match self {
             Self::Storage(error) => error.explain(),
             Self::Identity(error) => error.explain(),
-            Self::Folder { path, error } => Explanation::new(
+            Self::Dir { path, error } => Explanation::new(
                 "E-RECOVER-FOLDER",
                 tr!("file-unusable", file = path.display()),
                 error.to_string(),
                 "check the disk, its free space and the directory's owner; then run the same \
                  command to resume",
             ),
-            Self::Unfinished { folder } => Explanation::new(
+            Self::Unfinished { folder: dir } => Explanation::new(
                 "E-RECOVER-UNFINISHED",
                 "the node cannot start from this data directory",
-                tr!("recover-unfinished-cause", file = folder.display()),
+                tr!("recover-unfinished-cause", file = dir.display()),
                 "run the same `quorumcall-node recover … --yes` command to complete it",
             ),
-            Self::UnreliableData { folder, finding } => Explanation::new(
+            Self::UnreliableData { folder: dir, finding } => Explanation::new(
                 "E-RECOVER-DOUBTFUL",
-                tr!("recover-directory-damaged", file = folder),
+                tr!("recover-directory-damaged", file = dir),
                 format!("{} ({}): {}", finding.part, finding.code, finding.why),
                 "recover from another surviving node's data directory, or restore a backup",
             ),
-            Self::Nothing { what } => Explanation::new(
+            Self::MissingData { what } => Explanation::new(
                 "E-RECOVER-NOTHING",
                 "no data to recover the cluster from",
                 what.clone(),
@@ -114,13 +114,13 @@ impl Explain for RecoveryError {
                 ),
                 tr!("recover-behind-remedy", node),
             ),
-            Self::Quorum { nodes, voters } => Explanation::new(
+            Self::HasQuorum { nodes, voters } => Explanation::new(
                 "E-RECOVER-QUORUM",
                 "the surviving nodes still form a quorum",
                 tr!("recover-has-quorum-cause", text = format!("{nodes:?}"), voters),
                 "start them: they will elect a leader without data loss",
             ),
-            Self::Survivor { path, what } => Explanation::new(
+            Self::MalformedReport { path, what } => Explanation::new(
                 "E-RECOVER-SURVIVOR",
                 tr!("recover-report-invalid", file = path.display()),
                 what.clone(),

@@ -23,22 +23,22 @@
 //! installing it last. Nothing is deleted. A node does not start without a marker, and the next
 //! `recover` completes the swap.
 
-mod beginning;
 mod error;
+mod inspect;
+mod new_epoch;
 mod plan;
 mod recover;
 mod report;
-mod survey;
 mod swap;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use beginning::{Beginning, InitialLog, write_snapshot};
 pub use error::RecoveryError;
-pub use plan::{Plan, Survivor};
+pub use inspect::{DirInspection, inspect_dir};
+pub(crate) use new_epoch::{InitialLog, NewEpoch, write_snapshot};
+pub use plan::{RecoveryPlan, Survivor};
 pub use recover::{Recovered, finish, recover};
 pub use report::{
-    Finding, LogPosition, LogReport, MemberReport, Range, RecordReport, Report, VoteReport,
+    DirReport, EntryRange, Finding, LogPosition, LogReport, MemberReport, RecordReport, VoteReport,
 };
-pub use survey::{DirInspection, survey};
 pub use swap::is_unfinished;

@@ -1,8 +1,8 @@
 //! Plans a recovery and determines its potential data loss.
 
 use super::RecoveryError;
-use super::report::{Finding, LogPosition, MemberReport, Range, Report};
-use super::survey::DirInspection;
+use super::inspect::DirInspection;
+use super::report::{DirReport, EntryRange, Finding, LogPosition, MemberReport};
 use language::tr;
 
 /// A surviving node other than the one being recovered from.
@@ -13,7 +13,7 @@ pub struct Survivor {
 }
 
 #[derive(Clone, Debug)]
-pub struct Plan {
+pub struct RecoveryPlan {
     /// The node from which the cluster is recovered.
     pub node: u64,
     pub site: String,
@@ -21,7 +21,7 @@ pub struct Plan {
     /// The last entry known to be committed.
     pub committed: Option<LogPosition>,
     /// Number of later entries, which may or may not have been acknowledged. Recovery commits them.
-    pub undecided: u64,
+    pub uncommitted: u64,
     /// Log time at the end of the log.
     pub log_time_ms: u64,
     /// The other survivors that were compared.
@@ -31,29 +31,29 @@ pub struct Plan {
     /// The number of voters in the membership.
     pub voters: usize,
     /// Number of voters whose state is unknown. They may have acknowledged later entries.
-    pub silent: usize,
+    pub unknown_voters: usize,
     /// Whether this node holds the CA key, without which no node can join.
-    pub authority: bool,
+    pub has_ca_key: bool,
     /// A term greater than all known terms.
     pub term: u64,
     /// Findings that do not affect the state.
     pub remarks: Vec<String>,
 }
 
-impl Plan {
+impl RecoveryPlan {
     /// Creates a plan by comparing this node's data with the other survivors' reports.
     ///
     /// # Errors
     ///
-    /// Returns [`RecoveryError::UnreliableData`], [`RecoveryError::Nothing`], [`RecoveryError::Behind`],
-    /// [`RecoveryError::Quorum`] or [`RecoveryError::Inconsistent`].
-    pub fn make(survey: &DirInspection, others: &[Report]) -> Result<Self, RecoveryError> {
+    /// Returns [`RecoveryError::UnreliableData`], [`RecoveryError::MissingData`], [`RecoveryError::Behind`],
+    /// [`RecoveryError::HasQuorum`] or [`RecoveryError::Inconsistent`].
+    pub fn build(survey: &DirInspection, others: &[DirReport]) -> Result<Self, RecoveryError> {
         let own = &survey.report;
-        if let Some(doubt) = own.doubt() {
-            let (folder, finding) = (own.folder.clone(), Box::new(doubt.clone()));
-            return Err(RecoveryError::UnreliableData { folder, finding });
+        if let Some(doubt) = own.blocking_finding() {
+            let (dir, finding) = (own.folder.clone(), Box::new(doubt.clone()));
+            return Err(RecoveryError::UnreliableData { folder: dir, finding });
         }
-        let nothing = |what: &str| RecoveryError::Nothing { what: what.to_owned() };
+        let nothing = |what: &str| RecoveryError::MissingData { what: what.to_owned() };
         let node = own.node.ok_or_else(|| nothing("the data directory has no marker file"))?;
         let site = own.site.clone().unwrap_or_default();
         let last = own.last().ok_or_else(|| nothing("the node's log is empty"))?;
@@ -70,36 +70,36 @@ impl Plan {
         let mut committed = own.committed();
         let mut standings = Vec::new();
         for other in others {
-            let standing = check_survivor(own, node, other)?;
-            if let Some(theirs) = standing.last.filter(|theirs| *theirs > last) {
-                let (own, node) = (Some(last), standing.node);
-                return Err(RecoveryError::Behind { own, node, other: theirs });
+            let survivor = check_survivor(own, node, other)?;
+            if let Some(other_last) = survivor.last.filter(|other_last| *other_last > last) {
+                let (own, node) = (Some(last), survivor.node);
+                return Err(RecoveryError::Behind { own, node, other: other_last });
             }
-            if survivors.contains(&standing.node) {
-                let what = format!("node {} is specified twice", standing.node);
+            if survivors.contains(&survivor.node) {
+                let what = format!("node {} is specified twice", survivor.node);
                 return Err(RecoveryError::Inconsistent { what });
             }
             terms.extend(other.vote.map(|vote| vote.term));
-            terms.extend(standing.last.map(|last| last.term));
+            terms.extend(survivor.last.map(|last| last.term));
             // An entry that any survivor knows to be committed is also in the longest log.
             committed = committed.max(other.committed());
-            survivors.push(standing.node);
-            standings.push(standing);
+            survivors.push(survivor.node);
+            standings.push(survivor);
         }
         let voters: Vec<u64> = own.voters().map(|member| member.node).collect();
         let alive: Vec<u64> =
             survivors.iter().copied().filter(|node| voters.contains(node)).collect();
         if alive.len() * 2 > voters.len() {
-            return Err(RecoveryError::Quorum { nodes: alive, voters: voters.len() });
+            return Err(RecoveryError::HasQuorum { nodes: alive, voters: voters.len() });
         }
-        let known = committed.map_or(0, |committed| committed.index + 1);
+        let committed_len = committed.map_or(0, |committed| committed.index + 1);
         // No peer remains that could supply the missing records.
         let missing = own.records.iter().flat_map(|records| &records.missing);
-        let lost = missing.map(|Range { from, to }| tr!("recover-records-lost", from, to));
-        let is_said = |finding: &&Finding| {
+        let lost = missing.map(|EntryRange { from, to }| tr!("recover-records-lost", from, to));
+        let is_reported = |finding: &&Finding| {
             !["E-CHECK-RECORDS", "E-SEGMENT-MISSING"].contains(&finding.code.as_str())
         };
-        let remarks = own.findings.iter().filter(is_said).map(|finding| {
+        let remarks = own.findings.iter().filter(is_reported).map(|finding| {
             format!("{} ({}): {}; {}", finding.part, finding.code, finding.why, finding.remedy)
         });
         Ok(Self {
@@ -107,13 +107,13 @@ impl Plan {
             site,
             last,
             committed,
-            undecided: (last.index + 1).saturating_sub(known),
+            uncommitted: (last.index + 1).saturating_sub(committed_len),
             log_time_ms: own.log_time_ms.unwrap_or_default(),
             others: standings,
             dropped: own.members.iter().filter(|member| member.node != node).cloned().collect(),
             voters: voters.len(),
-            silent: voters.len() - alive.len(),
-            authority: own.authority,
+            unknown_voters: voters.len() - alive.len(),
+            has_ca_key: own.authority,
             term: terms.into_iter().max().unwrap_or_default().saturating_add(1),
             remarks: lost.chain(remarks).collect(),
         })
@@ -121,7 +121,11 @@ impl Plan {
 }
 
 /// Checks that a survivor belongs to the same epoch of the same cluster.
-fn check_survivor(own: &Report, node: u64, other: &Report) -> Result<Survivor, RecoveryError> {
+fn check_survivor(
+    own: &DirReport,
+    node: u64,
+    other: &DirReport,
+) -> Result<Survivor, RecoveryError> {
     let unsuitable = |what: String| RecoveryError::Inconsistent { what };
     let file = &other.folder;
     let Some(number) = other.node.filter(|_| other.cluster == own.cluster) else {

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use acd::text::Label;
 
-use super::plan::Plan;
-use super::survey::DirInspection;
-use super::{Beginning, RecoveryError, swap};
+use super::inspect::DirInspection;
+use super::plan::RecoveryPlan;
+use super::{NewEpoch, RecoveryError, swap};
+use crate::environment::RealDisk;
 use crate::replica::Replay;
-use crate::seams::RealDisk;
 use crate::storage::DiskIdentity;
 use crate::storage::records::{MemoryIndex, RecordStore};
 
@@ -17,7 +17,7 @@ use crate::storage::records::{MemoryIndex, RecordStore};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recovered {
     /// The directory holding the replaced files.
-    pub aside: PathBuf,
+    pub replaced_dir: PathBuf,
 }
 
 /// Recovers the cluster from the surveyed node.
@@ -33,15 +33,15 @@ pub struct Recovered {
 /// Returns a [`RecoveryError`] if the data is incomplete or cannot be written.
 pub async fn recover(
     mut survey: DirInspection,
-    plan: &Plan,
+    plan: &RecoveryPlan,
     reason: Label,
     chance: (u128, u64),
     stamp: &str,
 ) -> Result<Recovered, RecoveryError> {
     let data = survey.data.clone();
-    let nothing = |what: &str| RecoveryError::Nothing { what: what.to_owned() };
+    let nothing = |what: &str| RecoveryError::MissingData { what: what.to_owned() };
     let marker =
-        survey.marker.clone().ok_or_else(|| nothing("the data directory has no marker file"))?;
+        survey.identity.clone().ok_or_else(|| nothing("the data directory has no marker file"))?;
     let config =
         survey.config.as_ref().ok_or_else(|| nothing("the data directory has no node.toml"))?;
     let address = config.address.clone();
@@ -52,19 +52,19 @@ pub async fn recover(
     let new = swap::begin(&data)?;
     write_records(replay, &data, &new)?;
     let (incarnation, epoch) = chance;
-    let beginning = Beginning {
+    let beginning = NewEpoch {
         centre: replay.centre_mut(),
         at,
         term: plan.term,
-        marker: DiskIdentity { incarnation, ..marker },
+        identity: DiskIdentity { incarnation, ..marker },
         address,
         epoch,
-        new_authority: false,
+        new_ca: false,
         reason,
         erased: Default::default(),
     };
     beginning.write(&new).await?;
-    swap::ready(&data, &format!("before-recovery-{stamp}"))?;
+    swap::commit(&data, &format!("before-recovery-{stamp}"))?;
     finish(&data)
 }
 
@@ -77,10 +77,10 @@ pub(super) fn write_records(
     data: &Path,
     new: &RealDisk,
 ) -> Result<(), RecoveryError> {
-    let there = RecordStore::look(Arc::new(RealDisk::new(data)))?;
+    let existing = RecordStore::inspect(Arc::new(RealDisk::new(data)))?;
     // The node adds them to its own index at startup.
-    let beside = RecordStore::open(Arc::new(new.clone()), Box::new(MemoryIndex::default()))?;
-    Ok(replay.write_records(&there, &beside)?)
+    let staged = RecordStore::open(Arc::new(new.clone()), Box::new(MemoryIndex::default()))?;
+    Ok(replay.write_records(&existing, &staged)?)
 }
 
 /// Completes an interrupted recovery of a data directory.
@@ -89,5 +89,5 @@ pub(super) fn write_records(
 ///
 /// Returns [`RecoveryError::Folder`] on an I/O error. The caller may retry.
 pub fn finish(data: &Path) -> Result<Recovered, RecoveryError> {
-    Ok(Recovered { aside: swap::finish(data)? })
+    Ok(Recovered { replaced_dir: swap::finish(data)? })
 }

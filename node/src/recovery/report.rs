@@ -11,7 +11,7 @@ use crate::raft::{LogId, Vote};
 
 /// A report on a node's data directory. The epoch and 128-bit numbers are in hexadecimal.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Report {
+pub struct DirReport {
     pub folder: String,
     /// The cluster id from the marker.
     pub cluster: Option<String>,
@@ -94,16 +94,16 @@ pub struct RecordReport {
     /// The number of records in the readable files.
     pub records: u64,
     /// The range of log entries covered, or `None` if there are no records.
-    pub covers: Option<Range>,
+    pub covers: Option<EntryRange>,
     /// Log ranges without records, either within `covers` or between its end and the snapshot.
-    pub missing: Vec<Range>,
+    pub missing: Vec<EntryRange>,
     /// Whether the records have an index. The node rebuilds an index that is out of date.
     pub indexed: bool,
 }
 
 /// An inclusive range of log entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Range {
+pub struct EntryRange {
     pub from: u64,
     pub to: u64,
 }
@@ -123,7 +123,7 @@ pub struct Finding {
 
 impl Finding {
     pub(super) fn new(part: &str, explanation: Explanation, state_in_doubt: bool) -> Self {
-        let Explanation { code, what: _, why, remedy } = explanation;
+        let Explanation { code, problem: _, why, remedy } = explanation;
         Self { part: part.to_owned(), code: code.to_owned(), why, remedy, state_in_doubt }
     }
 }
@@ -150,13 +150,13 @@ impl fmt::Display for LogPosition {
     }
 }
 
-impl Report {
-    pub fn is_well(&self) -> bool {
+impl DirReport {
+    pub fn is_healthy(&self) -> bool {
         self.findings.is_empty()
     }
 
     /// Returns the first finding that makes the state unreliable, if any.
-    pub fn doubt(&self) -> Option<&Finding> {
+    pub fn blocking_finding(&self) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.state_in_doubt)
     }
 

@@ -18,8 +18,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use super::RecoveryError;
+use crate::environment::RealDisk;
 use crate::identity::write_private;
-use crate::seams::RealDisk;
 use crate::storage::disk_identity::MARKER;
 use crate::storage::log::{LOG_DIR, MARK};
 use crate::storage::records::RECORD_DIR;
@@ -40,19 +40,19 @@ pub fn is_unfinished(data: &Path) -> bool {
     data.join(RECOVERY_DIR).join(READY_FILE).exists()
 }
 
-pub(super) fn unfinished(data: &Path) -> RecoveryError {
+pub(super) fn unfinished_error(data: &Path) -> RecoveryError {
     RecoveryError::Unfinished { folder: data.to_owned() }
 }
 
 fn map_io_error(path: &Path) -> impl FnOnce(io::Error) -> RecoveryError {
     let path = path.to_owned();
-    move |error| RecoveryError::Folder { path, error }
+    move |error| RecoveryError::Dir { path, error }
 }
 
 /// Checks that the parts can be swapped by renaming. A rename fails across file systems, and would
 /// move a symlink instead of its target.
 fn check_swappable(data: &Path) -> Result<(), RecoveryError> {
-    let here = fs::metadata(data).map_err(map_io_error(data))?.dev();
+    let device = fs::metadata(data).map_err(map_io_error(data))?.dev();
     for part in PARTS.into_iter().chain([MARKER, RECORD_DIR, RECOVERY_DIR]) {
         let path = data.join(part);
         let found = match fs::symlink_metadata(&path) {
@@ -60,7 +60,7 @@ fn check_swappable(data: &Path) -> Result<(), RecoveryError> {
             Err(error) if error.kind() == ErrorKind::NotFound => continue,
             Err(error) => return Err(map_io_error(&path)(error)),
         };
-        let what = match (found.is_symlink(), found.dev() == here) {
+        let what = match (found.is_symlink(), found.dev() == device) {
             (true, _) => tr!("recover-path-symlink"),
             (_, false) => tr!("recover-path-other-filesystem"),
             _ => continue,
@@ -75,43 +75,43 @@ fn check_swappable(data: &Path) -> Result<(), RecoveryError> {
 /// they could not be swapped with the old ones.
 pub(super) fn begin(data: &Path) -> Result<RealDisk, RecoveryError> {
     check_swappable(data)?;
-    let folder = data.join(RECOVERY_DIR);
-    match fs::remove_dir_all(&folder) {
+    let dir = data.join(RECOVERY_DIR);
+    match fs::remove_dir_all(&dir) {
         Err(error) if error.kind() != ErrorKind::NotFound => {
-            return Err(map_io_error(&folder)(error));
+            return Err(map_io_error(&dir)(error));
         }
         _ => {}
     }
-    let new = folder.join(STAGING_DIR);
+    let new = dir.join(STAGING_DIR);
     fs::create_dir_all(&new).map_err(map_io_error(&new))?;
     Ok(RealDisk::new(new))
 }
 
 /// Commits the recovery by marking the staged parts as complete. `aside` names the directory for
 /// the old parts.
-pub(super) fn ready(data: &Path, aside: &str) -> Result<(), RecoveryError> {
+pub(super) fn commit(data: &Path, aside: &str) -> Result<(), RecoveryError> {
     check_swappable(data)?;
     let new = data.join(RECOVERY_DIR).join(STAGING_DIR);
-    for folder in [&new, &data.join(RECOVERY_DIR), &data.to_owned()] {
-        sync(folder)?;
+    for dir in [&new, &data.join(RECOVERY_DIR), &data.to_owned()] {
+        sync(dir)?;
     }
     Ok(write_private(&data.join(RECOVERY_DIR).join(READY_FILE), aside.as_bytes())?)
 }
 
 /// Swaps the parts, or resumes an interrupted swap. Returns the directory holding the old parts.
 pub(super) fn finish(data: &Path) -> Result<PathBuf, RecoveryError> {
-    let mut change = Change::of(data)?;
+    let mut change = Swap::of(data)?;
     while change.step()? {}
-    Ok(change.aside)
+    Ok(change.replaced_dir)
 }
 
 /// A swap in progress.
-pub(super) struct Change {
+pub(super) struct Swap {
     data: PathBuf,
-    aside: PathBuf,
+    replaced_dir: PathBuf,
 }
 
-impl Change {
+impl Swap {
     pub(super) fn of(data: &Path) -> Result<Self, RecoveryError> {
         let ready = data.join(RECOVERY_DIR).join(READY_FILE);
         let name = fs::read_to_string(&ready).map_err(map_io_error(&ready))?;
@@ -123,7 +123,7 @@ impl Change {
                 io::Error::new(ErrorKind::InvalidData, "it does not contain a directory name");
             return Err(map_io_error(&ready)(error));
         }
-        Ok(Self { data: data.to_owned(), aside: data.join(name) })
+        Ok(Self { data: data.to_owned(), replaced_dir: data.join(name) })
     }
 
     fn staged_path(&self, part: &str) -> PathBuf {
@@ -132,9 +132,9 @@ impl Change {
 
     /// Durably performs the next step. Returns `false` if no step is left.
     pub(super) fn step(&mut self) -> Result<bool, RecoveryError> {
-        if !self.aside.is_dir() {
-            fs::create_dir(&self.aside).map_err(map_io_error(&self.aside))?;
-            return self.done(&[]);
+        if !self.replaced_dir.is_dir() {
+            fs::create_dir(&self.replaced_dir).map_err(map_io_error(&self.replaced_dir))?;
+            return self.sync_step(&[]);
         }
         let marker = self.staged_path(MARKER);
         if marker.exists() {
@@ -154,36 +154,36 @@ impl Change {
                 false => self.install_part(MARKER),
             };
         }
-        let folder = self.data.join(RECOVERY_DIR);
-        if !folder.exists() {
+        let dir = self.data.join(RECOVERY_DIR);
+        if !dir.exists() {
             return Ok(false);
         }
-        let ready = folder.join(READY_FILE);
+        let ready = dir.join(READY_FILE);
         match fs::remove_file(&ready) {
             Err(error) if error.kind() != ErrorKind::NotFound => {
                 return Err(map_io_error(&ready)(error));
             }
             _ => {}
         }
-        fs::remove_dir_all(&folder).map_err(map_io_error(&folder))?;
-        self.done(&[])
+        fs::remove_dir_all(&dir).map_err(map_io_error(&dir))?;
+        self.sync_step(&[])
     }
 
     /// Moves the old part aside, which must happen before the new part is placed. Returns `false`
     /// if it is already gone.
     fn move_aside(&self, part: &str) -> Result<bool, RecoveryError> {
-        let (old, to) = (self.data.join(part), self.aside.join(part));
+        let (old, to) = (self.data.join(part), self.replaced_dir.join(part));
         if !old.exists() {
             return Ok(false);
         }
         fs::rename(&old, &to).map_err(map_io_error(&old))?;
-        self.done(&[&self.aside])
+        self.sync_step(&[&self.replaced_dir])
     }
 
     fn install_part(&self, part: &str) -> Result<bool, RecoveryError> {
         let new = self.staged_path(part);
         fs::rename(&new, self.data.join(part)).map_err(map_io_error(&new))?;
-        self.done(&[&self.data.join(RECOVERY_DIR).join(STAGING_DIR)])
+        self.sync_step(&[&self.data.join(RECOVERY_DIR).join(STAGING_DIR)])
     }
 
     /// Moves the next staged record file into the records directory. Returns `false` if none is
@@ -201,18 +201,18 @@ impl Change {
         fs::create_dir_all(&records).map_err(map_io_error(&records))?;
         fs::rename(file.path(), records.join(file.file_name()))
             .map_err(map_io_error(&file.path()))?;
-        self.done(&[&records, &new])
+        self.sync_step(&[&records, &new])
     }
 
-    fn done(&self, also: &[&Path]) -> Result<bool, RecoveryError> {
-        for folder in also {
-            sync(folder)?;
+    fn sync_step(&self, also: &[&Path]) -> Result<bool, RecoveryError> {
+        for dir in also {
+            sync(dir)?;
         }
         sync(&self.data)?;
         Ok(true)
     }
 }
 
-fn sync(folder: &Path) -> Result<(), RecoveryError> {
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(map_io_error(folder))
+fn sync(dir: &Path) -> Result<(), RecoveryError> {
+    File::open(dir).and_then(|dir| dir.sync_all()).map_err(map_io_error(dir))
 }

@@ -21,39 +21,39 @@ use test_support::principal;
 
 use super::*;
 use crate::config::Profile;
-use crate::founding::{NewCluster, Plan as FoundingPlan, PlannedNode};
+use crate::environment::RealDisk;
+use crate::founding::{ClusterPlan as FoundingPlan, NewCluster, PlannedNode};
 use crate::identity::Validity;
 use crate::raft::{
     Entry, EntryBytes, LeaderId, LogId, Member, Membership, Payload, SnapshotMeta,
     StoredMembership, Types, Vote,
 };
-use crate::seams::RealDisk;
 use crate::storage::records::{MemoryIndex, RecordStore};
 use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore};
 
 const NOW_MS: u64 = 1_790_000_000_000;
-const MORNING: u64 = 1_780_000_000_000;
+const START_MS: u64 = 1_780_000_000_000;
 
 /// The data directories of nodes 1, 2 and 3 of a cluster.
-struct World {
-    _folder: tempfile::TempDir,
+struct ClusterDirs {
+    _dir: tempfile::TempDir,
     root: PathBuf,
-    founded: NewCluster,
+    cluster: NewCluster,
 }
 
 fn submission(by: &str, command: impl Into<Command>) -> Vec<u8> {
     encode_submission(&Submission::new(principal(by), command.into()))
 }
 
-impl World {
+impl ClusterDirs {
     fn new() -> Self {
-        Self::drawn(7)
+        Self::with_seed(7)
     }
 
     /// Creates a cluster whose id is derived from `seed`.
-    fn drawn(seed: u64) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let root = folder.path().join("cluster");
+    fn with_seed(seed: u64) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let root = dir.path().join("cluster");
         let planned = |n: u64, site: &str| PlannedNode {
             site: acd::ids::SiteId::new(site).unwrap(),
             address: format!("{site}-1:740{n}"),
@@ -67,10 +67,10 @@ impl World {
             nodes: vec![planned(1, "kyiv"), planned(2, "lviv"), planned(3, "dnipro")],
         };
         let validity = Validity { not_before_ms: 0, not_after_ms: 2 * NOW_MS };
-        let founded =
+        let cluster =
             NewCluster::from_plan(&plan, validity, &mut StdRng::seed_from_u64(seed)).unwrap();
-        founded.write(&root).unwrap();
-        Self { _folder: folder, root, founded }
+        cluster.write(&root).unwrap();
+        Self { _dir: dir, root, cluster }
     }
 
     fn node(&self, node: u64) -> PathBuf {
@@ -78,7 +78,7 @@ impl World {
     }
 
     fn members(&self) -> BTreeMap<u64, Member> {
-        self.founded.founding.raft_members()
+        self.cluster.bootstrap.raft_members()
     }
 
     /// Returns the entry at `index`. The log has the membership, then the bootstrap, then time
@@ -90,7 +90,7 @@ impl World {
                 Membership::new(vec![[1, 2, 3].into()], self.members()).unwrap(),
             ),
             1 => {
-                let init = self.founded.founding.init_command(CLUSTER_VERSION_MAX).unwrap();
+                let init = self.cluster.bootstrap.init_command(CLUSTER_VERSION_MAX).unwrap();
                 let mut all = vec![submission("node-1", init)];
                 for (site, _) in [("lviv", 2), ("dnipro", 3)] {
                     let site = acd::ids::SiteId::new(site).unwrap();
@@ -100,11 +100,11 @@ impl World {
                     all.push(submission("olena", put));
                     all.push(submission("olena", acd::command::SiteCommand::AddNode { site }));
                 }
-                Payload::Normal(EntryBytes(encode_entry(LogTime(MORNING), all).into()))
+                Payload::Normal(EntryBytes(encode_entry(LogTime(START_MS), all).into()))
             }
             _ => {
                 let tick = [submission("node-1", ClusterCommand::Tick)];
-                let stamp = LogTime(MORNING + index);
+                let stamp = LogTime(START_MS + index);
                 Payload::Normal(EntryBytes(encode_entry(stamp, tick).into()))
             }
         };
@@ -112,28 +112,28 @@ impl World {
     }
 
     /// Writes a node's log up to `last`, with entries up to `committed` marked as committed.
-    async fn live(&self, node: u64, last: u64, committed: u64) {
+    async fn write_log(&self, node: u64, last: u64, committed: u64) {
         let disk = RealDisk::new(self.node(node));
         let mut log: FileLog<TokioRuntime> =
             FileLog::open_or_create(&disk, LogSettings::default()).unwrap();
         let leader = LeaderId { term: 3, node_id: 1 };
         log.save_vote(&Vote { leader_id: leader, committed: true }).await.unwrap();
-        let (tell, told) = Types::<TokioRuntime>::oneshot();
+        let (sender, receiver) = Types::<TokioRuntime>::oneshot();
         let entries = (0..=last).map(|index| self.entry(3, index));
-        log.append(entries, IOFlushed::signal(tell)).await.unwrap();
-        told.await.unwrap().unwrap();
+        log.append(entries, IOFlushed::signal(sender)).await.unwrap();
+        receiver.await.unwrap().unwrap();
         log.save_committed(Some(LogId::new(leader, committed))).await.unwrap();
-        log.mark().unwrap();
+        log.save_mark().unwrap();
         drop(log);
-        let founder = self.founded.founding.member(NodeId(node)).unwrap();
+        let founder = self.cluster.bootstrap.member(NodeId(node)).unwrap();
         let marker = DiskIdentity {
-            cluster: self.founded.founding.cluster.0,
+            cluster: self.cluster.bootstrap.cluster.0,
             node,
             incarnation: founder.incarnation,
             site: founder.site.to_string(),
         };
         marker.create(&disk).unwrap();
-        crate::founding::close(&self.node(node)).unwrap();
+        crate::founding::mark_complete(&self.node(node)).unwrap();
     }
 
     /// Returns the state after entry `last`.
@@ -154,7 +154,7 @@ impl World {
     }
 
     /// Writes a node's snapshot and records up to entry `at`.
-    fn snapshot(&self, node: u64, at: u64) {
+    fn write_snapshot(&self, node: u64, at: u64) {
         let disk = Arc::new(RealDisk::new(self.node(node)));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
         records.write_segment(0..=at, Vec::new()).unwrap();
@@ -169,26 +169,26 @@ impl World {
         writer.finish().unwrap();
     }
 
-    fn look(&self, node: u64) -> DirInspection {
-        survey(&self.node(node), NOW_MS).unwrap()
+    fn inspect(&self, node: u64) -> DirInspection {
+        inspect_dir(&self.node(node), NOW_MS).unwrap()
     }
 
-    fn reports(&self, nodes: &[u64]) -> Vec<Report> {
-        nodes.iter().map(|node| self.look(*node).report).collect()
+    fn reports(&self, nodes: &[u64]) -> Vec<DirReport> {
+        nodes.iter().map(|node| self.inspect(*node).report).collect()
     }
 
     async fn recover(&self, node: u64) -> Result<Recovered, RecoveryError> {
-        let survey = self.look(node);
-        let plan = Plan::make(&survey, &[])?;
+        let survey = self.inspect(node);
+        let plan = RecoveryPlan::build(&survey, &[])?;
         let reason = Label::new("two cities burnt down").unwrap();
         recover(survey, &plan, reason, (0xfeed, 77 << 40), "then").await
     }
 }
 
 /// Returns the contents of every file under a directory.
-fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+fn files(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     let mut found = BTreeMap::new();
-    for entry in fs::read_dir(folder).unwrap() {
+    for entry in fs::read_dir(dir).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
             found.extend(files(&path));
@@ -199,16 +199,16 @@ fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     found
 }
 
-fn codes(report: &Report) -> Vec<(String, String)> {
+fn codes(report: &DirReport) -> Vec<(String, String)> {
     report.findings.iter().map(|found| (found.part.clone(), found.code.clone())).collect()
 }
 
-fn only(folder: &Path, suffix: &str) -> PathBuf {
-    let mut there = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    there.find(|path| path.to_str().unwrap().ends_with(suffix)).expect("a file")
+fn single_file(dir: &Path, suffix: &str) -> PathBuf {
+    let mut paths = fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
+    paths.find(|path| path.to_str().unwrap().ends_with(suffix)).expect("a file")
 }
 
-fn flip(file: &Path, from_end: u64) {
+fn corrupt_byte(file: &Path, from_end: u64) {
     let mut bytes = fs::read(file).unwrap();
     let at = bytes.len() - from_end as usize;
     bytes[at] ^= 0x10;
@@ -217,11 +217,11 @@ fn flip(file: &Path, from_end: u64) {
 
 #[tokio::test]
 async fn survey_reports_contents_without_modifying_them() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
-    world.snapshot(1, 20);
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
+    world.write_snapshot(1, 20);
     let before = files(&world.node(1));
-    let report = world.look(1).report;
+    let report = world.inspect(1).report;
     assert_eq!(codes(&report), []);
     assert_eq!(files(&world.node(1)), before);
     let place = |index| Some(LogPosition { term: 3, node: 1, index });
@@ -233,29 +233,32 @@ async fn survey_reports_contents_without_modifying_them() {
     assert_eq!((report.applied, report.state_hash.clone()), (Some(40), Some(expected)));
     assert_eq!(report.voters().count(), 3);
     assert_eq!(report.vote, Some(VoteReport { term: 3, node: 1, committed: true }));
-    assert_eq!(report.records.as_ref().unwrap().covers, Some(Range { from: 0, to: 20 }));
+    assert_eq!(report.records.as_ref().unwrap().covers, Some(EntryRange { from: 0, to: 20 }));
     // A report must survive serialisation for transfer to another machine.
-    let carried: Report = serde_json::from_str(&serde_json::to_string(&report).unwrap()).unwrap();
+    let carried: DirReport =
+        serde_json::from_str(&serde_json::to_string(&report).unwrap()).unwrap();
     assert_eq!(carried, report);
 }
 
 #[tokio::test]
 async fn survey_identifies_each_kind_of_corruption() {
-    type Harm = fn(&Path);
-    let cases: [(&str, &str, bool, Harm); 11] = [
+    type Corruption = fn(&Path);
+    let cases: [(&str, &str, bool, Corruption); 11] = [
         ("marker", "E-NO-MARKER", true, |node| fs::remove_file(node.join("marker")).unwrap()),
-        ("marker", "E-MARKER-DAMAGED", true, |node| flip(&node.join("marker"), 3)),
+        ("marker", "E-MARKER-DAMAGED", true, |node| corrupt_byte(&node.join("marker"), 3)),
         ("log", "E-LOG-DAMAGED", true, |node| fs::remove_dir_all(node.join("log")).unwrap()),
         ("log", "E-LOG-DAMAGED", true, |node| fs::remove_file(node.join("log-mark")).unwrap()),
-        ("log", "E-LOG-DAMAGED", true, |node| flip(&only(&node.join("log"), ".wal"), 300)),
+        ("log", "E-LOG-DAMAGED", true, |node| {
+            corrupt_byte(&single_file(&node.join("log"), ".wal"), 300)
+        }),
         ("snapshots", "E-SNAPSHOT-DAMAGED", true, |node| {
-            flip(&only(&node.join("snapshots"), ".snap"), 20);
+            corrupt_byte(&single_file(&node.join("snapshots"), ".snap"), 20);
         }),
         ("records", "E-SEGMENT-DAMAGED", false, |node| {
-            flip(&only(&node.join("records"), ".seg"), 2);
+            corrupt_byte(&single_file(&node.join("records"), ".seg"), 2);
         }),
         ("records", "E-CHECK-RECORDS", false, |node| {
-            fs::remove_file(only(&node.join("records"), ".seg")).unwrap();
+            fs::remove_file(single_file(&node.join("records"), ".seg")).unwrap();
         }),
         ("identity", "E-IDENTITY-FILE", false, |node| {
             fs::remove_file(node.join("node.identity")).unwrap();
@@ -264,11 +267,11 @@ async fn survey_identifies_each_kind_of_corruption() {
         ("log", "E-STRANGE-FILE", true, |node| fs::write(node.join("log/other"), "x").unwrap()),
     ];
     for (part, code, in_doubt, harm) in cases {
-        let world = World::new();
-        world.live(1, 40, 30).await;
-        world.snapshot(1, 20);
+        let world = ClusterDirs::new();
+        world.write_log(1, 40, 30).await;
+        world.write_snapshot(1, 20);
         harm(&world.node(1));
-        let report = world.look(1).report;
+        let report = world.inspect(1).report;
         let found = report.findings.iter().find(|found| found.part == part);
         let found = found.unwrap_or_else(|| panic!("{part} {code}: {:?}", report.findings));
         assert_eq!((found.code.as_str(), found.state_in_doubt), (code, in_doubt), "{found:?}");
@@ -278,25 +281,25 @@ async fn survey_identifies_each_kind_of_corruption() {
 
 #[tokio::test]
 async fn survey_of_running_node_is_rejected() {
-    let world = World::new();
-    world.live(1, 5, 5).await;
+    let world = ClusterDirs::new();
+    world.write_log(1, 5, 5).await;
     let disk = RealDisk::new(world.node(1));
     let _log: FileLog<TokioRuntime> = FileLog::open(&disk, LogSettings::default()).unwrap();
-    let refused = survey(&world.node(1), NOW_MS).err().unwrap();
+    let refused = inspect_dir(&world.node(1), NOW_MS).err().unwrap();
     assert_eq!(refused.code(), "E-LOG-IN-USE");
 }
 
 #[tokio::test]
 async fn sole_survivor_recovers_with_its_whole_log() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
-    world.snapshot(1, 20);
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
+    world.write_snapshot(1, 20);
     let old = files(&world.node(1));
-    let plan = Plan::make(&world.look(1), &[]).unwrap();
-    assert_eq!((plan.undecided, plan.dropped.len(), plan.term), (10, 2, 4));
+    let plan = RecoveryPlan::build(&world.inspect(1), &[]).unwrap();
+    assert_eq!((plan.uncommitted, plan.dropped.len(), plan.term), (10, 2, 4));
     let done = world.recover(1).await.unwrap();
 
-    let survey = world.look(1);
+    let survey = world.inspect(1);
     assert_eq!(codes(&survey.report), []);
     let report = &survey.report;
     assert_eq!(report.last(), Some(LogPosition { term: 4, node: 1, index: 41 }));
@@ -305,21 +308,21 @@ async fn sole_survivor_recovers_with_its_whole_log() {
     assert_eq!(report.incarnation.as_deref(), Some("0000000000000000000000000000feed"));
     let replay = survey.replay.as_ref().unwrap();
     assert_eq!((replay.centre().epoch(), replay.centre().last_node()), (77 << 40, 1_003));
-    assert_eq!(report.records.as_ref().unwrap().covers, Some(Range { from: 0, to: 40 }));
+    assert_eq!(report.records.as_ref().unwrap().covers, Some(EntryRange { from: 0, to: 40 }));
     // The old parts still exist.
     for part in ["marker", "log-mark"] {
-        assert_eq!(fs::read(done.aside.join(part)).unwrap(), old[&world.node(1).join(part)]);
+        assert_eq!(fs::read(done.replaced_dir.join(part)).unwrap(), old[&world.node(1).join(part)]);
     }
-    assert!(done.aside.join("log").is_dir() && done.aside.join("snapshots").is_dir());
+    assert!(done.replaced_dir.join("log").is_dir() && done.replaced_dir.join("snapshots").is_dir());
 }
 
 #[tokio::test]
 async fn recovery_snapshot_preserves_state() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
     world.recover(1).await.unwrap();
     // Load only the snapshot, without the entry that follows it.
-    let store = SnapshotStore::look(Arc::new(RealDisk::new(world.node(1))));
+    let store = SnapshotStore::open_read_only(Arc::new(RealDisk::new(world.node(1))));
     let replay = crate::replica::Replay::begin(store.latest().unwrap().as_ref()).unwrap();
     let mut before = world.state(40);
     before.leave_out_numbers();
@@ -328,9 +331,9 @@ async fn recovery_snapshot_preserves_state() {
 
 #[tokio::test]
 async fn survivor_with_older_log_is_rejected() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
-    world.live(2, 41, 30).await;
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
+    world.write_log(2, 41, 30).await;
     // Two of five voters are not a quorum.
     let five = |mut survey: DirInspection| {
         for node in [4, 5] {
@@ -339,136 +342,136 @@ async fn survivor_with_older_log_is_rejected() {
         }
         survey
     };
-    let refused = Plan::make(&five(world.look(1)), &world.reports(&[2])).unwrap_err();
+    let refused = RecoveryPlan::build(&five(world.inspect(1)), &world.reports(&[2])).unwrap_err();
     assert!(matches!(refused, RecoveryError::Behind { node: 2, .. }), "{refused}");
-    let plan = Plan::make(&five(world.look(2)), &world.reports(&[1])).unwrap();
-    assert_eq!((plan.last.index, plan.undecided), (41, 11));
+    let plan = RecoveryPlan::build(&five(world.inspect(2)), &world.reports(&[1])).unwrap();
+    assert_eq!((plan.last.index, plan.uncommitted), (41, 11));
 }
 
 #[tokio::test]
 async fn surviving_learner_does_not_count_as_voter() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
-    world.live(3, 40, 30).await;
-    let mut survey = world.look(1);
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
+    world.write_log(3, 40, 30).await;
+    let mut survey = world.inspect(1);
     survey.report.members[2].voter = false;
-    let plan = Plan::make(&survey, &world.reports(&[3])).unwrap();
-    assert_eq!((plan.others.len(), plan.voters, plan.silent), (1, 2, 1));
+    let plan = RecoveryPlan::build(&survey, &world.reports(&[3])).unwrap();
+    assert_eq!((plan.others.len(), plan.voters, plan.unknown_voters), (1, 2, 1));
 }
 
 #[tokio::test]
 async fn recovery_is_rejected_if_survivors_have_quorum() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
-    world.live(2, 40, 30).await;
-    let refused = Plan::make(&world.look(1), &world.reports(&[2])).unwrap_err();
-    assert!(matches!(refused, RecoveryError::Quorum { .. }), "{refused}");
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
+    world.write_log(2, 40, 30).await;
+    let refused = RecoveryPlan::build(&world.inspect(1), &world.reports(&[2])).unwrap_err();
+    assert!(matches!(refused, RecoveryError::HasQuorum { .. }), "{refused}");
 }
 
 #[tokio::test]
 async fn foreign_and_empty_disks_are_rejected() {
-    let (world, other) = (World::new(), World::drawn(8));
-    world.live(1, 40, 30).await;
-    other.live(2, 40, 30).await;
-    let refused = Plan::make(&world.look(1), &other.reports(&[2])).unwrap_err();
+    let (world, other) = (ClusterDirs::new(), ClusterDirs::with_seed(8));
+    world.write_log(1, 40, 30).await;
+    other.write_log(2, 40, 30).await;
+    let refused = RecoveryPlan::build(&world.inspect(1), &other.reports(&[2])).unwrap_err();
     assert!(matches!(refused, RecoveryError::Inconsistent { .. }), "{refused}");
     let itself = world.reports(&[1]);
-    let refused = Plan::make(&world.look(1), &itself).unwrap_err();
+    let refused = RecoveryPlan::build(&world.inspect(1), &itself).unwrap_err();
     assert!(matches!(refused, RecoveryError::Inconsistent { .. }), "{refused}");
-    world.live(3, 0, 0).await;
-    let refused = Plan::make(&world.look(3), &[]).unwrap_err();
-    assert!(matches!(refused, RecoveryError::Nothing { .. }), "{refused}");
-    flip(&only(&world.node(1).join("log"), ".wal"), 300);
-    let refused = Plan::make(&world.look(1), &[]).unwrap_err();
+    world.write_log(3, 0, 0).await;
+    let refused = RecoveryPlan::build(&world.inspect(3), &[]).unwrap_err();
+    assert!(matches!(refused, RecoveryError::MissingData { .. }), "{refused}");
+    corrupt_byte(&single_file(&world.node(1).join("log"), ".wal"), 300);
+    let refused = RecoveryPlan::build(&world.inspect(1), &[]).unwrap_err();
     assert!(matches!(refused, RecoveryError::UnreliableData { .. }), "{refused}");
 }
 
 /// Returns whether the recovered disk marker is in place.
-fn is_new(world: &World) -> bool {
-    world.look(1).report.incarnation.as_deref() == Some("0000000000000000000000000000feed")
+fn is_recovered(world: &ClusterDirs) -> bool {
+    world.inspect(1).report.incarnation.as_deref() == Some("0000000000000000000000000000feed")
 }
 
 #[tokio::test]
 async fn interrupted_recovery_resumes_or_has_no_effect() {
     // Interrupted before the commit point: the old parts are unchanged and the next attempt starts
     // over.
-    let world = World::new();
-    world.live(1, 40, 30).await;
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
     let before = files(&world.node(1));
     let new = swap::begin(&world.node(1)).unwrap();
     fs::create_dir_all(new.root().join("log")).unwrap();
     fs::write(new.root().join("log/half"), "half").unwrap();
-    assert!(!is_unfinished(&world.node(1)) && !is_new(&world));
+    assert!(!is_unfinished(&world.node(1)) && !is_recovered(&world));
     world.recover(1).await.unwrap();
-    assert!(is_new(&world) && !world.node(1).join("recovery").exists());
+    assert!(is_recovered(&world) && !world.node(1).join("recovery").exists());
     assert!(before.contains_key(&world.node(1).join("marker")));
 
     // Interrupted after the commit point, following any number of steps.
     for steps in 0.. {
-        let world = World::new();
-        world.live(1, 40, 30).await;
-        let mut survey = world.look(1);
-        let plan = Plan::make(&survey, &[]).unwrap();
+        let world = ClusterDirs::new();
+        world.write_log(1, 40, 30).await;
+        let mut survey = world.inspect(1);
+        let plan = RecoveryPlan::build(&survey, &[]).unwrap();
         let mut replay = survey.replay.take().unwrap();
         let new = swap::begin(&world.node(1)).unwrap();
         recover::write_records(&mut replay, &world.node(1), &new).unwrap();
         let at = replay.applied().unwrap();
-        let beginning = Beginning {
+        let beginning = NewEpoch {
             centre: replay.centre_mut(),
             at,
             term: plan.term,
-            marker: DiskIdentity { incarnation: 0xfeed, ..survey.marker.clone().unwrap() },
+            identity: DiskIdentity { incarnation: 0xfeed, ..survey.identity.clone().unwrap() },
             address: "kyiv-1:7401".into(),
             epoch: 77,
-            new_authority: false,
+            new_ca: false,
             reason: Label::new("x").unwrap(),
             erased: Default::default(),
         };
         beginning.write(&new).await.unwrap();
-        swap::ready(&world.node(1), "before-recovery-1").unwrap();
+        swap::commit(&world.node(1), "before-recovery-1").unwrap();
         drop(survey);
-        let mut change = swap::Change::of(&world.node(1)).unwrap();
+        let mut change = swap::Swap::of(&world.node(1)).unwrap();
         let mut ended = false;
         for _ in 0..steps {
             ended = !change.step().unwrap();
         }
         if ended {
-            assert!(is_new(&world));
+            assert!(is_recovered(&world));
             assert!(steps > 8, "{steps}");
             break;
         }
         if is_unfinished(&world.node(1)) {
-            assert!(world.look(1).report.doubt().is_some());
+            assert!(world.inspect(1).report.blocking_finding().is_some());
             // A mixture of old and new parts has no marker.
             let markers = [world.node(1).join("marker"), new.root().join("marker")];
             assert!(steps < 2 || !markers.iter().all(|marker| marker.exists()));
             finish(&world.node(1)).unwrap();
         }
-        assert!(is_new(&world), "after {steps} steps");
-        assert_eq!(codes(&world.look(1).report), []);
+        assert!(is_recovered(&world), "after {steps} steps");
+        assert_eq!(codes(&world.inspect(1).report), []);
         assert!(world.node(1).join("before-recovery-1/log").is_dir());
     }
 }
 
 #[tokio::test]
 async fn records_of_discarded_log_entries_are_kept() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
     world.recover(1).await.unwrap();
     let disk = Arc::new(RealDisk::new(world.node(1)));
     let records = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
-    let kept = records.records(0..=40).unwrap();
+    let retained = records.records(0..=40).unwrap();
     // The bootstrap, two sites and their nodes.
-    assert_eq!(kept.len(), 5, "{kept:?}");
+    assert_eq!(retained.len(), 5, "{retained:?}");
 }
 
 #[tokio::test]
 async fn abandoned_recovery_leaves_records_unchanged() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
-    world.snapshot(1, 20);
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
+    world.write_snapshot(1, 20);
     let before = files(&world.node(1));
-    let mut survey = world.look(1);
+    let mut survey = world.inspect(1);
     let mut replay = survey.replay.take().unwrap();
     let new = swap::begin(&world.node(1)).unwrap();
     recover::write_records(&mut replay, &world.node(1), &new).unwrap();
@@ -480,11 +483,11 @@ async fn abandoned_recovery_leaves_records_unchanged() {
 
 #[tokio::test]
 async fn plan_reports_lost_records() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
-    world.snapshot(1, 20);
-    fs::remove_file(only(&world.node(1).join("records"), ".seg")).unwrap();
-    let plan = Plan::make(&world.look(1), &[]).unwrap();
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
+    world.write_snapshot(1, 20);
+    fs::remove_file(single_file(&world.node(1).join("records"), ".seg")).unwrap();
+    let plan = RecoveryPlan::build(&world.inspect(1), &[]).unwrap();
     assert_eq!(plan.remarks.len(), 1, "{:?}", plan.remarks);
     assert!(
         plan.remarks[0].contains("records of log entries 0 to 20 are lost"),
@@ -492,13 +495,13 @@ async fn plan_reports_lost_records() {
         plan.remarks
     );
     world.recover(1).await.unwrap();
-    assert_eq!(codes(&world.look(1).report), []);
+    assert_eq!(codes(&world.inspect(1).report), []);
 }
 
 #[tokio::test]
 async fn symlinked_parts_are_rejected() {
-    let world = World::new();
-    world.live(1, 40, 30).await;
+    let world = ClusterDirs::new();
+    world.write_log(1, 40, 30).await;
     let (log, elsewhere) = (world.node(1).join("log"), world.root.join("elsewhere"));
     fs::rename(&log, &elsewhere).unwrap();
     std::os::unix::fs::symlink(&elsewhere, &log).unwrap();

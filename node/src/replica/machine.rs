@@ -14,13 +14,14 @@ use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft_rt::AsyncRuntime;
 use tokio::sync::Notify;
 
-use super::observer::{Applied, Observer};
+use super::observer::{ObservedEntry, Observer};
 use super::pending::{PendingRecords, SegmentWriter};
-use super::snapshots::{Builder, Work};
-use super::state::{Halt, Inner, State, index};
+use super::snapshots::{ReplicaSnapshotBuilder, SnapshotJob};
+use super::state::{HaltReason, Inner, ReplicaState, index};
 use crate::drill::DrillTransition;
 use crate::raft::{
-    Answers, Entry, EntryBytes, LeaderId, LogId, Payload, SnapshotMeta, StoredMembership, Types,
+    CommandResults, Entry, EntryBytes, LeaderId, LogId, Payload, SnapshotMeta, StoredMembership,
+    Types,
 };
 use crate::storage::events::{EntryEvents, EventStore};
 use crate::storage::{Snapshot, SnapshotStore, StorageError};
@@ -32,7 +33,7 @@ use crate::storage::{Snapshot, SnapshotStore, StorageError};
 /// KiB is about 180 commands, or 0.6 ms.
 const YIELD_BYTES: u64 = 32 << 10;
 
-pub struct Parts {
+pub struct StateMachineParts {
     pub snapshots: Arc<SnapshotStore>,
     pub segments: SegmentWriter,
     /// Receives every event, without blocking on disk I/O.
@@ -40,15 +41,15 @@ pub struct Parts {
     /// Number of events buffered for watches.
     pub watch_events_max: usize,
     /// The highest feature level that this binary supports.
-    pub rules: u32,
+    pub feature_level: u32,
     /// Bytes of applied log after which a snapshot is due. One is also due if records could not be
     /// written.
     pub snapshot_after_bytes: u64,
     pub snapshot_due: Arc<Notify>,
     /// Called when an entry affects log time.
-    pub time_news: Box<dyn Fn(LogTimeEvent) + Send + Sync>,
+    pub on_time_event: Box<dyn Fn(LogTimeEvent) + Send + Sync>,
     /// Called when an entry affects a drill, before any later entry is applied.
-    pub drill_news: Box<dyn Fn(DrillTransition) + Send + Sync>,
+    pub on_drill_transition: Box<dyn Fn(DrillTransition) + Send + Sync>,
     /// Test hook that observes every state change.
     pub observer: Option<Arc<dyn Observer>>,
 }
@@ -63,29 +64,29 @@ pub enum LogTimeEvent {
 }
 
 /// Raft with this state machine.
-pub type Raft<RT> = openraft::Raft<Types<RT>, Machine>;
+pub type Raft<RT> = openraft::Raft<Types<RT>, StateMachine>;
 
-pub struct Machine {
-    state: State,
-    parts: Parts,
+pub struct StateMachine {
+    state: ReplicaState,
+    parts: StateMachineParts,
     pending: PendingRecords,
     /// Bytes applied since the last snapshot started.
     log_bytes: u64,
     /// Bytes applied since the last yield.
-    turn_bytes: u64,
+    bytes_since_yield: u64,
     /// The leader that wrote the last command entry applied since startup.
     leader: Option<LeaderId>,
 }
 
-impl Machine {
+impl StateMachine {
     /// Opens the state machine from the latest snapshot. Raft then applies the later log entries.
     ///
     /// # Errors
     ///
     /// Fails if the snapshot cannot be read or decoded, or needs an unsupported feature level.
-    pub fn open(parts: Parts) -> Result<Self, StorageError> {
+    pub fn open(parts: StateMachineParts) -> Result<Self, StorageError> {
         let inner = match parts.snapshots.latest()? {
-            Some(snapshot) => read(&snapshot, parts.rules)?,
+            Some(snapshot) => restore_state(&snapshot, parts.feature_level)?,
             None => Inner {
                 centre: Centre::new(),
                 applied: None,
@@ -95,71 +96,75 @@ impl Machine {
         #[cfg(any(debug_assertions, feature = "mutations"))]
         let inner = inject_mutation(inner, &parts);
         if let Some(observer) = &parts.observer {
-            observer.restored(inner.applied, inner.centre.state_hash());
+            observer.on_restored(inner.applied, inner.centre.state_hash());
         }
-        if let Some(news) = DrillTransition::in_state(&inner.centre, inner.applied) {
-            (parts.drill_news)(news);
+        if let Some(news) = DrillTransition::latest_in(&inner.centre, inner.applied) {
+            (parts.on_drill_transition)(news);
         }
         let pending = PendingRecords::after(inner.applied.map(|id| id.index));
         parts.events.check_unsynced(inner.applied.map(|id| id.index));
         if let Some(last) = inner.applied {
-            parts.events.restart(last.index);
+            parts.events.on_restored(last.index);
             parts.segments.restart(last.index, inner.centre.now());
         }
-        let state = State::new(inner, parts.watch_events_max);
-        Ok(Self { state, parts, pending, log_bytes: 0, turn_bytes: 0, leader: None })
+        let state = ReplicaState::new(inner, parts.watch_events_max);
+        Ok(Self { state, parts, pending, log_bytes: 0, bytes_since_yield: 0, leader: None })
     }
 
-    pub fn state(&self) -> State {
+    pub fn state(&self) -> ReplicaState {
         self.state.clone()
     }
 
-    fn apply_entry(&mut self, entry: Entry) -> Result<Answers, Halt> {
+    fn apply_entry(&mut self, entry: Entry) -> Result<CommandResults, HaltReason> {
         let Entry { log_id, payload } = entry;
         let expected = self.state.view().applied().map_or(0, |applied| applied.index + 1);
         if log_id.index != expected {
-            return Err(Halt::OutOfOrder { index: log_id.index, expected });
+            return Err(HaltReason::OutOfOrder { index: log_id.index, expected });
         }
         self.state.record_leader(log_id.leader_id);
         match payload {
             Payload::Normal(bytes) => self.apply_commands(log_id, bytes),
             Payload::Blank => {
-                let mut inner = self.state.change();
+                let mut inner = self.state.write();
                 inner.applied = Some(log_id);
                 self.state.ring().push(log_id.index, None);
-                Ok(Answers::default())
+                Ok(CommandResults::default())
             }
             Payload::Membership(membership) => {
                 if let Some(observer) = &self.parts.observer {
-                    observer.members_changed(log_id, &membership);
+                    observer.on_membership_changed(log_id, &membership);
                 }
-                let mut inner = self.state.change();
+                let mut inner = self.state.write();
                 inner.applied = Some(log_id);
                 inner.membership = StoredMembership::new(Some(log_id), membership);
                 self.state.ring().push(log_id.index, None);
-                Ok(Answers::default())
+                Ok(CommandResults::default())
             }
         }
     }
 
-    fn apply_commands(&mut self, log_id: LogId, bytes: EntryBytes) -> Result<Answers, Halt> {
+    fn apply_commands(
+        &mut self,
+        log_id: LogId,
+        bytes: EntryBytes,
+    ) -> Result<CommandResults, HaltReason> {
         if let Some(observer) = &self.parts.observer {
-            observer.applying(log_id);
+            observer.before_apply(log_id);
         }
         self.log_bytes += bytes.0.len() as u64;
-        self.turn_bytes += bytes.0.len() as u64;
+        self.bytes_since_yield += bytes.0.len() as u64;
         let entry = decode_entry(bytes.0)
-            .map_err(|why| Halt::Unreadable { index: log_id.index, why: why.to_string() })?;
-        let mut inner = self.state.change();
+            .map_err(|why| HaltReason::Unreadable { index: log_id.index, why: why.to_string() })?;
+        let mut inner = self.state.write();
         let epoch = inner.centre.epoch();
-        let (answers, events) = carry_out(&mut inner.centre, log_id.index, &entry);
+        let (answers, events) = execute_entry(&mut inner.centre, log_id.index, &entry);
         inner.applied = Some(log_id);
         if let Some(observer) = &self.parts.observer {
-            observer.applied(Applied {
+            observer.applied(ObservedEntry {
                 log_id,
-                stamp: entry.stamp,
+                timestamp: entry.stamp,
                 submissions: &entry.submissions,
-                answers: &answers,
+                results: &answers,
                 events: &events,
                 centre: &inner.centre,
             });
@@ -168,27 +173,29 @@ impl Machine {
         let is_other =
             |event: &&Event| !matches!(event, Event::Contact { .. } | Event::Agent { .. });
         let others: Vec<&Event> = events.iter().filter(is_other).collect();
-        let halt = others.iter().find_map(|event| must_halt(event));
-        if let Some(halt) = halt.or_else(|| check_feature_level(&inner.centre, self.parts.rules)) {
+        let halt = others.iter().find_map(|event| halt_reason(event));
+        if let Some(halt) =
+            halt.or_else(|| check_feature_level(&inner.centre, self.parts.feature_level))
+        {
             // A faulty replica must not publish its events.
             return Err(halt);
         }
         let leader = *log_id.committed_leader_id();
         if self.leader.replace(leader) != Some(leader) {
-            (self.parts.time_news)(LogTimeEvent::NewLeader(leader));
+            (self.parts.on_time_event)(LogTimeEvent::NewLeader(leader));
         }
         for event in &others {
             if let Event::TimeSet { to, .. } = event {
-                (self.parts.time_news)(LogTimeEvent::Set(*to));
+                (self.parts.on_time_event)(LogTimeEvent::Set(*to));
             }
             if let Some(news) = DrillTransition::of(event, log_id) {
-                (self.parts.drill_news)(news);
+                (self.parts.on_drill_transition)(news);
             }
         }
-        let ends_admission = others.iter().any(|event| ends_admission(event));
-        let records = self.pending.note(log_id.index, &inner.centre, &events);
+        let ends_admission = others.iter().any(|event| may_revoke_access(event));
+        let records = self.pending.buffer(log_id.index, &inner.centre, &events);
         self.state.cache_records(records, self.parts.segments.written());
-        if self.pending.are_due(inner.centre.now()) {
+        if self.pending.is_due(inner.centre.now()) {
             self.parts.segments.write(self.pending.take(log_id.index));
         }
         if ends_admission {
@@ -199,23 +206,23 @@ impl Machine {
         let entry = EntryEvents::of(log_id.index, inner.centre.now(), events);
         if let Some(entry) = &entry {
             // Update the store first, because watchers that fall off the ring continue from it.
-            self.parts.events.note(entry);
+            self.parts.events.buffer(entry);
         }
         match inner.centre.epoch() == epoch {
             true => self.state.ring().push(log_id.index, entry),
             // A new epoch has begun, so watchers of the old one must relist.
-            false => self.state.ring().restart(log_id.index),
+            false => self.state.ring().reset(log_id.index),
         }
         Ok(answers)
     }
 
     /// Captures the current state for a snapshot. Takes well under a millisecond, as another thread
     /// does the writing.
-    fn builder<RT: AsyncRuntime>(&mut self) -> Builder<RT> {
+    fn snapshot_builder<RT: AsyncRuntime>(&mut self) -> ReplicaSnapshotBuilder<RT> {
         self.log_bytes = 0;
         let records = self.pending.take(self.state.last_applied());
         let inner = self.state.view();
-        Builder::new(Work {
+        ReplicaSnapshotBuilder::new(SnapshotJob {
             frozen: inner.centre().snapshot(),
             meta: SnapshotMeta {
                 last_log_id: inner.applied(),
@@ -231,7 +238,7 @@ impl Machine {
 
 /// Returns whether the event may revoke a caller's right to stay connected, even if only during a
 /// drill.
-fn ends_admission(event: &Event) -> bool {
+fn may_revoke_access(event: &Event) -> bool {
     matches!(
         event,
         Event::NodeRemoved { .. }
@@ -241,11 +248,11 @@ fn ends_admission(event: &Event) -> bool {
 }
 
 /// Applies all commands of an entry.
-pub(super) fn carry_out(
+pub(super) fn execute_entry(
     centre: &mut Centre,
     index: u64,
     entry: &StoredEntry,
-) -> (Answers, Vec<Event>) {
+) -> (CommandResults, Vec<Event>) {
     // The most frequent commands emit two events each.
     let mut events = Vec::with_capacity(2 * entry.submissions.len());
     let mut answers = Vec::with_capacity(entry.submissions.len());
@@ -255,64 +262,70 @@ pub(super) fn carry_out(
         answers.push(centre.execute_encoded(submission, &mut events));
     }
     centre.end(&mut events);
-    (Answers(answers), events)
+    (CommandResults(answers), events)
 }
 
 /// Returns a halt reason if the state's feature level exceeds `known`.
-pub(super) fn check_feature_level(centre: &Centre, known: u32) -> Option<Halt> {
+pub(super) fn check_feature_level(centre: &Centre, supported: u32) -> Option<HaltReason> {
     let version = centre.version();
-    (version > known).then_some(Halt::VersionUnknown { version, known })
+    (version > supported).then_some(HaltReason::VersionUnknown { version, known: supported })
 }
 
 /// Returns a halt reason if the replica must not continue after this event.
-pub(super) fn must_halt(event: &Event) -> Option<Halt> {
+pub(super) fn halt_reason(event: &Event) -> Option<HaltReason> {
     match event {
-        Event::Diverged { index, own, .. } => Some(Halt::Diverged { index: *index, own: *own }),
+        Event::Diverged { index, own, .. } => {
+            Some(HaltReason::Diverged { index: *index, own: *own })
+        }
         _ => None,
     }
 }
 
 /// Injects the bug that the observer requests, if any, for mutation tests.
 #[cfg(any(debug_assertions, feature = "mutations"))]
-fn inject_mutation(mut inner: Inner, parts: &Parts) -> Inner {
+fn inject_mutation(mut inner: Inner, parts: &StateMachineParts) -> Inner {
     inner.centre.mutate(parts.observer.as_ref().and_then(|observer| observer.mutation()));
     inner
 }
 
 /// Restores the state from a snapshot.
-pub(super) fn read(snapshot: &Snapshot, rules: u32) -> Result<Inner, StorageError> {
+pub(super) fn restore_state(
+    snapshot: &Snapshot,
+    feature_level: u32,
+) -> Result<Inner, StorageError> {
     let mut restorer = Some(Restorer::new());
-    let mut refusal = None;
+    let mut rejection = None;
     snapshot.read_payload::<StorageError>(|chunk| {
         if let Some(so_far) = restorer.take() {
             match so_far.push(chunk) {
                 Ok(more) => restorer = Some(more),
-                Err(why) => refusal = Some(why),
+                Err(why) => rejection = Some(why),
             }
         }
         Ok(())
     })?;
-    let restored = match (restorer, refusal) {
+    let restored = match (restorer, rejection) {
         (Some(restorer), None) => restorer.finish(),
         (_, Some(why)) => Err(why),
         (None, None) => unreachable!("the restorer is dropped only when the snapshot is rejected"),
     };
-    let unknown = |version, known| StorageError::RulesUnknown { version, known };
+    let unknown =
+        |version, supported| StorageError::UnknownFeatureLevel { version, known: supported };
     let centre = restored.map_err(|why| match why {
         // The file itself is not corrupt.
-        Rejection::RulesUnknown { version, known } => unknown(version, known),
+        Rejection::RulesUnknown { version, known: supported } => unknown(version, supported),
         why => snapshot.damaged(&why.to_string()),
     })?;
-    if centre.version() > rules {
-        return Err(unknown(centre.version(), rules));
+    if centre.version() > feature_level {
+        return Err(unknown(centre.version(), feature_level));
     }
     let SnapshotMeta { last_log_id, last_membership } = snapshot.meta.clone();
     Ok(Inner { centre, applied: last_log_id, membership: last_membership })
 }
 
-impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
+impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for StateMachine {
     type SnapshotData = Snapshot;
-    type SnapshotBuilder = Builder<RT>;
+    type SnapshotBuilder = ReplicaSnapshotBuilder<RT>;
 
     async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembership)> {
         let view = self.state.view();
@@ -340,8 +353,8 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
             {
                 self.parts.snapshot_due.notify_one();
             }
-            if self.turn_bytes >= YIELD_BYTES {
-                self.turn_bytes = 0;
+            if self.bytes_since_yield >= YIELD_BYTES {
+                self.bytes_since_yield = 0;
                 // tokio's yield also lets the runtime poll sockets and timers, not just ready
                 // tasks.
                 tokio::task::yield_now().await;
@@ -351,7 +364,7 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
     }
 
     async fn get_snapshot_builder(&mut self) -> Self::SnapshotBuilder {
-        self.builder()
+        self.snapshot_builder()
     }
 
     async fn install_snapshot(
@@ -364,42 +377,42 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
         let records = self.pending.take(self.state.last_applied());
         self.parts.segments.write_and_wait(records).await?;
         let store = self.parts.snapshots.clone();
-        let rules = self.parts.rules;
+        let feature_level = self.parts.feature_level;
         let installed = RT::spawn_blocking(move || {
-            let inner = read(&snapshot, rules)?;
-            snapshot.keep()?;
+            let inner = restore_state(&snapshot, feature_level)?;
+            snapshot.persist()?;
             store.remove_older_than(&snapshot)?;
             Ok::<_, StorageError>(inner)
         })
         .await?;
-        if let Err(StorageError::RulesUnknown { version, known }) = &installed {
+        if let Err(StorageError::UnknownFeatureLevel { version, known: supported }) = &installed {
             // Record the cause, as Raft would only report that it cannot continue.
-            self.state.halt(Halt::VersionUnknown { version: *version, known: *known });
+            self.state.halt(HaltReason::VersionUnknown { version: *version, known: *supported });
         }
         let inner = installed.map_err(io::Error::other)?;
         #[cfg(any(debug_assertions, feature = "mutations"))]
         let inner = inject_mutation(inner, &self.parts);
         if let Some(observer) = &self.parts.observer {
-            observer.restored(inner.applied, inner.centre.state_hash());
+            observer.on_restored(inner.applied, inner.centre.state_hash());
         }
         self.pending = PendingRecords::after(inner.applied.map(|id| id.index));
         self.log_bytes = 0;
-        if let Some(news) = DrillTransition::in_state(&inner.centre, inner.applied) {
-            (self.parts.drill_news)(news);
+        if let Some(news) = DrillTransition::latest_in(&inner.centre, inner.applied) {
+            (self.parts.on_drill_transition)(news);
         }
         if let Some(last) = inner.applied {
             self.state.record_leader(last.leader_id);
         }
         let applied = index(inner.applied);
-        let mut present = self.state.change();
+        let mut present = self.state.write();
         // Do this before the new state is visible, because this node lacks the events that led to
         // it.
-        self.parts.events.restart(applied);
+        self.parts.events.on_restored(applied);
         // Likewise, so that no query result appears complete while records still await backfill.
         self.parts.segments.restart(applied, inner.centre.now());
         *present = inner;
         drop(present);
-        self.state.ring().restart(applied);
+        self.state.ring().reset(applied);
         self.state.notify_admissions_changed();
         self.state.notify_replaced();
         Ok(())
@@ -429,9 +442,9 @@ mod tests {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     use super::*;
-    use crate::replica::pending::Batch;
-    use crate::replica::{Ended, Token};
-    use crate::seams::RealDisk;
+    use crate::environment::RealDisk;
+    use crate::replica::pending::RecordBatch;
+    use crate::replica::{WatchEnd, WatchToken};
     use crate::storage::events::EventRetention;
     use crate::storage::records::{MemoryIndex, RECORD_DIR, RecordStore};
 
@@ -443,21 +456,21 @@ mod tests {
         Entry { log_id, payload: Payload::Normal(EntryBytes(bytes.into())) }
     }
 
-    fn machine(folder: &std::path::Path) -> Machine {
-        let disk = Arc::new(RealDisk::new(folder));
+    fn machine(dir: &std::path::Path) -> StateMachine {
+        let disk = Arc::new(RealDisk::new(dir));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
-        let keep = EventRetention { time: Millis::days(3), bytes: 1 << 30 };
+        let keep = EventRetention { age_max: Millis::days(3), bytes: 1 << 30 };
         let events = Arc::new(EventStore::open(disk.clone(), keep));
-        Machine::open(Parts {
+        StateMachine::open(StateMachineParts {
             snapshots: Arc::new(SnapshotStore::open(disk).unwrap()),
             segments: SegmentWriter::start::<TokioRuntime>(Arc::new(records)),
             events,
             watch_events_max: 100,
-            rules: acd::limits::CLUSTER_VERSION_MAX,
+            feature_level: acd::limits::CLUSTER_VERSION_MAX,
             snapshot_after_bytes: u64::MAX,
             snapshot_due: Arc::default(),
-            time_news: Box::new(|_| {}),
-            drill_news: Box::new(|_| {}),
+            on_time_event: Box::new(|_| {}),
+            on_drill_transition: Box::new(|_| {}),
             observer: None,
         })
         .unwrap()
@@ -467,15 +480,15 @@ mod tests {
     #[tokio::test]
     async fn sockets_are_polled_while_applying_long_log() {
         const ENTRIES_MAX: u64 = 1_000;
-        let folder = tempfile::tempdir().unwrap();
-        let mut machine = machine(folder.path());
-        let (mut here, mut there) = tokio::net::UnixStream::pair().unwrap();
-        there.write_all(b"a heartbeat").await.unwrap();
-        let heard = Arc::new(AtomicBool::new(false));
-        let hears = heard.clone();
+        let dir = tempfile::tempdir().unwrap();
+        let mut machine = machine(dir.path());
+        let (mut reader, mut writer) = tokio::net::UnixStream::pair().unwrap();
+        writer.write_all(b"a heartbeat").await.unwrap();
+        let received = Arc::new(AtomicBool::new(false));
+        let task_received = received.clone();
         drop(TokioRuntime::spawn(async move {
-            here.read_u8().await.unwrap();
-            hears.store(true, Ordering::Relaxed);
+            reader.read_u8().await.unwrap();
+            task_received.store(true, Ordering::Relaxed);
         }));
         // The test needs no time limit. Each undecodable command is rejected individually.
         let entries = futures::stream::iter(0..ENTRIES_MAX).map(|index| {
@@ -483,18 +496,18 @@ mod tests {
             let log_id = LogId::new(LeaderId { term: 1, node_id: 1 }, index);
             Ok((Entry { log_id, payload: Payload::Normal(EntryBytes(bytes.into())) }, None))
         });
-        let until = heard.clone();
+        let until = received.clone();
         let entries = entries.take_while(|_| std::future::ready(!until.load(Ordering::Relaxed)));
         RaftStateMachine::<Types<TokioRuntime>>::apply(&mut machine, entries).await.unwrap();
-        assert!(heard.load(Ordering::Relaxed));
+        assert!(received.load(Ordering::Relaxed));
     }
 
     #[tokio::test(start_paused = true)]
     async fn record_write_failure_triggers_snapshot() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut machine = machine(folder.path());
-        std::fs::write(folder.path().join(RECORD_DIR), "in the way").unwrap();
-        let batch = Batch { from: 0, to: 0, records: Vec::new() };
+        let dir = tempfile::tempdir().unwrap();
+        let mut machine = machine(dir.path());
+        std::fs::write(dir.path().join(RECORD_DIR), "in the way").unwrap();
+        let batch = RecordBatch { from: 0, to: 0, records: Vec::new() };
         assert!(machine.parts.segments.write_and_wait(batch).await.is_err());
         let entries = futures::stream::iter([Ok((entry(0, "olena", ClusterCommand::Tick), None))]);
         RaftStateMachine::<Types<TokioRuntime>>::apply(&mut machine, entries).await.unwrap();
@@ -503,27 +516,33 @@ mod tests {
 
     #[tokio::test]
     async fn watches_relist_after_epoch_change() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut machine = machine(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let mut machine = machine(dir.path());
         let site = SiteId::new("kyiv").unwrap();
         let admin = PrincipalId::new("olena").unwrap();
         let cluster = Label::new("test").unwrap();
-        let (replay, rules) = (false, None);
-        let init = ClusterCommand::Init { cluster, site: site.clone(), admin, replay, rules };
+        let (replay, feature_level) = (false, None);
+        let init = ClusterCommand::Init {
+            cluster,
+            site: site.clone(),
+            admin,
+            replay,
+            rules: feature_level,
+        };
         machine.apply_entry(entry(0, "olena", init)).unwrap();
         let state = machine.state();
         let (_, mut watch) = state.watch(|_| ());
         let before = watch.token();
-        assert_eq!(before, Token { epoch: 1, index: 0 });
+        assert_eq!(before, WatchToken { epoch: 1, index: 0 });
         let address = Address::new("kyiv-1:7400").unwrap();
         let (epoch, node, incarnation, new_authority) = (77, NodeId(1), 7, false);
         let recovered =
             ClusterCommand::Recovered { epoch, node, site, address, incarnation, new_authority };
         machine.apply_entry(entry(1, "node-1", recovered)).unwrap();
-        assert_eq!(watch.next().await, Err(Ended::Compacted));
-        assert_eq!(state.resume::<TokioRuntime>(before).await.unwrap_err(), Ended::Compacted);
+        assert_eq!(watch.next().await, Err(WatchEnd::Compacted));
+        assert_eq!(state.resume::<TokioRuntime>(before).await.unwrap_err(), WatchEnd::Compacted);
         let now = state.token(&state.view());
-        assert_eq!(now, Token { epoch: 77, index: 1 });
+        assert_eq!(now, WatchToken { epoch: 77, index: 1 });
         assert!(state.resume::<TokioRuntime>(now).await.is_ok());
     }
 }

@@ -7,8 +7,8 @@
 //!                          └─▶ responses to submitters      └─▶ observer (tests only)
 //! ```
 
-mod event_upkeep;
-mod index_upkeep;
+mod event_maintenance;
+mod index_maintenance;
 mod machine;
 mod observer;
 mod pending;
@@ -19,16 +19,16 @@ mod snapshots;
 mod state;
 mod watch;
 
-pub(crate) use event_upkeep::{forget_events, keep_events};
-pub(crate) use index_upkeep::maintain_index;
-pub use machine::{LogTimeEvent, Machine, Parts, Raft};
+pub(crate) use event_maintenance::{maintain_events, purge_erased_events};
+pub(crate) use index_maintenance::maintain_index;
+pub use machine::{LogTimeEvent, Raft, StateMachine, StateMachineParts};
 #[cfg(any(debug_assertions, feature = "mutations"))]
 pub use observer::VoterMutation;
-pub use observer::{Applied, Observer};
+pub use observer::{ObservedEntry, Observer};
 pub use pending::SegmentWriter;
 pub(crate) use replay::Replay;
 pub(crate) use retention::expire_records;
 pub(crate) use snapshots::would_lose_events;
-pub use snapshots::{Builder, SnapshotDue};
-pub use state::{Halt, State, View};
-pub use watch::{Ended, Token, Watch};
+pub use snapshots::{ReplicaSnapshotBuilder, SnapshotDue};
+pub use state::{HaltReason, ReplicaState, StateView};
+pub use watch::{Watch, WatchEnd, WatchToken};

@@ -5,18 +5,18 @@ use acd::event::Event;
 use acd::time::LogTime;
 use bytes::Bytes;
 
-use crate::raft::{Answers, LogId, Membership};
+use crate::raft::{CommandResults, LogId, Membership};
 
 /// Receives every change to a replica's state, in order.
 pub trait Observer: Send + Sync + 'static {
     /// Called before an entry with commands is applied.
-    fn applying(&self, _at: LogId) {}
+    fn before_apply(&self, _at: LogId) {}
     /// Called after an entry with commands is applied.
-    fn applied(&self, entry: Applied<'_>);
+    fn applied(&self, entry: ObservedEntry<'_>);
     /// Called when the state is loaded at startup or replaced by a snapshot.
-    fn restored(&self, at: Option<LogId>, hash: u128);
+    fn on_restored(&self, at: Option<LogId>, hash: u128);
     /// Called when a Raft membership entry is applied.
-    fn members_changed(&self, _at: LogId, _membership: &Membership) {}
+    fn on_membership_changed(&self, _at: LogId, _membership: &Membership) {}
     /// Returns the bug to inject into this replica's state, if any.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn mutation(&self) -> Option<acd::Mutation> {
@@ -34,7 +34,7 @@ pub trait Observer: Send + Sync + 'static {
     }
     /// Injected bug: as leader, choose voters incorrectly.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn wrong_voters(&self) -> Option<VoterMutation> {
+    fn voter_mutation(&self) -> Option<VoterMutation> {
         None
     }
 }
@@ -51,11 +51,11 @@ pub enum VoterMutation {
 
 /// An entry and its results.
 #[derive(Clone, Copy)]
-pub struct Applied<'a> {
+pub struct ObservedEntry<'a> {
     pub log_id: LogId,
-    pub stamp: LogTime,
+    pub timestamp: LogTime,
     pub submissions: &'a [Bytes],
-    pub answers: &'a Answers,
+    pub results: &'a CommandResults,
     pub events: &'a [Event],
     /// The state after the entry. Hashing it takes longer than applying most entries, so this is
     /// left to observers that need the hash.

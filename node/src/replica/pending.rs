@@ -35,7 +35,7 @@ const RETRY_DELAYS: [Duration; 3] =
 pub(super) struct PendingRecords {
     /// The first log index covered by this buffer.
     from: u64,
-    /// Shared with the [state](super::State), whose readers need the most recent records.
+    /// Shared with the [state](super::ReplicaState), whose readers need the most recent records.
     records: Vec<Arc<LoggedRecord>>,
     /// The write deadline set by an erasure, if any.
     due: Option<LogTime>,
@@ -49,45 +49,47 @@ impl PendingRecords {
 
     /// Buffers the records produced by an entry's events and returns them. `centre` is the state
     /// after the entry.
-    pub(super) fn note(
+    pub(super) fn buffer(
         &mut self,
         index: u64,
         centre: &Centre,
         events: &[Event],
     ) -> &[Arc<LoggedRecord>] {
         let before = self.records.len();
-        let stamp = centre.now();
-        let logged = |(ordinal, record)| Arc::new(LoggedRecord { index, ordinal, stamp, record });
+        let timestamp = centre.now();
+        let logged =
+            |(ordinal, record)| Arc::new(LoggedRecord { index, ordinal, timestamp, record });
         self.records.extend((0..).zip(record::of_entry(centre, events)).map(logged));
         let new = &self.records[before..];
         if self.due.is_none() && new.iter().any(|logged| is_erasure(logged)) {
-            self.due = Some(stamp.plus(ERASURE_FLUSH_DELAY));
+            self.due = Some(timestamp.plus(ERASURE_FLUSH_DELAY));
         }
         new
     }
 
     /// Returns whether a segment must be written now.
-    pub(super) fn are_due(&self, now: LogTime) -> bool {
+    pub(super) fn is_due(&self, now: LogTime) -> bool {
         self.records.len() >= RECORDS_PER_SEGMENT || self.due.is_some_and(|due| now >= due)
     }
 
     /// Takes all records for a segment ending at `to`, the last applied index.
-    pub(super) fn take(&mut self, to: u64) -> Batch {
+    pub(super) fn take(&mut self, to: u64) -> RecordBatch {
         self.due = None;
         let from = std::mem::replace(&mut self.from, to + 1);
-        Batch { from, to, records: std::mem::take(&mut self.records) }
+        RecordBatch { from, to, records: std::mem::take(&mut self.records) }
     }
 }
 
 /// Returns whether the record is the audit entry of a successful erasure.
 fn is_erasure(logged: &LoggedRecord) -> bool {
-    let Record::Audit(act) = &logged.record else { return false };
-    act.refused.is_none() && matches!(act.command, Command::Cluster(ClusterCommand::Erase { .. }))
+    let Record::Audit(audit) = &logged.record else { return false };
+    audit.refused.is_none()
+        && matches!(audit.command, Command::Cluster(ClusterCommand::Erase { .. }))
 }
 
 /// All records of a log range.
 #[derive(Clone, Debug)]
-pub(super) struct Batch {
+pub(super) struct RecordBatch {
     pub(super) from: u64,
     pub(super) to: u64,
     pub(super) records: Vec<Arc<LoggedRecord>>,
@@ -109,7 +111,7 @@ struct WriterProgress {
 }
 
 struct WriteJob {
-    batch: Batch,
+    batch: RecordBatch,
     written: Option<oneshot::Sender<Result<(), StorageError>>>,
 }
 
@@ -118,7 +120,7 @@ impl SegmentWriter {
     pub fn start<RT: AsyncRuntime>(store: Arc<RecordStore>) -> Self {
         let (jobs, waiting) = mpsc::unbounded_channel();
         let progress = Arc::<WriterProgress>::default();
-        drop(RT::spawn(work::<RT>(store.clone(), waiting, progress.clone())));
+        drop(RT::spawn(run_writer::<RT>(store.clone(), waiting, progress.clone())));
         Self { jobs, store, progress }
     }
 
@@ -137,25 +139,25 @@ impl SegmentWriter {
     /// Records that the state was restored at index `applied` and log time `now`. Earlier records
     /// are in segments or will be backfilled.
     pub(super) fn restart(&self, applied: u64, now: LogTime) {
-        self.store.restored(applied, now);
+        self.store.on_restored(applied, now);
     }
 
     /// Queues a segment. If the write fails, the next caller that waits gets the error, which stops
     /// Raft.
-    pub(super) fn write(&self, batch: Batch) {
+    pub(super) fn write(&self, batch: RecordBatch) {
         // The task outlives this sender unless the runtime is shutting down.
         let _ = self.jobs.send(WriteJob { batch, written: None });
     }
 
     /// Writes a segment and waits until it and all earlier segments are durable.
-    pub(super) async fn write_and_wait(&self, batch: Batch) -> Result<(), StorageError> {
+    pub(super) async fn write_and_wait(&self, batch: RecordBatch) -> Result<(), StorageError> {
         let (written, outcome) = oneshot::channel();
         let _ = self.jobs.send(WriteJob { batch, written: Some(written) });
-        outcome.await.unwrap_or_else(|_| Err(failure(writer_stopped_error())))
+        outcome.await.unwrap_or_else(|_| Err(storage_error(writer_stopped_error())))
     }
 }
 
-fn failure(error: std::io::Error) -> StorageError {
+fn storage_error(error: std::io::Error) -> StorageError {
     StorageError::io("write", "records")(error)
 }
 
@@ -163,7 +165,7 @@ fn writer_stopped_error() -> std::io::Error {
     std::io::Error::other("the record writer task has exited")
 }
 
-async fn work<RT: AsyncRuntime>(
+async fn run_writer<RT: AsyncRuntime>(
     store: Arc<RecordStore>,
     mut jobs: mpsc::UnboundedReceiver<WriteJob>,
     progress: Arc<WriterProgress>,
@@ -174,7 +176,7 @@ async fn work<RT: AsyncRuntime>(
     while let Some(WriteJob { batch, written }) = jobs.recv().await {
         if failed.is_none() {
             let (to, is_behind) = (batch.to, !jobs.is_empty());
-            match write::<RT>(&store, batch, is_behind).await {
+            match write_segment::<RT>(&store, batch, is_behind).await {
                 Ok(()) => progress.written.store(to, Ordering::Release),
                 Err(error) => {
                     tracing::error!(%error, "failed to write records; stopping the node");
@@ -187,7 +189,7 @@ async fn work<RT: AsyncRuntime>(
             // The caller's snapshot may have been cancelled.
             let _ = written.send(match &failed {
                 None => Ok(()),
-                Some(error) => Err(failure(std::io::Error::other(error.to_string()))),
+                Some(error) => Err(storage_error(std::io::Error::other(error.to_string()))),
             });
         }
     }
@@ -195,9 +197,9 @@ async fn work<RT: AsyncRuntime>(
 
 /// Writes a segment, retrying a few times on failure. `is_behind` is `true` if more jobs are
 /// queued.
-async fn write<RT: AsyncRuntime>(
+async fn write_segment<RT: AsyncRuntime>(
     store: &Arc<RecordStore>,
-    batch: Batch,
+    batch: RecordBatch,
     is_behind: bool,
 ) -> Result<(), StorageError> {
     let batch = Arc::new(batch);
@@ -208,7 +210,7 @@ async fn write<RT: AsyncRuntime>(
             let write = || store.write_next(batch.from..=batch.to, &batch.records);
             if is_behind { without_yielding(write) } else { write() }
         };
-        let error = match RT::spawn_blocking(write).await.map_err(failure)? {
+        let error = match RT::spawn_blocking(write).await.map_err(storage_error)? {
             Ok(()) => return Ok(()),
             Err(error) => error,
         };
@@ -227,14 +229,14 @@ mod tests {
     use openraft_rt_tokio::TokioRuntime;
 
     use super::*;
-    use crate::replica::State;
-    use crate::seams::{Disk, RealDisk};
+    use crate::environment::{Disk, RealDisk};
+    use crate::replica::ReplicaState;
     use crate::storage::failing_disk::FailingDisk;
     use crate::storage::records::tests::contact;
     use crate::storage::records::{MemoryIndex, RECORD_DIR};
 
-    fn batch(from: u64, to: u64) -> Batch {
-        Batch { from, to, records: Vec::new() }
+    fn batch(from: u64, to: u64) -> RecordBatch {
+        RecordBatch { from, to, records: Vec::new() }
     }
 
     #[test]
@@ -242,10 +244,10 @@ mod tests {
         let (mut centre, mut pending) = (Centre::new(), PendingRecords::after(None));
         let mut are_due = |second: u64, command: ClusterCommand| {
             let olena = PrincipalId::new("olena").unwrap();
-            let act = AuditRecord::new(LogTime(1_000 * second), olena, command.into());
-            centre.begin(second, act.at);
-            pending.note(second, &centre, &[Event::Audit(Box::new(act))]);
-            let are_due = pending.are_due(centre.now());
+            let audit = AuditRecord::new(LogTime(1_000 * second), olena, command.into());
+            centre.begin(second, audit.at);
+            pending.buffer(second, &centre, &[Event::Audit(Box::new(audit))]);
+            let are_due = pending.is_due(centre.now());
             if are_due {
                 pending.take(second);
             }
@@ -264,10 +266,11 @@ mod tests {
 
     #[test]
     fn unwritten_records_are_never_evicted() {
-        let state = State::alone(1);
+        let state = ReplicaState::standalone(1);
         let segments_after = |entry: u64, written: u64| {
             let record = Record::Contact(Box::new(contact(entry)));
-            let logged = LoggedRecord { index: entry, ordinal: 0, stamp: LogTime(entry), record };
+            let logged =
+                LoggedRecord { index: entry, ordinal: 0, timestamp: LogTime(entry), record };
             let segment: Vec<_> = repeat_n(Arc::new(logged), RECORDS_PER_SEGMENT).collect();
             state.cache_records(&segment, written);
             state.recent_records().len() / RECORDS_PER_SEGMENT
@@ -279,8 +282,8 @@ mod tests {
 
     #[test]
     fn failed_write_leaves_no_file() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = Arc::new(FailingDisk::new(folder.path()));
+        let dir = tempfile::tempdir().unwrap();
+        let disk = Arc::new(FailingDisk::new(dir.path()));
         let store = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
         // Creating the file succeeds, but writing it fails.
         disk.fail_changes(1..2);
@@ -291,8 +294,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn write_succeeds_once_disk_has_space_again() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = FailingDisk::new(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let disk = FailingDisk::new(dir.path());
         // Three attempts fail to create the file and to remove it.
         disk.fail_changes(0..6);
         let index = Box::new(MemoryIndex::default());
@@ -306,14 +309,14 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn later_writes_fail_after_permanent_failure() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = Arc::new(RealDisk::new(folder.path()));
+        let dir = tempfile::tempdir().unwrap();
+        let disk = Arc::new(RealDisk::new(dir.path()));
         let store = Arc::new(RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap());
         let writer = SegmentWriter::start::<TokioRuntime>(store.clone());
         writer.write_and_wait(batch(0, 9)).await.unwrap();
         // Make every further write fail.
-        std::fs::remove_dir_all(folder.path().join(RECORD_DIR)).unwrap();
-        std::fs::write(folder.path().join(RECORD_DIR), "in the way").unwrap();
+        std::fs::remove_dir_all(dir.path().join(RECORD_DIR)).unwrap();
+        std::fs::write(dir.path().join(RECORD_DIR), "in the way").unwrap();
         writer.write(batch(10, 19));
         assert!(writer.write_and_wait(batch(20, 29)).await.is_err());
         assert_eq!((writer.has_failed(), writer.written()), (true, 9));
@@ -322,8 +325,8 @@ mod tests {
 
     #[tokio::test]
     async fn records_after_snapshot_do_not_wait_for_backfill() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = Arc::new(RealDisk::new(folder.path()));
+        let dir = tempfile::tempdir().unwrap();
+        let disk = Arc::new(RealDisk::new(dir.path()));
         let store = Arc::new(RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap());
         let writer = SegmentWriter::start::<TokioRuntime>(store.clone());
         writer.write(batch(0, 9));

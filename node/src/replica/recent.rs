@@ -28,19 +28,19 @@ pub(super) struct RecentRecords {
 /// An index entry. Keys are hashed, so a search must verify its matches.
 struct RecentIndexEntry {
     /// The log index and the record's ordinal within that entry.
-    place: (u64, u32),
+    position: (u64, u32),
     /// Hash of the contact id, or 0 if there is none.
     contact: u64,
     /// Hash of the customer, or 0 if there is none.
-    customer: u64,
+    customer_hash: u64,
 }
 
 impl RecentIndexEntry {
     fn of(logged: &LoggedRecord) -> Self {
         let contact = logged.record.contact().map(|id| hash_key(id.as_str()));
-        let customer = customer(&logged.record).map(|customer| hash_key(&customer));
-        let [contact, customer] = [contact, customer].map(Option::unwrap_or_default);
-        Self { place: place(logged), contact, customer }
+        let customer_hash = customer(&logged.record).map(|customer_hash| hash_key(&customer_hash));
+        let [contact, customer_hash] = [contact, customer_hash].map(Option::unwrap_or_default);
+        Self { position: position(logged), contact, customer_hash }
     }
 }
 
@@ -53,7 +53,7 @@ fn customer(record: &Record) -> Option<String> {
     record.customer()
 }
 
-fn place(logged: &LoggedRecord) -> (u64, u32) {
+fn position(logged: &LoggedRecord) -> (u64, u32) {
     (logged.index, logged.ordinal)
 }
 
@@ -64,7 +64,7 @@ fn lock<T>(records: &Mutex<VecDeque<T>>) -> MutexGuard<'_, VecDeque<T>> {
 
 impl RecentRecords {
     /// Adds records, evicting only those already in a segment, that is, up to entry `written`.
-    pub fn note(&self, new: &[Arc<LoggedRecord>], written: u64) {
+    pub fn extend(&self, new: &[Arc<LoggedRecord>], written: u64) {
         if !new.is_empty() {
             let mut records = lock(&self.records);
             records.extend(new.iter().cloned());
@@ -77,7 +77,7 @@ impl RecentRecords {
     }
 
     pub fn drop_expired(&self, expiry: &Expiry) {
-        lock(&self.records).retain(|logged| !expiry.is_over(logged));
+        lock(&self.records).retain(|logged| !expiry.is_expired(logged));
     }
 
     pub fn all(&self) -> Vec<Arc<LoggedRecord>> {
@@ -90,10 +90,10 @@ impl RecentRecords {
         self.find(id.as_str(), |indexed| indexed.contact, &is_wanted)
     }
 
-    /// Returns the contact records of a [customer](acd::record::ContactRecord::customer).
+    /// Returns the contact records of a [customer](acd::record::ContactRecord::customer_hash).
     pub fn of_customer(&self, name: &str) -> Vec<Arc<LoggedRecord>> {
         let is_wanted = |record: &Record| customer(record).as_deref() == Some(name);
-        self.find(name, |indexed| indexed.customer, &is_wanted)
+        self.find(name, |indexed| indexed.customer_hash, &is_wanted)
     }
 
     fn find(
@@ -107,12 +107,12 @@ impl RecentRecords {
             let mut index = lock(&self.index);
             self.update_index(&mut index);
             let found = index.iter().filter(|indexed| hash_of(indexed) == hash);
-            found.map(|indexed| indexed.place).collect()
+            found.map(|indexed| indexed.position).collect()
         };
         let mut found: Vec<_> = {
             let records = lock(&self.records);
             // Records evicted in the meantime are in a segment or have expired.
-            let at = |wanted| records.binary_search_by_key(wanted, |logged| place(logged)).ok();
+            let at = |wanted| records.binary_search_by_key(wanted, |logged| position(logged)).ok();
             places.iter().filter_map(at).map(|at| records[at].clone()).collect()
         };
         found.retain(|logged| is_wanted(&logged.record));
@@ -123,11 +123,11 @@ impl RecentRecords {
     fn update_index(&self, index: &mut VecDeque<RecentIndexEntry>) {
         let new: Vec<_> = {
             let records = lock(&self.records);
-            let first = records.front().map(|logged| place(logged));
-            let gone = index.partition_point(|indexed| Some(indexed.place) < first);
+            let first = records.front().map(|logged| position(logged));
+            let gone = index.partition_point(|indexed| Some(indexed.position) < first);
             index.drain(..gone);
-            let last = index.back().map(|indexed| indexed.place);
-            let known = records.partition_point(|logged| Some(place(logged)) <= last);
+            let last = index.back().map(|indexed| indexed.position);
+            let known = records.partition_point(|logged| Some(position(logged)) <= last);
             // Records in the middle have expired, so rebuild the index.
             if known != index.len() {
                 index.clear();
@@ -153,11 +153,11 @@ mod tests {
     const PETRO: &str = "+380447654321";
 
     fn logged(index: u64, record: Record) -> Arc<LoggedRecord> {
-        Arc::new(LoggedRecord { index, ordinal: 0, stamp: LogTime(index), record })
+        Arc::new(LoggedRecord { index, ordinal: 0, timestamp: LogTime(index), record })
     }
 
     fn call(index: u64, from: &str) -> Arc<LoggedRecord> {
-        let attributes = Attributes::default().behind("from", from).unwrap();
+        let attributes = Attributes::default().with_prepended("from", from).unwrap();
         logged(index, Record::Contact(Box::new(ContactRecord { attributes, ..contact(index) })))
     }
 
@@ -167,10 +167,10 @@ mod tests {
         logged(index, Record::Amendment(Box::new(Amendment { contact, what })))
     }
 
-    fn act(index: u64) -> Arc<LoggedRecord> {
+    fn audit_record(index: u64) -> Arc<LoggedRecord> {
         let olena = PrincipalId::new("olena").unwrap();
-        let act = AuditRecord::new(LogTime(index), olena, ClusterCommand::Tick.into());
-        logged(index, Record::Audit(Box::new(act)))
+        let audit = AuditRecord::new(LogTime(index), olena, ClusterCommand::Tick.into());
+        logged(index, Record::Audit(Box::new(audit)))
     }
 
     #[test]
@@ -183,20 +183,20 @@ mod tests {
         let of_call = |index| places(recent.of_contact(&contact(index).contact));
         assert!(of_customer(OLENA).is_empty());
 
-        recent.note(&[act(0), call(1, OLENA), call(2, PETRO), score(3, 1)], 0);
+        recent.extend(&[audit_record(0), call(1, OLENA), call(2, PETRO), score(3, 1)], 0);
         assert_eq!((of_customer(OLENA), of_customer(PETRO)), (vec![1], vec![2]));
         assert_eq!((of_call(1), of_call(2)), (vec![1, 3], vec![2]));
-        recent.note(&[call(4, OLENA), score(5, 2)], 0);
+        recent.extend(&[call(4, OLENA), score(5, 2)], 0);
         assert_eq!((of_customer(OLENA), of_call(2)), (vec![1, 4], vec![2, 5]));
 
         // The audit entry that precedes them is kept.
         recent.drop_expired(&Expiry { contacts: LogTime(3), ..Expiry::default() });
         assert_eq!((of_customer(OLENA), of_customer(PETRO)), (vec![4], vec![]));
-        recent.note(&[call(6, PETRO)], 0);
+        recent.extend(&[call(6, PETRO)], 0);
         assert_eq!((of_customer(PETRO), of_call(1), of_call(2)), (vec![6], vec![3], vec![5]));
 
-        let later: Vec<_> = (7..).take(RECENT_RECORDS - 1).map(act).collect();
-        recent.note(&later, 6);
+        let later: Vec<_> = (7..).take(RECENT_RECORDS - 1).map(audit_record).collect();
+        recent.extend(&later, 6);
         assert_eq!((of_customer(OLENA), of_customer(PETRO)), (vec![], vec![6]));
         assert_eq!(recent.index.lock().unwrap().len(), RECENT_RECORDS, "nothing else is kept");
     }

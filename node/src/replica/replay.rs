@@ -4,9 +4,9 @@ use acd::Centre;
 use acd::codec::decode_entry;
 use acd::limits::CLUSTER_VERSION_MAX;
 
-use super::machine::{carry_out, check_feature_level, must_halt, read};
-use super::pending::{Batch, PendingRecords};
-use super::state::{Halt, Inner};
+use super::machine::{check_feature_level, execute_entry, halt_reason, restore_state};
+use super::pending::{PendingRecords, RecordBatch};
+use super::state::{HaltReason, Inner};
 use crate::raft::{Entry, LogId, Payload, StoredMembership};
 use crate::storage::records::{RecordCheck, RecordStore};
 use crate::storage::{Snapshot, StorageError};
@@ -25,7 +25,7 @@ impl Replay {
     /// Fails if the snapshot cannot be read or decoded.
     pub fn begin(snapshot: Option<&Snapshot>) -> Result<Self, StorageError> {
         let inner = match snapshot {
-            Some(snapshot) => read(snapshot, CLUSTER_VERSION_MAX)?,
+            Some(snapshot) => restore_state(snapshot, CLUSTER_VERSION_MAX)?,
             None => Inner {
                 centre: Centre::new(),
                 applied: None,
@@ -40,9 +40,9 @@ impl Replay {
     ///
     /// # Errors
     ///
-    /// Returns [`Halt::OutOfOrder`], [`Halt::Unreadable`], [`Halt::Diverged`] or
-    /// [`Halt::VersionUnknown`] if the replay cannot continue.
-    pub fn apply(&mut self, entry: &Entry) -> Result<(), Halt> {
+    /// Returns [`HaltReason::OutOfOrder`], [`HaltReason::Unreadable`], [`HaltReason::Diverged`] or
+    /// [`HaltReason::VersionUnknown`] if the replay cannot continue.
+    pub fn apply(&mut self, entry: &Entry) -> Result<(), HaltReason> {
         let Inner { centre, applied, membership } = &mut self.inner;
         let (log_id, index) = (entry.log_id, entry.log_id.index);
         let expected = applied.map_or(0, |applied| applied.index + 1);
@@ -50,7 +50,7 @@ impl Replay {
             return Ok(());
         }
         if index > expected {
-            return Err(Halt::OutOfOrder { index, expected });
+            return Err(HaltReason::OutOfOrder { index, expected });
         }
         match &entry.payload {
             Payload::Blank => {}
@@ -59,15 +59,15 @@ impl Replay {
             }
             Payload::Normal(bytes) => {
                 let stored = decode_entry(bytes.0.clone())
-                    .map_err(|why| Halt::Unreadable { index, why: why.to_string() })?;
-                let (_, events) = carry_out(centre, index, &stored);
-                let halt = events.iter().find_map(must_halt);
+                    .map_err(|why| HaltReason::Unreadable { index, why: why.to_string() })?;
+                let (_, events) = execute_entry(centre, index, &stored);
+                let halt = events.iter().find_map(halt_reason);
                 if let Some(halt) =
                     halt.or_else(|| check_feature_level(centre, CLUSTER_VERSION_MAX))
                 {
                     return Err(halt);
                 }
-                self.pending.note(index, centre, &events);
+                self.pending.buffer(index, centre, &events);
             }
         }
         *applied = Some(log_id);
@@ -99,12 +99,12 @@ impl Replay {
     /// See [`RecordStore::write_next`].
     pub fn write_records(
         &mut self,
-        there: &RecordCheck,
-        beside: &RecordStore,
+        existing: &RecordCheck,
+        staged: &RecordStore,
     ) -> Result<(), StorageError> {
         let Some(LogId { index, .. }) = self.inner.applied else { return Ok(()) };
-        let Batch { from, to, records } = self.pending.take(index);
-        let next = there.segments.last().map_or(0, |last| last.to.saturating_add(1));
-        beside.write_next(from.max(next)..=to, records)
+        let RecordBatch { from, to, records } = self.pending.take(index);
+        let next = existing.segments.last().map_or(0, |last| last.to.saturating_add(1));
+        staged.write_next(from.max(next)..=to, records)
     }
 }

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::State;
+use super::ReplicaState;
 use crate::storage::StorageError;
-use crate::storage::records::{Expiry, Forgotten, RecordStore};
+use crate::storage::records::{ErasedCustomers, Expiry, RecordStore};
 
 /// Interval between checks for expired records and changed retention rules.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
@@ -18,7 +18,10 @@ const BACKFILL_STALL_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 
 /// Removes expired records and those of erased customers until the runtime shuts down, using at
 /// most half a core.
-pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<RecordStore>) {
+pub(crate) async fn expire_records<RT: AsyncRuntime>(
+    state: ReplicaState,
+    records: Arc<RecordStore>,
+) {
     let (mut missing, mut changed) = (Vec::new(), RT::Instant::now());
     loop {
         // A node that fell behind gets the current time and retention rules from a snapshot.
@@ -26,24 +29,25 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
         let (expiry, forgotten) = {
             let view = state.view();
             let centre = view.centre();
-            (Expiry::at(centre.now(), centre.retention()), Forgotten::by(centre))
+            (Expiry::at(centre.now(), centre.retention()), ErasedCustomers::by(centre))
         };
-        let begun = RT::Instant::now();
+        let started_at = RT::Instant::now();
         let still_missing = records.missing();
         if still_missing != missing {
-            (missing, changed) = (still_missing, begun);
+            (missing, changed) = (still_missing, started_at);
         }
         // Every backfilled file restarts the scan, because the peer may not have finished erasing.
         // Queries filter out erased customers regardless.
         let has_settled = missing.is_empty()
-            || begun.saturating_duration_since(changed) >= BACKFILL_STALL_TIMEOUT;
-        let (there, known) = (records.clone(), state.clone());
-        let step =
-            move || run_retention_step(&there, expiry, has_settled.then_some(&forgotten), &known);
+            || started_at.saturating_duration_since(changed) >= BACKFILL_STALL_TIMEOUT;
+        let (store, task_state) = (records.clone(), state.clone());
+        let step = move || {
+            run_retention_step(&store, expiry, has_settled.then_some(&forgotten), &task_state)
+        };
         // The runtime is shutting down.
         let Ok(done) = RT::spawn_blocking(step).await else { return };
         let pause = match done.iter().any(|done| matches!(done, Ok(true))) {
-            true => RT::Instant::now().saturating_duration_since(begun),
+            true => RT::Instant::now().saturating_duration_since(started_at),
             false => {
                 for error in done.into_iter().filter_map(Result::err) {
                     tracing::warn!(%error, "failed to purge expired or erased records");
@@ -60,13 +64,13 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
 fn run_retention_step(
     records: &RecordStore,
     expiry: Expiry,
-    erased: Option<&Forgotten>,
-    state: &State,
+    erased: Option<&ErasedCustomers>,
+    state: &ReplicaState,
 ) -> [Result<bool, StorageError>; 2] {
     state.drop_expired(&expiry);
     let expired = records.expire(expiry, || state.unrecorded());
     let forgotten = match erased.filter(|_| !matches!(expired, Ok(true))) {
-        Some(erased) => records.forget(erased, || state.unrecorded()),
+        Some(erased) => records.erase_step(erased, || state.unrecorded()),
         None => Ok(false),
     };
     [expired, forgotten]
@@ -83,26 +87,27 @@ mod tests {
     use proto::erased::hashed;
 
     use super::*;
-    use crate::seams::RealDisk;
+    use crate::environment::RealDisk;
     use crate::storage::records::tests::contact;
     use crate::storage::records::{LoggedRecord, MemoryIndex, segment_file};
 
     #[test]
     fn unreadable_expired_records_do_not_block_erasure() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = Arc::new(RealDisk::new(folder.path()));
+        let dir = tempfile::tempdir().unwrap();
+        let disk = Arc::new(RealDisk::new(dir.path()));
         let records = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
         let caller = "+380441234567";
         for index in 0..2 {
-            let attributes = Attributes::default().behind("from", caller).unwrap();
+            let attributes = Attributes::default().with_prepended("from", caller).unwrap();
             let record = Record::Contact(Box::new(ContactRecord { attributes, ..contact(index) }));
-            let logged = LoggedRecord { index, ordinal: 0, stamp: LogTime(1_000 * index), record };
+            let logged =
+                LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record };
             records.write_segment(index..=index, vec![logged]).unwrap();
         }
-        fs::remove_file(folder.path().join(segment_file(0, 0))).unwrap();
+        fs::remove_file(dir.path().join(segment_file(0, 0))).unwrap();
         let expiry = Expiry { contacts: LogTime(500), ..Expiry::default() };
-        let erased = Forgotten::listed(Erasures::of_all(5, [hashed(5, caller)], 2));
-        let state = State::alone(1);
+        let erased = ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, caller)], 2));
+        let state = ReplicaState::standalone(1);
         let step = || run_retention_step(&records, expiry, Some(&erased), &state);
         let mut done = step();
         while done.iter().any(|done| matches!(done, Ok(true))) {
@@ -114,14 +119,14 @@ mod tests {
 
     #[test]
     fn expired_records_are_dropped_from_recent_cache() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = Arc::new(RealDisk::new(folder.path()));
+        let dir = tempfile::tempdir().unwrap();
+        let disk = Arc::new(RealDisk::new(dir.path()));
         let records = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
-        let state = State::alone(1);
+        let state = ReplicaState::standalone(1);
         let closed = |index: u64| {
             let record = Record::Contact(Box::new(contact(index)));
-            let stamp = LogTime(1_000 * index);
-            Arc::new(LoggedRecord { index, ordinal: 0, stamp, record })
+            let timestamp = LogTime(1_000 * index);
+            Arc::new(LoggedRecord { index, ordinal: 0, timestamp, record })
         };
         state.cache_records(&[1, 2, 3].map(closed), 0);
         let expiry = Expiry { contacts: LogTime(2_500), ..Expiry::default() };

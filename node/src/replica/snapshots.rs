@@ -10,17 +10,17 @@ use openraft::storage::RaftSnapshotBuilder;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::Notify;
 
-use super::State;
-use super::pending::{Batch, SegmentWriter};
+use super::ReplicaState;
+use super::pending::{RecordBatch, SegmentWriter};
 use crate::raft::{SnapshotMeta, Types};
 use crate::storage::events::EventStore;
-use crate::storage::{Snapshot, SnapshotStore, StorageError, give_way};
+use crate::storage::{Snapshot, SnapshotStore, StorageError, yield_cpu};
 
 /// Signals when to take a snapshot.
 pub struct SnapshotDue {
     /// Notified on every entry once enough log has been applied, until a snapshot is taken.
     pub due: Arc<Notify>,
-    pub state: State,
+    pub state: ReplicaState,
     pub segments: SegmentWriter,
     pub events: Arc<EventStore>,
 }
@@ -50,14 +50,14 @@ impl SnapshotDue {
     }
 }
 
-fn is_single_node(state: &State) -> bool {
+fn is_single_node(state: &ReplicaState) -> bool {
     state.view().membership().nodes().count() <= 1
 }
 
 /// Returns whether purging the log after a snapshot would lose events, because they cannot be
 /// written to disk and no other node has them.
 pub(crate) async fn would_lose_events<RT: AsyncRuntime>(
-    state: &State,
+    state: &ReplicaState,
     events: &Arc<EventStore>,
 ) -> bool {
     if !is_single_node(state) {
@@ -79,27 +79,27 @@ pub(crate) async fn would_lose_events<RT: AsyncRuntime>(
 ///
 /// The records are written first, because the log that could reproduce them may be purged once the
 /// snapshot exists.
-pub struct Builder<RT> {
-    work: Option<Work>,
+pub struct ReplicaSnapshotBuilder<RT> {
+    job: Option<SnapshotJob>,
     runtime: PhantomData<fn() -> RT>,
 }
 
-pub(super) struct Work {
+pub(super) struct SnapshotJob {
     pub(super) frozen: Frozen,
     pub(super) meta: SnapshotMeta,
-    pub(super) records: Batch,
+    pub(super) records: RecordBatch,
     pub(super) snapshots: Arc<SnapshotStore>,
     pub(super) segments: SegmentWriter,
     pub(super) events: Arc<EventStore>,
 }
 
-impl<RT> Builder<RT> {
-    pub(super) fn new(work: Work) -> Self {
-        Self { work: Some(work), runtime: PhantomData }
+impl<RT> ReplicaSnapshotBuilder<RT> {
+    pub(super) fn new(work: SnapshotJob) -> Self {
+        Self { job: Some(work), runtime: PhantomData }
     }
 }
 
-fn write(
+fn write_snapshot(
     frozen: &Frozen,
     meta: &SnapshotMeta,
     snapshots: &SnapshotStore,
@@ -109,7 +109,7 @@ fn write(
     frozen.write(&mut |chunk| {
         chunks += 1;
         if chunks.is_multiple_of(4) {
-            give_way();
+            yield_cpu();
         }
         if failure.is_none() {
             failure = writer.write(chunk).err();
@@ -127,12 +127,12 @@ fn write(
 /// snapshot.
 async fn sync_events<RT: AsyncRuntime>(events: &Arc<EventStore>, last: u64) {
     loop {
-        let begun = RT::Instant::now();
-        let there = events.clone();
-        match RT::spawn_blocking(move || there.sync_next(last)).await {
+        let started_at = RT::Instant::now();
+        let store = events.clone();
+        match RT::spawn_blocking(move || store.sync_next(last)).await {
             // Leave the disk to the log for as long as this sync took.
             Ok(Ok(true)) => {
-                RT::sleep(RT::Instant::now().saturating_duration_since(begun)).await;
+                RT::sleep(RT::Instant::now().saturating_duration_since(started_at)).await;
             }
             Ok(Ok(false)) => return,
             Ok(Err(error)) => {
@@ -145,22 +145,23 @@ async fn sync_events<RT: AsyncRuntime>(events: &Arc<EventStore>, last: u64) {
     }
 }
 
-impl<RT: AsyncRuntime> RaftSnapshotBuilder<Types<RT>> for Builder<RT> {
+impl<RT: AsyncRuntime> RaftSnapshotBuilder<Types<RT>> for ReplicaSnapshotBuilder<RT> {
     type SnapshotData = Snapshot;
 
     async fn build_snapshot(
         &mut self,
     ) -> io::Result<openraft::alias::SnapshotOf<Types<RT>, Snapshot>> {
         let work = self
-            .work
+            .job
             .take()
             .ok_or_else(|| io::Error::other("a snapshot builder can be used only once"))?;
-        let Work { frozen, meta, records, snapshots, segments, events } = work;
+        let SnapshotJob { frozen, meta, records, snapshots, segments, events } = work;
         segments.write_and_wait(records).await?;
         if let Some(last) = meta.last_log_id {
             sync_events::<RT>(&events, last.index).await;
         }
-        let snapshot = RT::spawn_blocking(move || write(&frozen, &meta, &snapshots)).await??;
+        let snapshot =
+            RT::spawn_blocking(move || write_snapshot(&frozen, &meta, &snapshots)).await??;
         Ok(openraft::storage::Snapshot { meta: snapshot.meta.clone(), snapshot })
     }
 }
@@ -171,30 +172,30 @@ mod tests {
     use openraft_rt_tokio::TokioRuntime;
 
     use super::*;
-    use crate::seams::RealDisk;
+    use crate::environment::RealDisk;
     use crate::storage::events::{EVENT_DIR, EventRetention};
     use crate::storage::records::{MemoryIndex, RecordStore};
 
     #[tokio::test]
     async fn single_node_keeps_log_until_events_are_written() {
-        let folder = tempfile::tempdir().unwrap();
-        let disk = Arc::new(RealDisk::new(folder.path()));
+        let dir = tempfile::tempdir().unwrap();
+        let disk = Arc::new(RealDisk::new(dir.path()));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
-        let keep = EventRetention { time: Millis::days(3), bytes: 1 << 30 };
+        let keep = EventRetention { age_max: Millis::days(3), bytes: 1 << 30 };
         let snapshots = SnapshotDue {
             due: Arc::default(),
-            state: State::alone(1),
+            state: ReplicaState::standalone(1),
             segments: SegmentWriter::start::<TokioRuntime>(Arc::new(records)),
             events: Arc::new(EventStore::open(disk, keep)),
         };
-        let in_the_way = folder.path().join(EVENT_DIR);
-        std::fs::write(&in_the_way, "in the way").unwrap();
+        let blocker = dir.path().join(EVENT_DIR);
+        std::fs::write(&blocker, "in the way").unwrap();
         for _ in 0..2 {
             assert!(snapshots.must_wait::<TokioRuntime>().await);
         }
-        std::fs::remove_file(in_the_way).unwrap();
+        std::fs::remove_file(blocker).unwrap();
         // Stand in for the maintenance task.
-        snapshots.events.write_many().unwrap();
+        snapshots.events.write_if_due().unwrap();
         assert!(!snapshots.must_wait::<TokioRuntime>().await);
     }
 }

@@ -11,18 +11,18 @@ use openraft_rt::AsyncRuntime;
 use tokio::sync::Notify;
 
 use super::recent::RecentRecords;
-use super::watch::{Ended, Ring, Token, Watch};
+use super::watch::{EventRing, Watch, WatchEnd, WatchToken};
 use crate::raft::{LeaderId, LogId, StoredMembership};
 #[cfg(test)]
 use crate::storage::events::EntryEvents;
-use crate::storage::records::{Expiry, LoggedRecord, Unrecorded};
+use crate::storage::records::{Expiry, LoggedRecord, UnrecordedContacts};
 
 /// Number of recent leaders, identified from applied entries, to remember.
-const LEADERS_KEPT: usize = 32;
+const RECENT_LEADERS_MAX: usize = 32;
 
 /// The reason why this replica must stop.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Halt {
+pub enum HaltReason {
     /// The replica's state has diverged from the quorum's.
     #[error(
         "this node's state has diverged from the majority's since the checkpoint at log index \
@@ -66,16 +66,16 @@ pub enum Halt {
 
 /// The replicated state and its last applied entry. Clones share state.
 #[derive(Clone)]
-pub struct State {
+pub struct ReplicaState {
     shared: Arc<Shared>,
 }
 
 struct Shared {
     inner: RwLock<Inner>,
-    ring: Arc<Ring>,
-    halt: OnceLock<Halt>,
+    ring: Arc<EventRing>,
+    halt: OnceLock<HaltReason>,
     halting: Notify,
-    admissions: Arc<Notify>,
+    access_changed: Arc<Notify>,
     replaced: Notify,
     records: RecentRecords,
     leaders: Mutex<VecDeque<LeaderId>>,
@@ -89,9 +89,9 @@ pub(super) struct Inner {
 
 /// A read guard on the state at one index. It blocks the application of entries, so hold it only
 /// briefly.
-pub struct View<'a>(RwLockReadGuard<'a, Inner>);
+pub struct StateView<'a>(RwLockReadGuard<'a, Inner>);
 
-impl View<'_> {
+impl StateView<'_> {
     pub fn centre(&self) -> &Centre {
         &self.0.centre
     }
@@ -105,17 +105,17 @@ impl View<'_> {
     }
 }
 
-impl State {
+impl ReplicaState {
     /// Creates a state that buffers up to `events_max` events for watches.
     pub(super) fn new(inner: Inner, events_max: usize) -> Self {
-        let ring = Arc::new(Ring::new(events_max, index(inner.applied)));
+        let ring = Arc::new(EventRing::new(events_max, index(inner.applied)));
         let leaders = inner.applied.iter().map(|last| last.leader_id).collect();
         let shared = Shared {
             inner: RwLock::new(inner),
             ring,
             halt: OnceLock::new(),
             halting: Notify::new(),
-            admissions: Arc::default(),
+            access_changed: Arc::default(),
             replaced: Notify::new(),
             records: RecentRecords::default(),
             leaders: Mutex::new(leaders),
@@ -123,11 +123,11 @@ impl State {
         Self { shared: Arc::new(shared) }
     }
 
-    pub fn view(&self) -> View<'_> {
-        View(self.shared.inner.read().unwrap_or_else(PoisonError::into_inner))
+    pub fn view(&self) -> StateView<'_> {
+        StateView(self.shared.inner.read().unwrap_or_else(PoisonError::into_inner))
     }
 
-    pub(super) fn change(&self) -> RwLockWriteGuard<'_, Inner> {
+    pub(super) fn write(&self) -> RwLockWriteGuard<'_, Inner> {
         self.shared.inner.write().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -136,21 +136,21 @@ impl State {
         let mut leaders = self.shared.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         if leaders.back() != Some(&leader) {
             leaders.push_back(leader);
-            let surplus = leaders.len().saturating_sub(LEADERS_KEPT);
+            let surplus = leaders.len().saturating_sub(RECENT_LEADERS_MAX);
             leaders.drain(..surplus);
         }
     }
 
     /// Returns whether the log is known to have an entry from `leader`. Only the most recent
     /// leaders since startup, and the author of the last entry before startup, are remembered.
-    pub fn has_followed(&self, leader: LeaderId) -> bool {
+    pub fn has_entry_from(&self, leader: LeaderId) -> bool {
         let leaders = self.shared.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         leaders.contains(&leader)
     }
 
-    /// Caches new records for readers. See [`RecentRecords::note`].
+    /// Caches new records for readers. See [`RecentRecords::extend`].
     pub(super) fn cache_records(&self, new: &[Arc<LoggedRecord>], written: u64) {
-        self.shared.records.note(new, written);
+        self.shared.records.extend(new, written);
     }
 
     /// Drops expired records from the recent-record cache.
@@ -180,7 +180,7 @@ impl State {
 
     /// Returns the contacts whose records may not be in a segment yet: live contacts and those in
     /// the recent records.
-    pub fn unrecorded(&self) -> Unrecorded {
+    pub fn unrecorded(&self) -> UnrecordedContacts {
         let (index, board) = {
             let view = self.view();
             (index(view.applied()), view.centre().board())
@@ -194,17 +194,17 @@ impl State {
                 contacts.insert(record.contact.clone());
             }
         }
-        Unrecorded { index, contacts }
+        UnrecordedContacts { index, contacts }
     }
 
     /// Returns a future that completes once any caller's access may have been revoked after this
     /// call.
-    pub fn admissions_changed(&self) -> BoxFuture<'static, ()> {
-        Box::pin(self.shared.admissions.clone().notified_owned())
+    pub fn access_changed(&self) -> BoxFuture<'static, ()> {
+        Box::pin(self.shared.access_changed.clone().notified_owned())
     }
 
     pub(super) fn notify_admissions_changed(&self) {
-        self.shared.admissions.notify_waiters();
+        self.shared.access_changed.notify_waiters();
     }
 
     /// Returns a future that completes once a snapshot replaces the state, which makes log time
@@ -217,7 +217,7 @@ impl State {
         self.shared.replaced.notify_waiters();
     }
 
-    pub(super) fn ring(&self) -> &Ring {
+    pub(super) fn ring(&self) -> &EventRing {
         &self.shared.ring
     }
 
@@ -229,8 +229,8 @@ impl State {
     ///
     /// # Errors
     ///
-    /// Returns [`Ended::Closed`] if the node shuts down first.
-    pub async fn wait_applied(&self, index: u64) -> Result<(), Ended> {
+    /// Returns [`WatchEnd::Closed`] if the node shuts down first.
+    pub async fn wait_applied(&self, index: u64) -> Result<(), WatchEnd> {
         self.shared.ring.wait_applied(index).await
     }
 
@@ -248,17 +248,17 @@ impl State {
     }
 
     /// Returns the token for watching all changes after `view`.
-    pub fn token(&self, view: &View<'_>) -> Token {
-        Token { epoch: view.centre().epoch(), index: index(view.applied()) }
+    pub fn token(&self, view: &StateView<'_>) -> WatchToken {
+        WatchToken { epoch: view.centre().epoch(), index: index(view.applied()) }
     }
 
     /// Resumes a watch from `token`.
     ///
     /// # Errors
     ///
-    /// Returns `Ended::Compacted` if the watcher must relist, or `Ended::Behind` if this replica
+    /// Returns `WatchEnd::Compacted` if the watcher must relist, or `WatchEnd::Behind` if this replica
     /// does not reach the token within a second.
-    pub async fn resume<RT: AsyncRuntime>(&self, token: Token) -> Result<Watch, Ended> {
+    pub async fn resume<RT: AsyncRuntime>(&self, token: WatchToken) -> Result<Watch, WatchEnd> {
         let epoch = self.view().centre().epoch();
         Watch::resume::<RT>(self.shared.ring.clone(), epoch, token).await
     }
@@ -268,22 +268,22 @@ impl State {
     ///
     /// The watcher must read the older events from elsewhere before requesting the
     /// [next](Watch::next) entry.
-    pub fn watch_behind(&self, token: Token) -> Option<Watch> {
+    pub fn watch_behind(&self, token: WatchToken) -> Option<Watch> {
         let epoch = self.view().centre().epoch();
         (token.epoch == epoch).then(|| Watch::at(self.shared.ring.clone(), epoch, token.index))
     }
 
     /// Returns why this replica halted, if it has.
-    pub fn halted(&self) -> Option<&Halt> {
+    pub fn halt_reason(&self) -> Option<&HaltReason> {
         self.shared.halt.get()
     }
 
     /// Waits until this replica halts.
-    pub async fn until_halted(&self) -> &Halt {
+    pub async fn until_halted(&self) -> &HaltReason {
         loop {
             // Register before checking, so that a concurrent halt is not missed.
             let halting = self.shared.halting.notified();
-            if let Some(halt) = self.halted() {
+            if let Some(halt) = self.halt_reason() {
                 return halt;
             }
             halting.await;
@@ -291,7 +291,7 @@ impl State {
     }
 
     /// Halts this replica and ends all watches. The last state remains readable for diagnosis.
-    pub(crate) fn halt(&self, why: Halt) {
+    pub(crate) fn halt(&self, why: HaltReason) {
         tracing::error!(%why, "halting the node");
         // Keep only the first reason.
         let _ = self.shared.halt.set(why);
@@ -316,9 +316,9 @@ pub(super) fn index(applied: Option<LogId>) -> u64 {
 
 /// Helpers for testing readers of the state without Raft.
 #[cfg(test)]
-impl State {
+impl ReplicaState {
     /// Creates a state with an empty centre.
-    pub(crate) fn alone(events_max: usize) -> Self {
+    pub(crate) fn standalone(events_max: usize) -> Self {
         let membership = StoredMembership::default();
         Self::new(Inner { centre: Centre::new(), applied: None, membership }, events_max)
     }
@@ -329,7 +329,7 @@ impl State {
         stamp: acd::time::LogTime,
         submission: acd::command::Submission,
     ) -> (u64, Result<acd::reply::Reply, acd::rejection::Rejection>) {
-        let mut inner = self.change();
+        let mut inner = self.write();
         let next = index(inner.applied) + 1;
         let mut events = Vec::new();
         let outcome = inner.centre.apply(next, stamp, submission, &mut events);
@@ -339,8 +339,8 @@ impl State {
     }
 
     /// Drops all events, as installing a snapshot does.
-    pub(crate) fn forget_events(&self) {
-        let inner = self.change();
-        self.ring().restart(index(inner.applied));
+    pub(crate) fn clear_events(&self) {
+        let inner = self.write();
+        self.ring().reset(index(inner.applied));
     }
 }

@@ -18,7 +18,7 @@ use crate::storage::events::EntryEvents;
 
 /// A watcher's cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Token {
+pub struct WatchToken {
     /// The cluster epoch, which changes on recovery or restore.
     pub epoch: u64,
     /// The last log index whose events the watcher has received.
@@ -27,7 +27,7 @@ pub struct Token {
 
 /// The reason why a watch ended. The watcher should relist or try another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Ended {
+pub enum WatchEnd {
     /// The events after the token are no longer retained here, or the token is from another epoch.
     #[error("compacted: the events after this token are no longer available; list again")]
     Compacted,
@@ -46,15 +46,15 @@ const LINEAR_SEARCH_ENTRIES: usize = 4;
 
 /// The events of the latest entries, and a notifier for waiting watchers.
 #[derive(Debug)]
-pub(super) struct Ring {
-    entries: Mutex<Entries>,
+pub(super) struct EventRing {
+    entries: Mutex<RingEntries>,
     /// Notified when an entry is applied.
     pub(super) applied: Notify,
 }
 
 #[derive(Debug)]
-struct Entries {
-    kept: VecDeque<Arc<EntryEvents>>,
+struct RingEntries {
+    retained: VecDeque<Arc<EntryEvents>>,
     /// The number of events in `kept`.
     events: usize,
     events_max: usize,
@@ -64,10 +64,10 @@ struct Entries {
     closed: bool,
 }
 
-impl Ring {
+impl EventRing {
     pub(super) fn new(events_max: usize, applied: u64) -> Self {
-        let entries = Entries {
-            kept: VecDeque::new(),
+        let entries = RingEntries {
+            retained: VecDeque::new(),
             events: 0,
             events_max,
             floor: applied,
@@ -77,7 +77,7 @@ impl Ring {
         Self { entries: Mutex::new(entries), applied: Notify::new() }
     }
 
-    fn entries(&self) -> std::sync::MutexGuard<'_, Entries> {
+    fn entries(&self) -> std::sync::MutexGuard<'_, RingEntries> {
         // Poisoning is harmless: no code under this lock panics midway.
         self.entries.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -88,9 +88,9 @@ impl Ring {
         entries.applied = index;
         if let Some(entry) = entry {
             entries.events += entry.events.len();
-            entries.kept.push_back(entry);
+            entries.retained.push_back(entry);
             while entries.events > entries.events_max
-                && let Some(oldest) = entries.kept.pop_front()
+                && let Some(oldest) = entries.retained.pop_front()
             {
                 entries.events -= oldest.events.len();
                 entries.floor = oldest.index;
@@ -101,9 +101,9 @@ impl Ring {
     }
 
     /// Resets the ring after the state was replaced, since this node lacks the preceding events.
-    pub(super) fn restart(&self, applied: u64) {
+    pub(super) fn reset(&self, applied: u64) {
         let mut entries = self.entries();
-        entries.kept.clear();
+        entries.retained.clear();
         entries.events = 0;
         entries.floor = applied;
         entries.applied = applied;
@@ -126,28 +126,28 @@ impl Ring {
 
     /// Returns the first entry with events after `index`, if there is one yet. Fails if it has been
     /// evicted.
-    fn after(&self, index: u64) -> Result<Option<Arc<EntryEvents>>, Ended> {
+    fn after(&self, index: u64) -> Result<Option<Arc<EntryEvents>>, WatchEnd> {
         let entries = self.entries();
         if index < entries.floor {
-            return Err(Ended::Compacted);
+            return Err(WatchEnd::Compacted);
         }
         // Most watchers are at most one entry behind, and a binary search would touch memory across
         // the whole ring.
-        let newest = entries.kept.iter().rev().take(LINEAR_SEARCH_ENTRIES);
+        let newest = entries.retained.iter().rev().take(LINEAR_SEARCH_ENTRIES);
         let newer = newest.take_while(|entry| entry.index > index).count();
         let at = match newer < LINEAR_SEARCH_ENTRIES {
-            true => entries.kept.len() - newer,
-            false => entries.kept.partition_point(|entry| entry.index <= index),
+            true => entries.retained.len() - newer,
+            false => entries.retained.partition_point(|entry| entry.index <= index),
         };
-        match entries.kept.get(at) {
+        match entries.retained.get(at) {
             Some(entry) => Ok(Some(entry.clone())),
-            None if entries.closed => Err(Ended::Closed),
+            None if entries.closed => Err(WatchEnd::Closed),
             None => Ok(None),
         }
     }
 
     /// Waits until `index` has been applied.
-    pub(super) async fn wait_applied(&self, index: u64) -> Result<(), Ended> {
+    pub(super) async fn wait_applied(&self, index: u64) -> Result<(), WatchEnd> {
         loop {
             let mut changed = pin!(self.applied.notified());
             changed.as_mut().enable();
@@ -155,7 +155,7 @@ impl Ring {
                 return Ok(());
             }
             if self.is_closed() {
-                return Err(Ended::Closed);
+                return Err(WatchEnd::Closed);
             }
             changed.await;
         }
@@ -166,35 +166,35 @@ impl Ring {
 /// affect others.
 #[derive(Clone, Debug)]
 pub struct Watch {
-    ring: Arc<Ring>,
+    ring: Arc<EventRing>,
     epoch: u64,
     position: u64,
 }
 
 impl Watch {
-    pub(super) fn at(ring: Arc<Ring>, epoch: u64, position: u64) -> Self {
+    pub(super) fn at(ring: Arc<EventRing>, epoch: u64, position: u64) -> Self {
         Self { ring, epoch, position }
     }
 
     pub(super) async fn resume<RT: AsyncRuntime>(
-        ring: Arc<Ring>,
+        ring: Arc<EventRing>,
         epoch: u64,
-        token: Token,
-    ) -> Result<Self, Ended> {
+        token: WatchToken,
+    ) -> Result<Self, WatchEnd> {
         if token.epoch != epoch {
-            return Err(Ended::Compacted);
+            return Err(WatchEnd::Compacted);
         }
         match RT::timeout(CATCH_UP_TIMEOUT, ring.wait_applied(token.index)).await {
             Ok(caught_up) => caught_up?,
-            Err(_) => return Err(Ended::Behind),
+            Err(_) => return Err(WatchEnd::Behind),
         }
         ring.after(token.index)?;
         Ok(Self::at(ring, epoch, token.index))
     }
 
     /// Returns the token for resuming after the events received so far.
-    pub fn token(&self) -> Token {
-        Token { epoch: self.epoch, index: self.position }
+    pub fn token(&self) -> WatchToken {
+        WatchToken { epoch: self.epoch, index: self.position }
     }
 
     /// Skips to after entry `index`, for a watcher that has read the earlier events elsewhere.
@@ -206,9 +206,9 @@ impl Watch {
     ///
     /// # Errors
     ///
-    /// Returns [`Ended::Compacted`] if this watcher fell behind the ring or a snapshot replaced the
-    /// state, or [`Ended::Closed`] if the node is shutting down.
-    pub async fn next(&mut self) -> Result<Arc<EntryEvents>, Ended> {
+    /// Returns [`WatchEnd::Compacted`] if this watcher fell behind the ring or a snapshot replaced the
+    /// state, or [`WatchEnd::Closed`] if the node is shutting down.
+    pub async fn next(&mut self) -> Result<Arc<EntryEvents>, WatchEnd> {
         loop {
             let ring = self.ring.clone();
             let mut changed = pin!(ring.applied.notified());
@@ -231,11 +231,11 @@ mod tests {
 
     use super::*;
 
-    fn ring(events_max: usize) -> Arc<Ring> {
-        Arc::new(Ring::new(events_max, 10))
+    fn ring(events_max: usize) -> Arc<EventRing> {
+        Arc::new(EventRing::new(events_max, 10))
     }
 
-    fn push(ring: &Ring, index: u64, stamp: u64, events: usize) {
+    fn push(ring: &EventRing, index: u64, stamp: u64, events: usize) {
         let event = |to| Event::TimeSet { from: LogTime(0), to: LogTime(to) };
         let events = (0..events as u64).map(event).collect();
         ring.push(index, EntryEvents::of(index, LogTime(stamp), events));
@@ -251,8 +251,8 @@ mod tests {
         push(&ring, 13, 3, 1);
         assert_eq!(watch.next().await.unwrap().events.len(), 2);
         let entry = watch.next().await.unwrap();
-        assert_eq!((entry.index, entry.stamp), (13, LogTime(3)));
-        assert_eq!(watch.token(), Token { epoch: 1, index: 13 });
+        assert_eq!((entry.index, entry.timestamp), (13, LogTime(3)));
+        assert_eq!(watch.token(), WatchToken { epoch: 1, index: 13 });
     }
 
     #[tokio::test]
@@ -275,28 +275,28 @@ mod tests {
         for index in 11..=13 {
             push(&ring, index, 0, 2);
         }
-        assert_eq!(watch.next().await, Err(Ended::Compacted));
-        let token = Token { epoch: 1, index: 12 };
+        assert_eq!(watch.next().await, Err(WatchEnd::Compacted));
+        let token = WatchToken { epoch: 1, index: 12 };
         let mut late = Watch::resume::<TokioRuntime>(ring.clone(), 1, token).await.unwrap();
         assert_eq!(late.next().await.unwrap().index, 13);
-        ring.restart(20);
+        ring.reset(20);
         push(&ring, 21, 0, 1);
-        assert_eq!(late.next().await, Err(Ended::Compacted));
+        assert_eq!(late.next().await, Err(WatchEnd::Compacted));
     }
 
     #[tokio::test(start_paused = true)]
     async fn token_ahead_of_replica_waits_then_fails() {
         let ring = ring(3);
         let resume =
-            |index| Watch::resume::<TokioRuntime>(ring.clone(), 1, Token { epoch: 1, index });
-        assert_eq!(resume(11).await.unwrap_err(), Ended::Behind);
+            |index| Watch::resume::<TokioRuntime>(ring.clone(), 1, WatchToken { epoch: 1, index });
+        assert_eq!(resume(11).await.unwrap_err(), WatchEnd::Behind);
         let waiting = resume(11);
         push(&ring, 11, 0, 0);
         assert!(waiting.await.is_ok());
-        let other_life = Token { epoch: 2, index: 10 };
+        let other_life = WatchToken { epoch: 2, index: 10 };
         let resumed = Watch::resume::<TokioRuntime>(ring.clone(), 1, other_life).await;
-        assert_eq!(resumed.unwrap_err(), Ended::Compacted);
+        assert_eq!(resumed.unwrap_err(), WatchEnd::Compacted);
         ring.close();
-        assert_eq!(resume(12).await.unwrap_err(), Ended::Closed);
+        assert_eq!(resume(12).await.unwrap_err(), WatchEnd::Closed);
     }
 }

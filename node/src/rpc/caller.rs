@@ -11,14 +11,14 @@ use futures::future::BoxFuture;
 use tonic::Status;
 use tonic::metadata::MetadataValue;
 
-use crate::identity::Signed;
+use crate::identity::CertificateInfo;
 
 /// The principal at the other end of a connection, attached to each of its requests as an
 /// extension.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
     pub principal: PrincipalId,
-    pub proof: Proof,
+    pub credential: CallerCredential,
     /// The origin of the calls, for the audit log: `from 10.0.0.7`, `by web-kyiv from 10.0.0.8` or
     /// `from 10.1.0.9 by web-kyiv from 10.0.0.8`. Empty for local callers.
     pub from: Arc<str>,
@@ -26,15 +26,15 @@ pub struct Caller {
 
 impl Caller {
     /// Creates a local caller.
-    pub fn new(principal: PrincipalId, proof: Proof) -> Self {
-        Self { principal, proof, from: Arc::default() }
+    pub fn new(principal: PrincipalId, credential: CallerCredential) -> Self {
+        Self { principal, credential, from: Arc::default() }
     }
 }
 
 /// The credential that authenticated a caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Proof {
-    Certificate(Signed),
+pub enum CallerCredential {
+    Certificate(CertificateInfo),
     /// A key verified by OpenSSH, or one whose secret was sent with the call.
     Key(PublicKey),
     /// An OpenSSH certificate, with the start of its validity.
@@ -42,15 +42,15 @@ pub enum Proof {
     /// A credential that OpenSSH verified while there was no quorum, with its session. The caller
     /// is read-only until the session is in the log.
     Unrecorded {
-        verified: Box<Proof>,
+        verified: Box<CallerCredential>,
         session: PublicKey,
     },
 }
 
-impl Proof {
+impl CallerCredential {
     /// Returns whether the credential is an API key.
-    pub fn is_program(&self) -> bool {
-        matches!(self, Self::Key(key) if key.is_program())
+    pub fn is_api_key(&self) -> bool {
+        matches!(self, Self::Key(key) if key.is_api_key())
     }
 }
 
@@ -62,7 +62,7 @@ pub trait Gate: Send + Sync + 'static {
     /// # Errors
     ///
     /// Returns the reason if the caller is rejected.
-    fn admits(&self, caller: &Caller) -> Result<Option<Duration>, String>;
+    fn check_connection(&self, caller: &Caller) -> Result<Option<Duration>, String>;
 
     /// Checks whether a caller may invoke the method at `path`. `caller` is `None` if
     /// unauthenticated.
@@ -70,11 +70,11 @@ pub trait Gate: Send + Sync + 'static {
     /// # Errors
     ///
     /// Returns the status to send to the caller.
-    fn allows(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status>;
+    fn check_call(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status>;
 
     /// Resolves an API key or session secret to its owner, as distinct from the `carrier` whose
-    /// connection the call uses. The owner is then authorised with [`Gate::allows`].
-    fn owner(
+    /// connection the call uses. The owner is then authorised with [`Gate::check_call`].
+    fn resolve_secret(
         &self,
         carrier: Option<&Caller>,
         secret: &[u8],
@@ -82,8 +82,8 @@ pub trait Gate: Send + Sync + 'static {
     ) -> BoxFuture<'static, Result<Caller, Status>>;
 
     /// Resolves the secret of an SSH login to its user.
-    fn visitor(&self, _secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
-        Box::pin(ready(Err(not_done("SSH login is not supported on this node"))))
+    fn resolve_ssh_login(&self, _secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
+        Box::pin(ready(Err(not_started("SSH login is not supported on this node"))))
     }
 
     /// Returns whether `carrier` is a gateway, which is trusted to report the addresses of the
@@ -92,15 +92,15 @@ pub trait Gate: Send + Sync + 'static {
 
     /// Returns a future that completes once any caller's access may have been revoked after this
     /// call.
-    fn changed(&self) -> BoxFuture<'static, ()>;
+    fn access_changed(&self) -> BoxFuture<'static, ()>;
 
     /// Returns a future that completes when all open connections must be dropped without notice.
-    fn cut(&self) -> BoxFuture<'static, ()>;
+    fn disconnect_signal(&self) -> BoxFuture<'static, ()>;
 }
 
 /// Returns the status for a call that this node has not started, which the client may safely retry
 /// on another node.
-pub fn not_done(why: &str) -> Status {
+pub fn not_started(why: &str) -> Status {
     let mut status = Status::unavailable(why);
     status.metadata_mut().insert(proto::NOT_DONE, MetadataValue::from_static("1"));
     status

@@ -19,10 +19,10 @@ use tokio_rustls::TlsConnector;
 use tonic::body::Body;
 
 use super::http2::{Executor, Timer};
-use super::silence::Watched;
+use super::idle_timeout::IdleTimeoutStream;
 use crate::drill::Fence;
+use crate::environment::Connector;
 use crate::identity::Credentials;
-use crate::seams::Connector;
 
 /// Maximum number of cancelled calls per connection whose late responses are still recognised
 /// (about 100 KiB). A response to a forgotten call is a connection error.
@@ -37,7 +37,7 @@ const PONG_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// A channel's target and connection settings.
 #[derive(Clone)]
-pub struct Dial {
+pub struct DialConfig {
     pub connector: Arc<dyn Connector>,
     /// The address, as `host:port`.
     pub address: String,
@@ -65,7 +65,7 @@ impl ClientTls {
     pub fn config(&self) -> Arc<rustls::ClientConfig> {
         match self {
             Self::Fixed(config) => config.clone(),
-            Self::Current(credentials) => credentials.held().client.clone(),
+            Self::Current(credentials) => credentials.current().client.clone(),
         }
     }
 }
@@ -106,7 +106,7 @@ pub struct Channel<RT: AsyncRuntime> {
 }
 
 struct Shared<RT: AsyncRuntime> {
-    dial: Dial,
+    dial: DialConfig,
     timer: Timer<RT>,
     fence: Option<Fence>,
     connection: Mutex<Connection>,
@@ -130,17 +130,17 @@ impl<RT: AsyncRuntime> Clone for Channel<RT> {
 
 impl<RT: AsyncRuntime> Channel<RT> {
     /// Creates a channel that connects on its first call.
-    pub fn new(dial: Dial, timer: Timer<RT>) -> Self {
+    pub fn new(dial: DialConfig, timer: Timer<RT>) -> Self {
         Self::with_dial(dial, timer, None)
     }
 
     /// Like [`new`](Self::new), but raising `fence` drops the connection and blocks new ones until
     /// it is lifted.
-    pub fn behind(fence: Fence, dial: Dial, timer: Timer<RT>) -> Self {
+    pub fn with_fence(fence: Fence, dial: DialConfig, timer: Timer<RT>) -> Self {
         Self::with_dial(dial, timer, Some(fence))
     }
 
-    fn with_dial(dial: Dial, timer: Timer<RT>, fence: Option<Fence>) -> Self {
+    fn with_dial(dial: DialConfig, timer: Timer<RT>, fence: Option<Fence>) -> Self {
         let connection = Mutex::new(Connection::Closed);
         Self { shared: Arc::new(Shared { dial, timer, fence, connection }) }
     }
@@ -159,7 +159,7 @@ impl<RT: AsyncRuntime> Channel<RT> {
 impl<RT: AsyncRuntime> Shared<RT> {
     /// Fails while the fence is raised.
     fn check_fence(&self) -> Result<(), RpcError> {
-        let Some(up) = self.fence.as_ref().and_then(Fence::standing) else { return Ok(()) };
+        let Some(up) = self.fence.as_ref().and_then(Fence::active) else { return Ok(()) };
         let source = Arc::new(io::Error::other(up.to_string()));
         Err(RpcError::Connect { address: self.dial.address.clone(), source })
     }
@@ -183,7 +183,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     async fn connect(&self) -> DialResult {
-        let Dial { connector, address, server_name, tls, keep_alive, .. } = &self.dial;
+        let DialConfig { connector, address, server_name, tls, keep_alive, .. } = &self.dial;
         let failed =
             |source| RpcError::Connect { address: address.clone(), source: Arc::new(source) };
         // Register before connecting, so that a concurrently raised fence is not missed.
@@ -197,15 +197,15 @@ impl<RT: AsyncRuntime> Shared<RT> {
             .initial_stream_window_size(WINDOW_BYTES)
             .initial_connection_window_size(WINDOW_BYTES)
             .keep_alive_interval(*keep_alive)
-            // Failure detection is left to `Watched`.
+            // Failure detection is left to `IdleTimeoutStream`.
             .keep_alive_timeout(PONG_TIMEOUT)
             .keep_alive_while_idle(true)
             .max_header_list_size(HEADERS_BYTES_MAX)
             .max_concurrent_reset_streams(CANCELLED_CALLS_MAX)
             .reset_stream_duration(CANCELLED_CALL_RETENTION)
-            .handshake(TokioIo::new(Watched::<RT, _>::new(stream, 2 * *keep_alive)))
+            .handshake(TokioIo::new(IdleTimeoutStream::<RT, _>::new(stream, 2 * *keep_alive)))
             .await
-            .map_err(|source| self.lost(source))?;
+            .map_err(|source| self.http_error(source))?;
         let address = address.clone();
         drop(RT::spawn(async move {
             let cut = async move {
@@ -226,7 +226,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         Ok(sender)
     }
 
-    fn lost(&self, source: hyper::Error) -> RpcError {
+    fn http_error(&self, source: hyper::Error) -> RpcError {
         RpcError::Http { address: self.dial.address.clone(), source: Arc::new(source) }
     }
 }
@@ -237,8 +237,8 @@ async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> DialResult {
     let outcome = match RT::timeout(timeout, shared.connect()).await {
         Ok(outcome) => outcome,
         Err(_) => {
-            let words = format!("no response within {timeout:?}");
-            let source = Arc::new(io::Error::new(io::ErrorKind::TimedOut, words));
+            let message = format!("no response within {timeout:?}");
+            let source = Arc::new(io::Error::new(io::ErrorKind::TimedOut, message));
             Err(RpcError::Connect { address: shared.dial.address.clone(), source })
         }
     };
@@ -272,7 +272,7 @@ impl<RT: AsyncRuntime> tower_service::Service<Request<Body>> for Channel<RT> {
                 request.headers_mut().insert(name, value.clone());
             }
             let mut connection = shared.connection().await?;
-            connection.send_request(request).await.map_err(|source| shared.lost(source))
+            connection.send_request(request).await.map_err(|source| shared.http_error(source))
         })
     }
 }

@@ -5,21 +5,21 @@ use std::task::{Context, Poll, ready};
 
 use hyper::body::{Body, Frame, SizeHint};
 
-use super::tally::Call;
+use super::stats::CallGuard;
 
 /// A response body that records its call's status.
-pub(super) struct Counted<B> {
+pub(super) struct CountedBody<B> {
     body: B,
-    call: Call,
+    call: CallGuard,
 }
 
-impl<B> Counted<B> {
-    pub(super) fn new(body: B, call: Call) -> Self {
+impl<B> CountedBody<B> {
+    pub(super) fn new(body: B, call: CallGuard) -> Self {
         Self { body, call }
     }
 }
 
-impl<B: Body + Unpin> Body for Counted<B> {
+impl<B: Body + Unpin> Body for CountedBody<B> {
     type Data = B::Data;
     type Error = B::Error;
 
@@ -32,7 +32,7 @@ impl<B: Body + Unpin> Body for Counted<B> {
             None => self.call.complete(),
             Some(Ok(frame)) => {
                 if let Some(trailers) = frame.trailers_ref() {
-                    self.call.read(trailers);
+                    self.call.record_status(trailers);
                 }
             }
             // The status, if any, comes in a later frame.

@@ -42,7 +42,7 @@ where
 /// timer is created.
 pub struct Timer<RT: AsyncRuntime> {
     start: Instant,
-    start_there: RT::Instant,
+    runtime_start: RT::Instant,
 }
 
 impl<RT: AsyncRuntime> Timer<RT> {
@@ -51,13 +51,13 @@ impl<RT: AsyncRuntime> Timer<RT> {
         reason = "only durations relative to this instant are exposed"
     )]
     pub fn start() -> Self {
-        Self { start: Instant::now(), start_there: RT::Instant::now() }
+        Self { start: Instant::now(), runtime_start: RT::Instant::now() }
     }
 }
 
 impl<RT: AsyncRuntime> Clone for Timer<RT> {
     fn clone(&self) -> Self {
-        Self { start: self.start, start_there: self.start_there }
+        Self { start: self.start, runtime_start: self.runtime_start }
     }
 }
 
@@ -71,7 +71,7 @@ impl<RT: AsyncRuntime> hyper::rt::Timer for Timer<RT> {
     }
 
     fn now(&self) -> Instant {
-        self.start + RT::Instant::now().saturating_duration_since(self.start_there)
+        self.start + RT::Instant::now().saturating_duration_since(self.runtime_start)
     }
 }
 

@@ -12,7 +12,7 @@ use tonic::body::Body;
 use tonic::server::NamedService;
 use tower_service::Service;
 
-type Answer = BoxFuture<'static, Result<Response<Body>, Infallible>>;
+type ResponseFuture = BoxFuture<'static, Result<Response<Body>, Infallible>>;
 
 /// The services of a server, by name.
 #[derive(Clone, Default)]
@@ -20,17 +20,21 @@ pub struct Routes(Arc<BTreeMap<&'static str, Box<dyn ErasedService>>>);
 
 /// A type-erased service.
 trait ErasedService: Send + Sync {
-    fn answer(&self, request: Request<Body>) -> Answer;
+    fn dispatch(&self, request: Request<Body>) -> ResponseFuture;
 }
 
 impl<S> ErasedService for S
 where
-    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future = Answer>
-        + Clone
+    S: Service<
+            Request<Body>,
+            Response = Response<Body>,
+            Error = Infallible,
+            Future = ResponseFuture,
+        > + Clone
         + Send
         + Sync,
 {
-    fn answer(&self, request: Request<Body>) -> Answer {
+    fn dispatch(&self, request: Request<Body>) -> ResponseFuture {
         // Generated services are always ready.
         self.clone().call(request)
     }
@@ -45,8 +49,12 @@ impl Routes {
     #[must_use]
     pub fn add_service<S>(mut self, service: S) -> Self
     where
-        S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future = Answer>
-            + NamedService
+        S: Service<
+                Request<Body>,
+                Response = Response<Body>,
+                Error = Infallible,
+                Future = ResponseFuture,
+            > + NamedService
             + Clone
             + Send
             + Sync
@@ -63,7 +71,7 @@ impl Routes {
         let service = parse_service_name(request.uri().path()).and_then(|name| self.0.get(name));
         match service {
             Some(service) => {
-                let Ok(response) = service.answer(request).await;
+                let Ok(response) = service.dispatch(request).await;
                 response
             }
             None => Status::unimplemented("").into_http(),

@@ -20,20 +20,20 @@ use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::server::TlsStream;
 use tonic::body::Body;
 
-use super::caller::{Caller, Gate, Proof};
+use super::caller::{Caller, CallerCredential, Gate};
 use super::channel::{HEADERS_BYTES_MAX, WINDOW_BYTES};
-use super::counted::Counted;
-use super::door::{Door, Side};
+use super::counted::CountedBody;
 use super::http2::{Executor, Timer};
+use super::island_router::{GatedRoutes, IslandRouter};
+use super::revocable::RevocableBody;
 use super::routes::Routes;
-use super::tally::{Refusal, RpcStats};
+use super::ssh_preamble::authenticate_ssh_login;
+use super::stats::{ConnectionRejection, RpcStats};
 use super::unauthenticated::{
-    AdmittedCaller, Arriving, UnauthenticatedCaller, UnauthenticatedCallers,
+    AdmittedCaller, TrackedBody, UnauthenticatedCaller, UnauthenticatedCallers,
 };
-use super::visit::visitor;
-use super::while_admitted::RevocableBody;
+use crate::environment::{BoxByteStream, IncomingConnection, Listener};
 use crate::identity::{self, ClusterId, Credentials};
-use crate::seams::{Accepted, BoxByteStream, Listener};
 use crate::shutdown::Shutdown;
 
 /// Flow-control window for clients. 1 MiB sustains 100 Mbit/s at 80 ms.
@@ -68,9 +68,9 @@ pub struct Server<RT: AsyncRuntime> {
     pub gate: Arc<dyn Gate>,
     pub routes: Routes,
     /// Routes calls to this node's islands, which have their own gates and services.
-    pub island: Door,
+    pub islands: IslandRouter,
     pub timer: Timer<RT>,
-    pub tally: Arc<RpcStats>,
+    pub stats: Arc<RpcStats>,
     pub unauthenticated: UnauthenticatedCallers<RT>,
     pub shutdown: Shutdown,
 }
@@ -78,8 +78,8 @@ pub struct Server<RT: AsyncRuntime> {
 impl<RT: AsyncRuntime> Server<RT> {
     /// Serves a local caller who was authenticated by an SSH login.
     pub async fn serve_ssh_login(&self, stream: BoxByteStream, caller: Caller, from: &str) {
-        let _open = OpenConnection::count(&self.tally);
-        let (shutdown, cut) = (self.shutdown.clone(), self.gate.cut());
+        let _open = OpenConnection::count(&self.stats);
+        let (shutdown, cut) = (self.shutdown.clone(), self.gate.disconnect_signal());
         let served = pin!(self.serve_authenticated(stream, caller, CLIENT_WINDOW_BYTES, from));
         RT::select3(pin!(shutdown.wait()), pin!(cut), served).await;
     }
@@ -95,7 +95,7 @@ impl<RT: AsyncRuntime> Server<RT> {
                     Select2::Second(accepted) => accepted,
                 }
             };
-            let Accepted { stream, from } = match accepted {
+            let IncomingConnection { stream, from } = match accepted {
                 Ok(accepted) => accepted,
                 Err(error) => {
                     tracing::warn!(%error, "failed to accept connection");
@@ -103,9 +103,9 @@ impl<RT: AsyncRuntime> Server<RT> {
                     continue;
                 }
             };
-            let open = OpenConnection::count(&server.tally);
-            if server.tally.connections.get() > CONNECTIONS_MAX {
-                server.tally.refused(Refusal::Full);
+            let open = OpenConnection::count(&server.stats);
+            if server.stats.connections.get() > CONNECTIONS_MAX {
+                server.stats.refused(ConnectionRejection::Full);
                 tracing::warn!(%from, open = CONNECTIONS_MAX, "connection rejected: connection limit reached");
                 continue;
             }
@@ -121,7 +121,7 @@ impl<RT: AsyncRuntime> Server<RT> {
     }
 
     async fn serve(&self, stream: BoxByteStream, from: &str) {
-        let cut = self.gate.cut();
+        let cut = self.gate.disconnect_signal();
         let served = pin!(self.serve_until_closed(stream, from));
         if let Select2::First(()) = RT::select2(pin!(cut), served).await {
             tracing::debug!(%from, "connection dropped for a drill");
@@ -133,18 +133,18 @@ impl<RT: AsyncRuntime> Server<RT> {
             match RT::timeout(HANDSHAKE_TIMEOUT, self.tls_handshake(stream)).await {
                 Ok(Ok(stream)) => stream,
                 Ok(Err(error)) => {
-                    self.tally.refused(Refusal::Handshake);
+                    self.stats.refused(ConnectionRejection::Handshake);
                     return tracing::info!(%from, %error, "client rejected");
                 }
                 Err(_) => {
-                    self.tally.refused(Refusal::Handshake);
+                    self.stats.refused(ConnectionRejection::Handshake);
                     let error = "authentication timed out";
                     return tracing::info!(%from, error, "client rejected");
                 }
             };
         if is_nameless {
             let Some(admitted) = self.unauthenticated.admit() else {
-                self.tally.refused(Refusal::Full);
+                self.stats.refused(ConnectionRejection::Full);
                 return tracing::info!(%from, "unauthenticated client rejected: limit reached");
             };
             let is_visit = stream.get_ref().1.alpn_protocol() == Some(proto::VISIT_PROTOCOL);
@@ -154,7 +154,8 @@ impl<RT: AsyncRuntime> Server<RT> {
             }
             let served =
                 pin!(self.serve_brief_connection(stream, None, Some(admitted.caller()), from));
-            if let Select2::First(why) = RT::select2(pin!(admitted.caller().leaves()), served).await
+            if let Select2::First(why) =
+                RT::select2(pin!(admitted.caller().wait_disconnect()), served).await
             {
                 tracing::debug!(%from, why, "closing unauthenticated connection");
             }
@@ -164,10 +165,10 @@ impl<RT: AsyncRuntime> Server<RT> {
         let caller = match identity::peer_principal(certificates, self.cluster) {
             Ok((principal, signed)) => {
                 let from = format!("from {}", host_of(from)).into();
-                Caller { from, ..Caller::new(principal, Proof::Certificate(signed)) }
+                Caller { from, ..Caller::new(principal, CallerCredential::Certificate(signed)) }
             }
             Err(error) => {
-                self.tally.refused(Refusal::UnknownPrincipal);
+                self.stats.refused(ConnectionRejection::UnknownPrincipal);
                 return tracing::info!(%from, %error, "client rejected");
             }
         };
@@ -187,8 +188,8 @@ impl<RT: AsyncRuntime> Server<RT> {
         from: &str,
     ) {
         let found = {
-            let found = pin!(visitor(&mut stream, &*self.gate));
-            match RT::select2(pin!(place.caller().leaves()), found).await {
+            let found = pin!(authenticate_ssh_login(&mut stream, &*self.gate));
+            match RT::select2(pin!(place.caller().wait_disconnect()), found).await {
                 Select2::First(why) => Err(why.to_string()),
                 Select2::Second(Ok(caller)) => caller.ok_or_else(|| "no valid session".to_owned()),
                 Select2::Second(Err(error)) => Err(error.to_string()),
@@ -197,7 +198,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         let caller = match found {
             Ok(caller) => caller,
             Err(why) => {
-                self.tally.refused(Refusal::UnknownPrincipal);
+                self.stats.refused(ConnectionRejection::UnknownPrincipal);
                 return tracing::info!(%from, why, "client rejected");
             }
         };
@@ -214,13 +215,13 @@ impl<RT: AsyncRuntime> Server<RT> {
         window: u32,
         from: &str,
     ) {
-        if let Err(why) = self.gate.admits(&caller) {
-            self.tally.refused(Refusal::Dismissed);
+        if let Err(why) = self.gate.check_connection(&caller) {
+            self.stats.refused(ConnectionRejection::Revoked);
             tracing::info!(%from, caller = %caller.principal, why, "client rejected");
             // Keep the connection only long enough for its first calls to receive the reason.
             return self.serve_brief_connection(stream, Some(caller), None, from).await;
         }
-        let dismissed = dismissed::<RT>(self.gate.clone(), caller.clone());
+        let dismissed = wait_revoked::<RT>(self.gate.clone(), caller.clone());
         let limits = ConnectionLimits { window, streams: STREAMS_PER_CONNECTION_MAX };
         let connection = pin!(self.serve_http2(stream, Some(caller.clone()), None, limits, from));
         if let Select2::First(why) = RT::select2(pin!(dismissed), connection).await {
@@ -238,7 +239,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         let hello = start.client_hello();
         let is_visit = hello.alpn().is_some_and(|named| named.eq([proto::VISIT_PROTOCOL]));
         let is_nameless = is_visit || hello.server_name().is_some_and(identity::is_join_name);
-        let held = self.credentials.held();
+        let held = self.credentials.current();
         let config = if is_nameless { &held.joining } else { &held.server };
         Ok((start.into_stream(config.clone()).await?, is_nameless))
     }
@@ -267,28 +268,28 @@ impl<RT: AsyncRuntime> Server<RT> {
         limits: ConnectionLimits,
         from: &str,
     ) {
-        let own = Side { gate: self.gate.clone(), routes: self.routes.clone() };
-        let (island, tally) = (self.island.clone(), self.tally.clone());
+        let own = GatedRoutes { gate: self.gate.clone(), routes: self.routes.clone() };
+        let (island, stats) = (self.islands.clone(), self.stats.clone());
         let carried: Option<Arc<str>> = caller
             .as_ref()
             .map(|Caller { principal, from, .. }| format!("by {principal} {from}").into());
         let service = service_fn(move |request: Request<Incoming>| {
-            let mut call = tally.begin(request.uri().path());
+            let mut call = stats.begin(request.uri().path());
             let side = island.addressed_island(request.uri()).unwrap_or_else(|| own.clone());
-            let Side { gate, routes } = side;
+            let GatedRoutes { gate, routes } = side;
             let open = unauthenticated.as_ref().map(UnauthenticatedCaller::open_request);
             let mut request = match open.clone() {
                 None => request.map(Body::new),
-                Some(open) => request.map(|body| Body::new(Arriving::new(body, open))),
+                Some(open) => request.map(|body| Body::new(TrackedBody::new(body, open))),
             };
             let owner = take_secret(request.headers_mut())
-                .map(|secret| gate.owner(caller.as_ref(), &secret, request.uri().path()));
+                .map(|secret| gate.resolve_secret(caller.as_ref(), &secret, request.uri().path()));
             let program = proxied_client_address(request.headers())
                 .filter(|_| caller.as_ref().is_some_and(|carrier| gate.is_gateway(carrier)));
             let verdict = match owner {
                 // The owner is authorised below. The carrier's roles are irrelevant.
                 Some(_) => Ok(()),
-                None => gate.allows(caller.as_ref(), request.uri().path()),
+                None => gate.check_call(caller.as_ref(), request.uri().path()),
             };
             if let Some(caller) = &caller {
                 request.extensions_mut().insert(caller.clone());
@@ -303,7 +304,7 @@ impl<RT: AsyncRuntime> Server<RT> {
                             None => carried,
                         };
                         let owner = Caller { from, ..owner };
-                        gate.allows(Some(&owner), request.uri().path())?;
+                        gate.check_call(Some(&owner), request.uri().path())?;
                         request.extensions_mut().insert(owner.clone());
                         Ok(Some(owner))
                     }),
@@ -312,7 +313,7 @@ impl<RT: AsyncRuntime> Server<RT> {
                 let response = match verdict {
                     Ok(None) => routes.call(request).await,
                     Ok(Some(owner)) => routes.call(request).await.map(|body| {
-                        let dismissed = Box::pin(dismissed::<RT>(gate, owner));
+                        let dismissed = Box::pin(wait_revoked::<RT>(gate, owner));
                         Body::new(RevocableBody::new(body, dismissed))
                     }),
                     Err(status) => status.into_http(),
@@ -321,8 +322,8 @@ impl<RT: AsyncRuntime> Server<RT> {
                 // lock others out.
                 drop(open);
                 // A trailers-only response carries its status in the headers.
-                call.read(response.headers());
-                Ok::<_, Infallible>(response.map(|body| Counted::new(body, call)))
+                call.record_status(response.headers());
+                Ok::<_, Infallible>(response.map(|body| CountedBody::new(body, call)))
             }
         });
         let connection = Builder::new(Executor::<RT>::default())
@@ -350,11 +351,11 @@ fn host_of(from: &str) -> String {
 }
 
 /// Waits until a caller's access is revoked or expires, and returns the reason.
-async fn dismissed<RT: AsyncRuntime>(gate: Arc<dyn Gate>, caller: Caller) -> String {
+async fn wait_revoked<RT: AsyncRuntime>(gate: Arc<dyn Gate>, caller: Caller) -> String {
     loop {
         // Register before checking, so that no change is missed.
-        let changed = gate.changed();
-        match gate.admits(&caller) {
+        let changed = gate.access_changed();
+        match gate.check_connection(&caller) {
             Err(why) => return why,
             Ok(None) => changed.await,
             // Check again on expiry, since the access may have been extended.
@@ -387,15 +388,15 @@ struct ConnectionLimits {
 struct OpenConnection(Arc<RpcStats>);
 
 impl OpenConnection {
-    fn count(tally: &Arc<RpcStats>) -> Self {
-        tally.connections.rise();
-        Self(tally.clone())
+    fn count(stats: &Arc<RpcStats>) -> Self {
+        stats.connections.increment();
+        Self(stats.clone())
     }
 }
 
 impl Drop for OpenConnection {
     fn drop(&mut self) {
-        self.0.connections.fall();
+        self.0.connections.decrement();
     }
 }
 
@@ -413,21 +414,21 @@ mod tests {
     use super::*;
 
     /// A gate that admits a caller once, briefly.
-    struct Briefly(AtomicBool);
+    struct AdmitOnce(AtomicBool);
 
-    impl Gate for Briefly {
-        fn admits(&self, _: &Caller) -> Result<Option<Duration>, String> {
+    impl Gate for AdmitOnce {
+        fn check_connection(&self, _: &Caller) -> Result<Option<Duration>, String> {
             match self.0.swap(false, Ordering::Relaxed) {
                 true => Ok(Some(Duration::from_millis(1))),
                 false => Err("its time is over".to_owned()),
             }
         }
 
-        fn allows(&self, _: Option<&Caller>, _: &str) -> Result<(), Status> {
+        fn check_call(&self, _: Option<&Caller>, _: &str) -> Result<(), Status> {
             Ok(())
         }
 
-        fn owner(
+        fn resolve_secret(
             &self,
             _: Option<&Caller>,
             _: &[u8],
@@ -440,11 +441,11 @@ mod tests {
             false
         }
 
-        fn changed(&self) -> BoxFuture<'static, ()> {
+        fn access_changed(&self) -> BoxFuture<'static, ()> {
             Box::pin(pending())
         }
 
-        fn cut(&self) -> BoxFuture<'static, ()> {
+        fn disconnect_signal(&self) -> BoxFuture<'static, ()> {
             Box::pin(pending())
         }
     }
@@ -452,8 +453,8 @@ mod tests {
     #[tokio::test]
     async fn caller_is_dismissed_on_expiry_without_state_change() {
         let principal = PrincipalId::new("vera").expect("a name");
-        let caller = Caller::new(principal, Proof::SshCertificate(LogTime(0)));
-        let gate = Arc::new(Briefly(AtomicBool::new(true)));
-        assert_eq!(dismissed::<TokioRuntime>(gate, caller).await, "its time is over");
+        let caller = Caller::new(principal, CallerCredential::SshCertificate(LogTime(0)));
+        let gate = Arc::new(AdmitOnce(AtomicBool::new(true)));
+        assert_eq!(wait_revoked::<TokioRuntime>(gate, caller).await, "its time is over");
     }
 }

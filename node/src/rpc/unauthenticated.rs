@@ -24,7 +24,7 @@ const REQUESTS_MAX: u32 = 8;
 
 /// A server's unauthenticated callers. Clones share state.
 pub struct UnauthenticatedCallers<RT: AsyncRuntime> {
-    inside: Arc<Mutex<CallerSlots<RT>>>,
+    slots: Arc<Mutex<CallerSlots<RT>>>,
 }
 
 struct CallerSlots<RT: AsyncRuntime> {
@@ -34,35 +34,35 @@ struct CallerSlots<RT: AsyncRuntime> {
 
 /// The connection of an unauthenticated caller.
 pub(super) struct UnauthenticatedCaller<RT: AsyncRuntime> {
-    presence: Mutex<CallerActivity<RT::Instant>>,
-    leave: Notify,
+    activity: Mutex<CallerActivity<RT::Instant>>,
+    evicted: Notify,
 }
 
 struct CallerActivity<I> {
     /// Requests fully received but not yet answered.
     open: u32,
     /// Total requests fully received.
-    made: u32,
+    received: u32,
     /// When the caller became idle. Meaningful only while `open` is 0.
     idle_since: I,
 }
 
 impl<RT: AsyncRuntime> Clone for UnauthenticatedCallers<RT> {
     fn clone(&self) -> Self {
-        Self { inside: self.inside.clone() }
+        Self { slots: self.slots.clone() }
     }
 }
 
 impl<RT: AsyncRuntime> Default for UnauthenticatedCallers<RT> {
     fn default() -> Self {
         let inside = CallerSlots { next: 0, callers: BTreeMap::new() };
-        Self { inside: Arc::new(Mutex::new(inside)) }
+        Self { slots: Arc::new(Mutex::new(inside)) }
     }
 }
 
 impl<RT: AsyncRuntime> UnauthenticatedCallers<RT> {
     fn lock(&self) -> MutexGuard<'_, CallerSlots<RT>> {
-        self.inside.lock().unwrap_or_else(PoisonError::into_inner)
+        self.slots.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Admits a caller, evicting the longest-idle one if all slots are taken. Returns `None` if all
@@ -70,31 +70,31 @@ impl<RT: AsyncRuntime> UnauthenticatedCallers<RT> {
     pub(super) fn admit(&self) -> Option<AdmittedCaller<RT>> {
         let mut inside = self.lock();
         if inside.callers.len() >= UNAUTHENTICATED_MAX {
-            let idle = inside.callers.iter().filter_map(|(number, caller)| {
-                let presence = caller.presence();
-                (presence.open == 0).then_some((presence.idle_since, *number))
+            let idle = inside.callers.iter().filter_map(|(id, caller)| {
+                let presence = caller.activity();
+                (presence.open == 0).then_some((presence.idle_since, *id))
             });
-            let (_, number) = idle.min()?;
-            if let Some(caller) = inside.callers.remove(&number) {
-                caller.leave.notify_one();
+            let (_, id) = idle.min()?;
+            if let Some(caller) = inside.callers.remove(&id) {
+                caller.evicted.notify_one();
             }
         }
-        let number = inside.next;
+        let id = inside.next;
         inside.next += 1;
-        let presence = CallerActivity { open: 0, made: 0, idle_since: RT::Instant::now() };
+        let presence = CallerActivity { open: 0, received: 0, idle_since: RT::Instant::now() };
         let caller = Arc::new(UnauthenticatedCaller {
-            presence: Mutex::new(presence),
-            leave: Notify::new(),
+            activity: Mutex::new(presence),
+            evicted: Notify::new(),
         });
-        inside.callers.insert(number, caller.clone());
-        Some(AdmittedCaller { callers: self.clone(), number, caller })
+        inside.callers.insert(id, caller.clone());
+        Some(AdmittedCaller { callers: self.clone(), id, caller })
     }
 }
 
 /// A caller's slot, released on drop.
 pub(super) struct AdmittedCaller<RT: AsyncRuntime> {
     callers: UnauthenticatedCallers<RT>,
-    number: u64,
+    id: u64,
     caller: Arc<UnauthenticatedCaller<RT>>,
 }
 
@@ -106,20 +106,20 @@ impl<RT: AsyncRuntime> AdmittedCaller<RT> {
 
 impl<RT: AsyncRuntime> Drop for AdmittedCaller<RT> {
     fn drop(&mut self) {
-        self.callers.lock().callers.remove(&self.number);
+        self.callers.lock().callers.remove(&self.id);
     }
 }
 
 impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
-    fn presence(&self) -> MutexGuard<'_, CallerActivity<RT::Instant>> {
-        self.presence.lock().unwrap_or_else(PoisonError::into_inner)
+    fn activity(&self) -> MutexGuard<'_, CallerActivity<RT::Instant>> {
+        self.activity.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Waits until the caller must be disconnected, and returns the reason.
-    pub(super) async fn leaves(&self) -> &'static str {
+    pub(super) async fn wait_disconnect(&self) -> &'static str {
         loop {
             let left = {
-                let presence = self.presence();
+                let presence = self.activity();
                 let idle = RT::Instant::now().saturating_duration_since(presence.idle_since);
                 match presence.open {
                     0 => IDLE_TIMEOUT.saturating_sub(idle),
@@ -129,8 +129,8 @@ impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
             if left.is_zero() {
                 return "idle timeout";
             }
-            let told = pin!(self.leave.notified());
-            if let Select2::First(()) = RT::select2(told, RT::sleep(left)).await {
+            let evicted = pin!(self.evicted.notified());
+            if let Select2::First(()) = RT::select2(evicted, RT::sleep(left)).await {
                 return "evicted for another client, or sent too many requests";
             }
         }
@@ -138,34 +138,34 @@ impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
 
     /// Records the start of a request.
     pub(super) fn open_request(self: &Arc<Self>) -> Arc<OpenRequest<RT>> {
-        Arc::new(OpenRequest { caller: self.clone(), is_whole: AtomicBool::new(false) })
+        Arc::new(OpenRequest { caller: self.clone(), is_received: AtomicBool::new(false) })
     }
 }
 
 /// A request awaiting its response. It ends when the last reference is dropped.
 pub(super) struct OpenRequest<RT: AsyncRuntime> {
     caller: Arc<UnauthenticatedCaller<RT>>,
-    is_whole: AtomicBool,
+    is_received: AtomicBool,
 }
 
 impl<RT: AsyncRuntime> OpenRequest<RT> {
-    fn is_here(&self) {
-        if self.is_whole.swap(true, Ordering::Relaxed) {
+    fn mark_received(&self) {
+        if self.is_received.swap(true, Ordering::Relaxed) {
             return;
         }
-        let mut presence = self.caller.presence();
+        let mut presence = self.caller.activity();
         presence.open += 1;
-        presence.made += 1;
-        if presence.made > REQUESTS_MAX {
-            self.caller.leave.notify_one();
+        presence.received += 1;
+        if presence.received > REQUESTS_MAX {
+            self.caller.evicted.notify_one();
         }
     }
 }
 
 impl<RT: AsyncRuntime> Drop for OpenRequest<RT> {
     fn drop(&mut self) {
-        if self.is_whole.load(Ordering::Relaxed) {
-            let mut presence = self.caller.presence();
+        if self.is_received.load(Ordering::Relaxed) {
+            let mut presence = self.caller.activity();
             presence.open -= 1;
             presence.idle_since = RT::Instant::now();
         }
@@ -173,18 +173,18 @@ impl<RT: AsyncRuntime> Drop for OpenRequest<RT> {
 }
 
 /// A request body that records when it has been fully received.
-pub(super) struct Arriving<B, RT: AsyncRuntime> {
+pub(super) struct TrackedBody<B, RT: AsyncRuntime> {
     body: B,
     request: Arc<OpenRequest<RT>>,
 }
 
-impl<B, RT: AsyncRuntime> Arriving<B, RT> {
+impl<B, RT: AsyncRuntime> TrackedBody<B, RT> {
     pub(super) fn new(body: B, request: Arc<OpenRequest<RT>>) -> Self {
         Self { body, request }
     }
 }
 
-impl<B: Body + Unpin, RT: AsyncRuntime> Body for Arriving<B, RT> {
+impl<B: Body + Unpin, RT: AsyncRuntime> Body for TrackedBody<B, RT> {
     type Data = B::Data;
     type Error = B::Error;
 
@@ -194,7 +194,7 @@ impl<B: Body + Unpin, RT: AsyncRuntime> Body for Arriving<B, RT> {
     ) -> Poll<Option<Result<Frame<Self::Data>, Self::Error>>> {
         let frame = ready!(Pin::new(&mut self.body).poll_frame(cx));
         if frame.is_none() || self.body.is_end_stream() {
-            self.request.is_here();
+            self.request.mark_received();
         }
         Poll::Ready(frame)
     }
@@ -214,7 +214,7 @@ mod tests {
 
     use super::*;
 
-    fn full() -> (UnauthenticatedCallers<TokioRuntime>, Vec<AdmittedCaller<TokioRuntime>>) {
+    fn fill_slots() -> (UnauthenticatedCallers<TokioRuntime>, Vec<AdmittedCaller<TokioRuntime>>) {
         let callers = UnauthenticatedCallers::default();
         let places = (0..UNAUTHENTICATED_MAX).map(|_| callers.admit().unwrap()).collect();
         (callers, places)
@@ -222,14 +222,14 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn longest_idle_caller_is_evicted() {
-        let (callers, places) = full();
+        let (callers, places) = fill_slots();
         // The first caller sends a request and gets its response.
         let request = places[0].caller().open_request();
-        request.is_here();
+        request.mark_received();
         tokio::time::advance(Duration::from_secs(1)).await;
         drop(request);
         let newcomer = callers.admit().unwrap();
-        places[1].caller().leaves().await;
+        places[1].caller().wait_disconnect().await;
         assert_eq!(callers.lock().callers.len(), UNAUTHENTICATED_MAX);
         assert!(callers.lock().callers.contains_key(&0));
         assert!(!callers.lock().callers.contains_key(&1));
@@ -242,9 +242,9 @@ mod tests {
 
     #[tokio::test]
     async fn busy_callers_are_not_evicted() {
-        let (callers, places) = full();
+        let (callers, places) = fill_slots();
         let requests: Vec<_> = places.iter().map(|place| place.caller().open_request()).collect();
-        requests.iter().for_each(|request| request.is_here());
+        requests.iter().for_each(|request| request.mark_received());
         assert!(callers.admit().is_none());
         drop(requests);
         assert!(callers.admit().is_some());
@@ -257,14 +257,14 @@ mod tests {
         // This request is never completed.
         let _slow = idle.caller().open_request();
         let request = busy.caller().open_request();
-        request.is_here();
+        request.mark_received();
         let started = tokio::time::Instant::now();
-        assert_eq!(idle.caller().leaves().await, "idle timeout");
+        assert_eq!(idle.caller().wait_disconnect().await, "idle timeout");
         assert_eq!(started.elapsed(), IDLE_TIMEOUT);
-        let waits = TokioRuntime::timeout(4 * IDLE_TIMEOUT, busy.caller().leaves()).await;
+        let waits = TokioRuntime::timeout(4 * IDLE_TIMEOUT, busy.caller().wait_disconnect()).await;
         assert!(waits.is_err(), "a slow response is allowed");
         drop(request);
-        assert_eq!(busy.caller().leaves().await, "idle timeout");
+        assert_eq!(busy.caller().wait_disconnect().await, "idle timeout");
     }
 
     #[tokio::test(start_paused = true)]
@@ -272,8 +272,8 @@ mod tests {
         let callers = UnauthenticatedCallers::<TokioRuntime>::default();
         let place = callers.admit().unwrap();
         for _ in 0..=REQUESTS_MAX {
-            place.caller().open_request().is_here();
+            place.caller().open_request().mark_received();
         }
-        assert_ne!(place.caller().leaves().await, "idle timeout");
+        assert_ne!(place.caller().wait_disconnect().await, "idle timeout");
     }
 }

@@ -27,7 +27,7 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use acd::command::{DutyCommand, NewSession, Submission};
+use acd::command::{NewSession, OperationsCommand, Submission};
 use acd::ids::PrincipalId;
 use acd::limits::SESSION_MAX;
 use acd::ssh_key::PublicKey;
@@ -41,14 +41,14 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
 pub use self::socket::{LocalAcceptor, SOCKET, Socket};
-use self::visitors::{LocalLogins, Visitor};
-use crate::api::is_admitted;
+use self::visitors::{LocalLogins, SshUser};
+use crate::api::check_admission;
+use crate::environment::{BoxByteStream, WallClock};
 use crate::identity::{Credentials, node_of};
 use crate::node::Node;
-use crate::rpc::visit::{read_line, respond_to_session};
-use crate::rpc::{Caller, Proof, Server};
-use crate::seams::{BoxByteStream, WallClock};
-use crate::sessions::{Sessions, key_of, new_ssh_login_secret};
+use crate::rpc::ssh_preamble::{read_line, respond_to_session};
+use crate::rpc::{Caller, CallerCredential, Server};
+use crate::sessions::{Sessions, hash_secret, new_ssh_login_secret};
 use crate::shutdown::Shutdown;
 use crate::submit::Answer;
 
@@ -59,7 +59,7 @@ const WAITING_MAX: usize = 256;
 /// How long to wait for a quorum, measured from when one was last confirmed. A login during an
 /// outage therefore waits at most this long in total, however often `sshd` queries, and later
 /// logins do not wait.
-const MAJORITY_WITHIN: Duration = Duration::from_secs(2);
+const QUORUM_TIMEOUT: Duration = Duration::from_secs(2);
 /// Minimum time allowed for committing a login, since the quorum may have just returned.
 const COMMIT_TIMEOUT_MIN: Duration = Duration::from_millis(500);
 /// Retry interval for committing a login that was accepted without a quorum.
@@ -76,8 +76,8 @@ pub struct SshLogin<RT: AsyncRuntime> {
     pub credentials: Credentials,
     pub shutdown: Shutdown,
     sessions: Sessions<RT>,
-    visitors: Mutex<LocalLogins<RT::Instant>>,
-    places: Arc<Semaphore>,
+    logins: Mutex<LocalLogins<RT::Instant>>,
+    slots: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> SshLogin<RT> {
@@ -94,8 +94,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             server,
             credentials,
             shutdown,
-            visitors: Mutex::default(),
-            places: Arc::new(Semaphore::new(WAITING_MAX)),
+            logins: Mutex::default(),
+            slots: Arc::new(Semaphore::new(WAITING_MAX)),
         }
     }
 
@@ -114,10 +114,10 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 Ok((stream, uid)) => {
                     // Any local account may connect. Connections over the limit are closed and may
                     // retry.
-                    let Ok(waits) = login.places.clone().try_acquire_owned() else { continue };
+                    let Ok(waits) = login.slots.clone().try_acquire_owned() else { continue };
                     let login = login.clone();
                     drop(RT::spawn(async move {
-                        if let Err(error) = login.answer(stream, uid, waits).await {
+                        if let Err(error) = login.handle_connection(stream, uid, waits).await {
                             tracing::debug!(uid, %error, "SSH login client disconnected");
                         }
                     }));
@@ -130,13 +130,13 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         }
     }
 
-    fn visitors(&self) -> MutexGuard<'_, LocalLogins<RT::Instant>> {
+    fn logins(&self) -> MutexGuard<'_, LocalLogins<RT::Instant>> {
         // Poisoning is harmless: each change is a single insertion or removal.
-        self.visitors.lock().unwrap_or_else(PoisonError::into_inner)
+        self.logins.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Handles one connection. `waits` is its slot, held until it has sent its request.
-    async fn answer(
+    async fn handle_connection(
         self: &Arc<Self>,
         mut stream: BoxByteStream,
         uid: u32,
@@ -144,14 +144,14 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     ) -> io::Result<()> {
         let late = |_| io::Error::from(io::ErrorKind::TimedOut);
         let line = RT::timeout(REQUEST_TIMEOUT, read_line(&mut stream)).await.map_err(late)??;
-        let words: Vec<&str> = line.split(' ').collect();
-        let answer = match words[..] {
-            ["key", of, kind, key] => self.key(uid, of, &format!("{kind} {key}")).await,
+        let fields: Vec<&str> = line.split(' ').collect();
+        let answer = match fields[..] {
+            ["key", of, kind, key] => self.authorise_key(uid, of, &format!("{kind} {key}")).await,
             // The previous release does not send the start of validity.
             ["name", of, name, until] => self.name(uid, of, name, until, "0"),
             ["name", of, name, until, from] => self.name(uid, of, name, until, from),
             ["enter", ticket, connection, ref from @ ..] => {
-                match self.enter(uid, ticket, connection, &from.join(" ")).await {
+                match self.redeem_ticket(uid, ticket, connection, &from.join(" ")).await {
                     Ok(session) => {
                         drop(waits);
                         return self.hold_session(stream, &session).await;
@@ -159,7 +159,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                     refused => refused,
                 }
             }
-            ["leave", secret] => self.leave(secret).await,
+            ["leave", secret] => self.end_session(secret).await,
             ["session", secret] => {
                 let found = self.session(uid, secret).await;
                 let Some((caller, left)) = respond_to_session(&mut stream, found).await? else {
@@ -180,40 +180,40 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     }
 
     /// Returns how much longer to wait for a quorum.
-    fn patience(&self) -> Duration {
-        let silence = self.node.freshness().age.unwrap_or(MAJORITY_WITHIN);
-        MAJORITY_WITHIN.saturating_sub(silence)
+    fn quorum_timeout(&self) -> Duration {
+        let silence = self.node.freshness().age.unwrap_or(QUORUM_TIMEOUT);
+        QUORUM_TIMEOUT.saturating_sub(silence)
     }
 
     /// Validates a public key for OpenSSH, which asks twice per login.
-    async fn key(&self, asks: u32, uid: &str, key: &str) -> Result<String, String> {
-        let uid = may_ask(asks, uid)?;
+    async fn authorise_key(&self, peer_uid: u32, uid: &str, key: &str) -> Result<String, String> {
+        let uid = parse_trusted_uid(peer_uid, uid)?;
         let key = PublicKey::new(key).map_err(|why| why.to_string())?;
-        if key.is_program() || key.is_session() {
+        if key.is_api_key() || key.is_session() {
             return Err("API clients cannot log in over SSH".to_owned());
         }
-        let mut found = self.sessions.known(&key);
+        let mut found = self.sessions.find_local(&key);
         if found.is_none() {
             // The key may have just been added. A key that was just revoked is rejected when the
             // login is committed.
-            drop(RT::timeout(self.patience(), self.node.catch_up()).await);
-            found = self.sessions.known(&key);
+            drop(RT::timeout(self.quorum_timeout(), self.node.catch_up()).await);
+            found = self.sessions.find_local(&key);
         }
         let (caller, left) = found.ok_or("this SSH key is not registered")?;
-        Ok(self.expect(uid, caller, left))
+        Ok(self.issue_ticket(uid, caller, left))
     }
 
     /// Issues a ticket for a certificate that OpenSSH has verified. `from` and `until` are its
     /// validity, in seconds since the Unix epoch.
     fn name(
         &self,
-        asks: u32,
+        peer_uid: u32,
         uid: &str,
         name: &str,
         until: &str,
         from: &str,
     ) -> Result<String, String> {
-        let uid = may_ask(asks, uid)?;
+        let uid = parse_trusted_uid(peer_uid, uid)?;
         let seconds = |text: &str| text.parse::<u64>().map_err(|_| UNKNOWN_REQUEST.to_owned());
         let (until, from) = (seconds(until)?, LogTime(seconds(from)?.saturating_mul(1_000)));
         let principal = PrincipalId::new(name).map_err(|why| why.to_string())?;
@@ -225,18 +225,22 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             return Err(format!("{name} is not a known user"));
         }
         let left = Duration::from_secs(until).saturating_sub(Duration::from_millis(now.0));
-        Ok(self.expect(uid, Caller::new(principal, Proof::SshCertificate(from)), left))
+        Ok(self.issue_ticket(
+            uid,
+            Caller::new(principal, CallerCredential::SshCertificate(from)),
+            left,
+        ))
     }
 
-    fn expect(&self, uid: u32, caller: Caller, left: Duration) -> String {
+    fn issue_ticket(&self, uid: u32, caller: Caller, left: Duration) -> String {
         let (ticket, now): (u128, _) = (RT::thread_rng().random(), RT::Instant::now());
-        let visitor = Visitor { uid, caller, until: now + left.min(SESSION_DURATION_MAX) };
-        self.visitors().expect(ticket, visitor, now);
+        let visitor = SshUser { uid, caller, expires_at: now + left.min(SESSION_DURATION_MAX) };
+        self.logins().issue_ticket(ticket, visitor, now);
         format!("ticket {ticket:032x}")
     }
 
     /// Handles the forced command, which redeems its ticket for a session.
-    async fn enter(
+    async fn redeem_ticket(
         self: &Arc<Self>,
         uid: u32,
         ticket: &str,
@@ -244,53 +248,57 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         from: &str,
     ) -> Result<String, String> {
         let now = RT::Instant::now();
-        let found =
-            number(ticket).and_then(|ticket| self.visitors().enter(ticket, uid, connection, now));
+        let found = number(ticket)
+            .and_then(|ticket| self.logins().redeem_ticket(ticket, uid, connection, now));
         let visitor =
             found.ok_or("the login ticket has expired or belongs to another connection")?;
         let principal = visitor.caller.principal.clone();
         {
             let view = self.node.state().view();
-            is_admitted(view.centre(), &visitor.caller, self.sessions.now(view.centre()))?;
+            check_admission(view.centre(), &visitor.caller, self.sessions.now(view.centre()))?;
         }
-        let way = Label::new(from).map_err(|why| why.to_string())?;
+        let origin = Label::new(from).map_err(|why| why.to_string())?;
         let secret = new_ssh_login_secret::<RT>();
-        let key = key_of(secret.as_bytes());
-        let left = Millis(visitor.until.saturating_duration_since(now).as_millis() as u64);
+        let key = hash_secret(secret.as_bytes());
+        let left = Millis(visitor.expires_at.saturating_duration_since(now).as_millis() as u64);
         let expires = self.sessions.now(self.node.state().view().centre()).plus(left);
-        let ssh_key = match &visitor.caller.proof {
-            Proof::Key(key) => Some(key.clone()),
-            Proof::Certificate(_) | Proof::SshCertificate(_) | Proof::Unrecorded { .. } => None,
+        let ssh_key = match &visitor.caller.credential {
+            CallerCredential::Key(key) => Some(key.clone()),
+            CallerCredential::Certificate(_)
+            | CallerCredential::SshCertificate(_)
+            | CallerCredential::Unrecorded { .. } => None,
         };
         let session = Some(NewSession { key: key.clone(), expires, ssh_key, vouched: false });
-        let signs_in =
-            Submission::new(principal.clone(), DutyCommand::SignIn { way, session }.into());
-        let patience = self.patience().max(COMMIT_TIMEOUT_MIN);
-        let recorded = RT::timeout(patience, self.node.router().call(&signs_in)).await;
+        let signs_in = Submission::new(
+            principal.clone(),
+            OperationsCommand::SignIn { way: origin, session }.into(),
+        );
+        let timeout = self.quorum_timeout().max(COMMIT_TIMEOUT_MIN);
+        let recorded = RT::timeout(timeout, self.node.router().call(&signs_in)).await;
         match recorded {
-            Ok(Answer::Refused { message, .. }) => return Err(message),
+            Ok(Answer::Rejected { message, .. }) => return Err(message),
             Ok(Answer::Committed { .. }) => {}
             // No quorum: the session is read-only until it is committed.
             _ => {
                 tracing::warn!(%principal, from, "SSH login accepted without a quorum");
-                self.visitors().admit(key.clone(), visitor, now);
+                self.logins().open_session(key.clone(), visitor, now);
                 let login = self.clone();
                 drop(RT::spawn(async move {
                     let shutdown = pin!(login.shutdown.wait());
-                    let recorded = pin!(login.record(uid, &key, &signs_in));
+                    let recorded = pin!(login.commit_login(uid, &key, &signs_in));
                     RT::select2(shutdown, recorded).await;
                 }));
             }
         }
-        let held = self.credentials.held();
-        let (cluster, authority) = (held.identity.cluster(), held.identity.authority());
-        Ok(format!("session {secret} {principal} {cluster} {}", BASE64.encode(authority)))
+        let held = self.credentials.current();
+        let (cluster, ca) = (held.identity.cluster(), held.identity.authority());
+        Ok(format!("session {secret} {principal} {cluster} {}", BASE64.encode(ca)))
     }
 
     /// Sends the session to the forced command and ends it when that process exits, even if killed.
     /// Node shutdown does not end sessions, as they survive a restart.
     async fn hold_session(&self, mut stream: BoxByteStream, session: &str) -> io::Result<()> {
-        let told = stream.write_all(format!("{session}\n").as_bytes()).await;
+        let written = stream.write_all(format!("{session}\n").as_bytes()).await;
         let shutdown = pin!(self.shutdown.wait());
         let gone = pin!(async {
             let mut byte = [0; 1];
@@ -299,21 +307,21 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         if let Select2::Second(()) = RT::select2(shutdown, gone).await {
             let secret = session.split(' ').nth(1).unwrap_or_default();
             // The command may already have sent `leave`.
-            drop(self.leave(secret).await);
+            drop(self.end_session(secret).await);
         }
-        told
+        written
     }
 
     /// Commits a login accepted without a quorum once the quorum returns, unless the user has left.
     /// An attempt with an unknown outcome may take effect after the user has left, in which case it
     /// is undone.
-    async fn record(&self, uid: u32, key: &PublicKey, signs_in: &Submission) {
+    async fn commit_login(&self, uid: u32, key: &PublicKey, signs_in: &Submission) {
         while self.local_session(uid, key).is_some() {
             // An earlier attempt with an unknown outcome may have succeeded.
-            if self.sessions.known(key).is_none() {
+            if self.sessions.find_local(key).is_none() {
                 match self.node.router().call(signs_in).await {
                     Answer::Committed { .. } => {}
-                    Answer::Refused { message: why, .. } => {
+                    Answer::Rejected { message: why, .. } => {
                         let principal = &signs_in.principal;
                         tracing::warn!(%principal, why, "SSH login rejected after the quorum returned");
                     }
@@ -323,23 +331,23 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                     }
                 }
             }
-            if self.visitors().leave(key) {
+            if self.logins().end_session(key) {
                 return;
             }
         }
         while self.node.catch_up().await.is_err() {
             RT::sleep(COMMIT_RETRY_INTERVAL).await;
         }
-        if self.sessions.known(key).is_some() {
+        if self.sessions.find_local(key).is_some() {
             self.sign_out(signs_in.principal.clone(), key.clone()).await;
         }
     }
 
     /// Returns a session's owner and remaining lifetime.
     async fn session(&self, uid: u32, secret: &str) -> Result<(Caller, Duration), Status> {
-        let key = key_of(secret.as_bytes());
+        let key = hash_secret(secret.as_bytes());
         match self.local_session(uid, &key) {
-            Some(found) if self.sessions.known(&key).is_none() => Ok(found),
+            Some(found) if self.sessions.find_local(&key).is_none() => Ok(found),
             _ => self.sessions.find(&key).await,
         }
     }
@@ -347,19 +355,20 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     /// Returns the owner and remaining lifetime of a local session that was opened without a
     /// quorum.
     fn local_session(&self, uid: u32, key: &PublicKey) -> Option<(Caller, Duration)> {
-        let (visitors, now) = (self.visitors(), RT::Instant::now());
-        let Visitor { caller, until, .. } = visitors.find(key, uid, now)?;
-        let Caller { principal, proof, .. } = caller.clone();
-        let proof = Proof::Unrecorded { verified: Box::new(proof), session: key.clone() };
-        Some((Caller::new(principal, proof), until.saturating_duration_since(now)))
+        let (visitors, now) = (self.logins(), RT::Instant::now());
+        let SshUser { caller, expires_at, .. } = visitors.find(key, uid, now)?;
+        let Caller { principal, credential, .. } = caller.clone();
+        let credential =
+            CallerCredential::Unrecorded { verified: Box::new(credential), session: key.clone() };
+        Some((Caller::new(principal, credential), expires_at.saturating_duration_since(now)))
     }
 
     /// Ends the session of a user who has left.
-    async fn leave(&self, secret: &str) -> Result<String, String> {
-        let key = key_of(secret.as_bytes());
-        self.visitors().leave(&key);
+    async fn end_session(&self, secret: &str) -> Result<String, String> {
+        let key = hash_secret(secret.as_bytes());
+        self.logins().end_session(&key);
         // The user may have signed out on another node while this one was unreachable.
-        drop(RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await);
+        drop(RT::timeout(QUORUM_TIMEOUT, self.node.catch_up()).await);
         let found = self.sessions.find(&key).await;
         let (caller, _) = found.map_err(|status| status.message().to_owned())?;
         self.sign_out(caller.principal, key).await;
@@ -367,7 +376,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     }
 
     async fn sign_out(&self, principal: PrincipalId, session: PublicKey) {
-        let signs_out = Submission::new(principal, DutyCommand::SignOut { session }.into());
+        let signs_out = Submission::new(principal, OperationsCommand::SignOut { session }.into());
         // If this fails, the session simply expires.
         self.node.router().call(&signs_out).await;
     }
@@ -375,8 +384,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
 
 /// Parses the user's UID, which only `sshd` may supply. `sshd` calls as root or as this node's own
 /// account.
-fn may_ask(asks: u32, uid: &str) -> Result<u32, String> {
-    if asks != 0 && asks != rustix::process::getuid().as_raw() {
+fn parse_trusted_uid(peer_uid: u32, uid: &str) -> Result<u32, String> {
+    if peer_uid != 0 && peer_uid != rustix::process::getuid().as_raw() {
         return Err("only sshd may make this request".to_owned());
     }
     uid.parse().map_err(|_| "invalid account ID".to_owned())

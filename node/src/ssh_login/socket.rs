@@ -8,7 +8,7 @@ use std::path::Path;
 use futures::future::BoxFuture;
 use tokio::net::UnixListener;
 
-use crate::seams::BoxByteStream;
+use crate::environment::BoxByteStream;
 
 /// The socket's file name in the service's runtime directory.
 pub const SOCKET: &str = "ssh";

@@ -17,24 +17,24 @@ const LOGINS_MAX: usize = 1_024;
 
 /// A user with a ticket or a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Visitor<I> {
+pub(super) struct SshUser<I> {
     /// The user's UID on this machine.
     pub uid: u32,
     pub caller: Caller,
     /// When access ends: at the expiry of the key or certificate, or after one shift.
-    pub until: I,
+    pub expires_at: I,
 }
 
 struct Ticket<I> {
-    visitor: Visitor<I>,
-    until: I,
+    user: SshUser<I>,
+    expires_at: I,
     /// The SSH connection that first used the ticket, or `None` if it is unused.
     connection: Option<String>,
 }
 
 pub(super) struct LocalLogins<I> {
     tickets: BTreeMap<u128, Ticket<I>>,
-    sessions: BTreeMap<PublicKey, Visitor<I>>,
+    sessions: BTreeMap<PublicKey, SshUser<I>>,
 }
 
 impl<I> Default for LocalLogins<I> {
@@ -45,10 +45,10 @@ impl<I> Default for LocalLogins<I> {
 
 impl<I: Copy + Ord + Add<Duration, Output = I>> LocalLogins<I> {
     /// Issues a short-lived ticket.
-    pub fn expect(&mut self, ticket: u128, visitor: Visitor<I>, now: I) {
-        evict_entries(&mut self.tickets, |ticket| ticket.until, now);
-        let until = visitor.until.min(now + TICKET_LIFETIME);
-        self.tickets.insert(ticket, Ticket { visitor, until, connection: None });
+    pub fn issue_ticket(&mut self, ticket: u128, user: SshUser<I>, now: I) {
+        evict_entries(&mut self.tickets, |ticket| ticket.expires_at, now);
+        let expires_at = user.expires_at.min(now + TICKET_LIFETIME);
+        self.tickets.insert(ticket, Ticket { user, expires_at, connection: None });
     }
 
     /// Redeems a ticket. Returns `None` if it is unknown, expired, or belongs to another account or
@@ -57,36 +57,36 @@ impl<I: Copy + Ord + Add<Duration, Output = I>> LocalLogins<I> {
     /// First use binds the ticket to that connection and extends it until the user's access ends.
     /// One SSH connection may run several commands (`ControlMaster`), and `sshd` validates the key
     /// only once for all of them.
-    pub fn enter(
+    pub fn redeem_ticket(
         &mut self,
         ticket: u128,
         uid: u32,
         connection: &str,
         now: I,
-    ) -> Option<Visitor<I>> {
-        let Ticket { visitor, until, connection: first } = self.tickets.get_mut(&ticket)?;
+    ) -> Option<SshUser<I>> {
+        let Ticket { user, expires_at, connection: first } = self.tickets.get_mut(&ticket)?;
         let is_theirs = first.as_deref().is_none_or(|first| first == connection);
-        if now >= *until || visitor.uid != uid || !is_theirs {
+        if now >= *expires_at || user.uid != uid || !is_theirs {
             return None;
         }
-        *until = visitor.until;
+        *expires_at = user.expires_at;
         *first = Some(connection.to_owned());
-        Some(visitor.clone())
+        Some(user.clone())
     }
 
     /// Opens a session that is local to this node.
-    pub fn admit(&mut self, key: PublicKey, visitor: Visitor<I>, now: I) {
-        evict_entries(&mut self.sessions, |visitor| visitor.until, now);
+    pub fn open_session(&mut self, key: PublicKey, visitor: SshUser<I>, now: I) {
+        evict_entries(&mut self.sessions, |visitor| visitor.expires_at, now);
         self.sessions.insert(key, visitor);
     }
 
     /// Returns the owner of a local session.
-    pub fn find(&self, key: &PublicKey, uid: u32, now: I) -> Option<&Visitor<I>> {
-        self.sessions.get(key).filter(|visitor| now < visitor.until && visitor.uid == uid)
+    pub fn find(&self, key: &PublicKey, uid: u32, now: I) -> Option<&SshUser<I>> {
+        self.sessions.get(key).filter(|visitor| now < visitor.expires_at && visitor.uid == uid)
     }
 
     /// Ends a local session. Returns `false` if it had already ended.
-    pub fn leave(&mut self, key: &PublicKey) -> bool {
+    pub fn end_session(&mut self, key: &PublicKey) -> bool {
         self.sessions.remove(key).is_some()
     }
 }
@@ -112,13 +112,17 @@ mod tests {
     use acd::time::LogTime;
 
     use super::*;
-    use crate::rpc::Proof;
+    use crate::rpc::CallerCredential;
 
     const SHIFT: Duration = Duration::from_secs(12 * 3_600);
 
-    fn visitor(uid: u32, until: Instant) -> Visitor<Instant> {
+    fn ssh_user(uid: u32, expires_at: Instant) -> SshUser<Instant> {
         let principal = PrincipalId::new("olena").unwrap();
-        Visitor { uid, caller: Caller::new(principal, Proof::SshCertificate(LogTime(0))), until }
+        SshUser {
+            uid,
+            caller: Caller::new(principal, CallerCredential::SshCertificate(LogTime(0))),
+            expires_at,
+        }
     }
 
     fn key(number: u128) -> PublicKey {
@@ -130,40 +134,40 @@ mod tests {
     #[test]
     fn ticket_is_bound_to_account_and_first_connection() {
         let (mut visitors, now) = (LocalLogins::default(), Instant::now());
-        visitors.expect(7, visitor(1_000, now + SHIFT), now);
-        assert_eq!(visitors.enter(7, 1_001, "a", now), None);
-        assert_eq!(visitors.enter(8, 1_000, "a", now), None);
-        assert_eq!(visitors.enter(7, 1_000, "a", now), Some(visitor(1_000, now + SHIFT)));
+        visitors.issue_ticket(7, ssh_user(1_000, now + SHIFT), now);
+        assert_eq!(visitors.redeem_ticket(7, 1_001, "a", now), None);
+        assert_eq!(visitors.redeem_ticket(8, 1_000, "a", now), None);
+        assert_eq!(visitors.redeem_ticket(7, 1_000, "a", now), Some(ssh_user(1_000, now + SHIFT)));
         let later = now + 2 * TICKET_LIFETIME;
-        assert!(visitors.enter(7, 1_000, "a", later).is_some(), "on the same connection");
-        assert_eq!(visitors.enter(7, 1_000, "b", later), None, "on another one");
-        assert_eq!(visitors.enter(7, 1_000, "a", now + SHIFT), None);
-        visitors.expect(8, visitor(1_000, now + SHIFT), now);
-        assert_eq!(visitors.enter(8, 1_000, "a", now + TICKET_LIFETIME), None);
+        assert!(visitors.redeem_ticket(7, 1_000, "a", later).is_some(), "on the same connection");
+        assert_eq!(visitors.redeem_ticket(7, 1_000, "b", later), None, "on another one");
+        assert_eq!(visitors.redeem_ticket(7, 1_000, "a", now + SHIFT), None);
+        visitors.issue_ticket(8, ssh_user(1_000, now + SHIFT), now);
+        assert_eq!(visitors.redeem_ticket(8, 1_000, "a", now + TICKET_LIFETIME), None);
     }
 
     #[test]
     fn ticket_expires_with_its_key() {
         let (mut visitors, now) = (LocalLogins::default(), Instant::now());
         let soon = now + Duration::from_secs(1);
-        visitors.expect(7, visitor(1_000, soon), now);
-        assert!(visitors.enter(7, 1_000, "a", now).is_some());
-        assert_eq!(visitors.enter(7, 1_000, "a", soon), None);
+        visitors.issue_ticket(7, ssh_user(1_000, soon), now);
+        assert!(visitors.redeem_ticket(7, 1_000, "a", now).is_some());
+        assert_eq!(visitors.redeem_ticket(7, 1_000, "a", soon), None);
     }
 
     #[test]
     fn session_ends_on_expiry_logout_or_eviction() {
         let (mut visitors, now) = (LocalLogins::default(), Instant::now());
-        visitors.admit(key(0), visitor(1, now + SHIFT), now);
+        visitors.open_session(key(0), ssh_user(1, now + SHIFT), now);
         assert!(
             visitors.find(&key(0), 1, now).is_some() && visitors.find(&key(0), 2, now).is_none()
         );
         assert!(visitors.find(&key(0), 1, now + SHIFT).is_none());
-        visitors.leave(&key(0));
+        visitors.end_session(&key(0));
         assert!(visitors.find(&key(0), 1, now).is_none());
-        visitors.admit(key(0), visitor(1, now + Duration::from_secs(1)), now);
+        visitors.open_session(key(0), ssh_user(1, now + Duration::from_secs(1)), now);
         for number in 1..=LOGINS_MAX as u128 {
-            visitors.admit(key(number), visitor(1, now + SHIFT), now);
+            visitors.open_session(key(number), ssh_user(1, now + SHIFT), now);
         }
         assert!(
             visitors.find(&key(0), 1, now).is_none() && visitors.find(&key(1), 1, now).is_some()

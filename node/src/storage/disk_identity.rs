@@ -6,17 +6,17 @@ use prost::Message;
 use proto::stored::v1;
 
 use super::StorageError;
-use super::framed::{self, Format};
+use super::framed::{self, FileFormat};
+use crate::environment::Disk;
 use crate::raft::NodeId;
-use crate::seams::Disk;
 
 /// The marker's file name in the data directory.
 pub const MARKER: &str = "marker";
 const MARKER_TEMPORARY: &str = "marker.tmp";
 
-const FORMAT: Format<DiskIdentity> = Format {
+const FORMAT: FileFormat<DiskIdentity> = FileFormat {
     magic: *b"QC-MARK\n",
-    readers: &[(1, DiskIdentity::read_1)],
+    readers: &[(1, DiskIdentity::read_v1)],
     damaged: |file, what| StorageError::MarkerDamaged { file, what },
 };
 
@@ -83,7 +83,7 @@ impl DiskIdentity {
         Ok(marker)
     }
 
-    fn read_1(message: &[u8]) -> Result<Self, String> {
+    fn read_v1(message: &[u8]) -> Result<Self, String> {
         let stored = v1::StorageMarker::decode(message).map_err(|_| "not a valid marker file")?;
         Ok(Self {
             cluster: framed::number(&stored.cluster, "cluster")?,
@@ -99,38 +99,38 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::seams::RealDisk;
+    use crate::environment::RealDisk;
 
     fn marker() -> DiskIdentity {
         DiskIdentity { cluster: 1 << 127, node: 3, incarnation: 0xfeed, site: "kyiv".into() }
     }
 
-    fn marked() -> (tempfile::TempDir, RealDisk) {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let disk = RealDisk::new(folder.path());
+    fn marked_disk() -> (tempfile::TempDir, RealDisk) {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let disk = RealDisk::new(dir.path());
         marker().create(&disk).expect("the marker is written to an empty directory");
-        (folder, disk)
+        (dir, disk)
     }
 
     #[test]
     fn marker_round_trips() {
-        let (_folder, disk) = marked();
+        let (_dir, disk) = marked_disk();
         assert_eq!(DiskIdentity::open(&disk).unwrap(), marker());
         assert_eq!(disk.list("").unwrap(), [MARKER]);
     }
 
     #[test]
     fn existing_marker_is_not_overwritten() {
-        let (folder, disk) = marked();
+        let (dir, disk) = marked_disk();
         assert_eq!(marker().create(&disk).unwrap_err().code(), "E-MARKER-EXISTS");
-        fs::write(folder.path().join(MARKER), b"").unwrap();
+        fs::write(dir.path().join(MARKER), b"").unwrap();
         assert_eq!(marker().create(&disk).unwrap_err().code(), "E-MARKER-EXISTS");
     }
 
     #[test]
     fn crash_before_rename_leaves_no_marker() {
-        let (folder, disk) = marked();
-        fs::rename(folder.path().join(MARKER), folder.path().join(MARKER_TEMPORARY)).unwrap();
+        let (dir, disk) = marked_disk();
+        fs::rename(dir.path().join(MARKER), dir.path().join(MARKER_TEMPORARY)).unwrap();
         assert_eq!(DiskIdentity::open(&disk).unwrap_err().code(), "E-NO-MARKER");
         marker().create(&disk).unwrap();
         assert_eq!(DiskIdentity::open(&disk).unwrap(), marker());
@@ -138,11 +138,11 @@ mod tests {
 
     #[test]
     fn corrupt_byte_is_detected() {
-        let (folder, disk) = marked();
-        let path = folder.path().join(MARKER);
-        let good = fs::read(&path).unwrap();
-        for at in 0..good.len() {
-            let mut bytes = good.clone();
+        let (dir, disk) = marked_disk();
+        let path = dir.path().join(MARKER);
+        let original = fs::read(&path).unwrap();
+        for at in 0..original.len() {
+            let mut bytes = original.clone();
             bytes[at] ^= 0x10;
             fs::write(&path, &bytes).unwrap();
             assert_eq!(
@@ -150,14 +150,14 @@ mod tests {
                 "E-MARKER-DAMAGED",
                 "byte {at}"
             );
-            fs::write(&path, &good[..at]).unwrap();
+            fs::write(&path, &original[..at]).unwrap();
             assert_eq!(
                 DiskIdentity::open(&disk).unwrap_err().code(),
                 "E-MARKER-DAMAGED",
                 "{at} bytes"
             );
         }
-        let mut longer = good;
+        let mut longer = original;
         longer.push(0);
         fs::write(&path, &longer).unwrap();
         assert_eq!(DiskIdentity::open(&disk).unwrap_err().code(), "E-MARKER-DAMAGED");
@@ -166,8 +166,8 @@ mod tests {
     /// Existing disks depend on this encoding.
     #[test]
     fn marker_encoding_is_stable() {
-        let (folder, _disk) = marked();
-        let bytes = fs::read(folder.path().join(MARKER)).unwrap();
+        let (dir, _disk) = marked_disk();
+        let bytes = fs::read(dir.path().join(MARKER)).unwrap();
         let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(
             hex,

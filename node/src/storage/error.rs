@@ -68,7 +68,7 @@ pub enum StorageError {
         what: String,
     },
     /// A snapshot uses a feature level that this release does not support.
-    RulesUnknown {
+    UnknownFeatureLevel {
         /// The cluster's feature level.
         version: u32,
         /// The highest feature level that this release supports.
@@ -97,7 +97,7 @@ pub enum StorageError {
         covered_to: u64,
     },
     /// Part of the record index is corrupt.
-    Index {
+    IndexDamaged {
         file: String,
         what: String,
     },
@@ -146,21 +146,21 @@ impl StorageError {
                 format!("the log in {file} failed to {action}: {what}")
             }
             Self::SnapshotDamaged { file, what } => format!("{file} is corrupt: {what}"),
-            Self::RulesUnknown { version, known } => format!(
+            Self::UnknownFeatureLevel { version, known } => format!(
                 "the cluster is at feature level {version}, but this binary supports level {known}"
             ),
             Self::SnapshotRejected { file, what } => {
                 format!("the snapshot received as {file} was rejected: {what}")
             }
             Self::SegmentDamaged { file, what } => format!("{file} is corrupt: {what}"),
-            Self::SegmentMissing { folder, from, to } => {
-                format!("{folder} has no records for log entries {from} to {to}")
+            Self::SegmentMissing { folder: dir, from, to } => {
+                format!("{dir} has no records for log entries {from} to {to}")
             }
-            Self::SegmentOutOfOrder { folder, from, to, covered_to } => format!(
-                "cannot write the records of log entries {from} to {to} to {folder}, which \
+            Self::SegmentOutOfOrder { folder: dir, from, to, covered_to } => format!(
+                "cannot write the records of log entries {from} to {to} to {dir}, which \
                  covers entries up to {covered_to}"
             ),
-            Self::Index { file, what } => format!("the index in {file} failed: {what}"),
+            Self::IndexDamaged { file, what } => format!("the index in {file} failed: {what}"),
             Self::Unindexed { segments } => {
                 format!("this node is still indexing its records ({segments} files remaining)")
             }
@@ -203,7 +203,7 @@ impl StorageError {
                 "do not use this snapshot: check the disk, and rejoin the cluster with an empty \
                  data directory"
             }
-            Self::RulesUnknown { .. } => {
+            Self::UnknownFeatureLevel { .. } => {
                 "upgrade this node and restart it; it will resume where it stopped"
             }
             Self::SnapshotRejected { .. } => {
@@ -216,7 +216,7 @@ impl StorageError {
             }
             Self::SegmentMissing { .. } => "fetch them from a peer, or restore them from a backup",
             Self::SegmentOutOfOrder { .. } => "this is a bug: please report it",
-            Self::Index { .. } => {
+            Self::IndexDamaged { .. } => {
                 "check the disk and its free space; the node rebuilds the index from the records"
             }
             Self::Unindexed { .. } => "try another node, or retry in a minute",
@@ -243,12 +243,12 @@ impl StorageError {
             Self::LogInUse { .. } => "E-LOG-IN-USE",
             Self::LogRejected { .. } => "E-LOG-REFUSED",
             Self::SnapshotDamaged { .. } => "E-SNAPSHOT-DAMAGED",
-            Self::RulesUnknown { .. } => "E-RULES-UNKNOWN",
+            Self::UnknownFeatureLevel { .. } => "E-RULES-UNKNOWN",
             Self::SnapshotRejected { .. } => "E-SNAPSHOT-REFUSED",
             Self::SegmentDamaged { .. } => "E-SEGMENT-DAMAGED",
             Self::SegmentMissing { .. } => "E-SEGMENT-MISSING",
             Self::SegmentOutOfOrder { .. } => "E-SEGMENT-OUT-OF-ORDER",
-            Self::Index { .. } => "E-INDEX",
+            Self::IndexDamaged { .. } => "E-INDEX",
             Self::Unindexed { .. } => "E-UNINDEXED",
             Self::BadCursor { .. } => "E-BAD-CURSOR",
         }
@@ -306,12 +306,12 @@ impl StorageError {
             Self::LogInUse { file: file() },
             Self::LogRejected { file: file(), action: "append", what: what() },
             Self::SnapshotDamaged { file: file(), what: what() },
-            Self::RulesUnknown { version: 2, known: 1 },
+            Self::UnknownFeatureLevel { version: 2, known: 1 },
             Self::SnapshotRejected { file: file(), what: what() },
             Self::SegmentDamaged { file: file(), what: what() },
             Self::SegmentMissing { folder: file(), from: 1, to: 2 },
             Self::SegmentOutOfOrder { folder: file(), from: 1, to: 2, covered_to: 3 },
-            Self::Index { file: file(), what: what() },
+            Self::IndexDamaged { file: file(), what: what() },
             Self::Unindexed { segments: 7 },
             Self::BadCursor { what: what() },
         ]
@@ -338,8 +338,8 @@ mod tests {
     #[test]
     fn every_error_says_what_to_do() {
         for error in StorageError::all() {
-            let said = error.to_string();
-            assert!(said.contains("; ") || said.contains(": "), "{said}");
+            let message = error.to_string();
+            assert!(message.contains("; ") || message.contains(": "), "{message}");
         }
     }
 }

@@ -5,32 +5,32 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use crate::seams::{Disk, DiskFile, DiskSpace, RealDisk};
+use crate::environment::{Disk, DiskFile, DiskSpace, RealDisk};
 
 /// A disk that fails selected reads and selected changes (writes, syncs, creations, renames and
 /// removals). A failed write stores half of its bytes. Clones share state.
 #[derive(Clone)]
 pub struct FailingDisk {
     disk: RealDisk,
-    changes: Arc<Mutex<Calls>>,
-    reads: Arc<Mutex<Calls>>,
+    changes: Arc<Mutex<CallFaults>>,
+    reads: Arc<Mutex<CallFaults>>,
 }
 
 #[derive(Default)]
-struct Calls {
+struct CallFaults {
     count: usize,
     /// Zero-based numbers of the calls that fail.
     failing: Range<usize>,
 }
 
 impl FailingDisk {
-    pub fn new(folder: &Path) -> Self {
-        Self { disk: RealDisk::new(folder), changes: Arc::default(), reads: Arc::default() }
+    pub fn new(dir: &Path) -> Self {
+        Self { disk: RealDisk::new(dir), changes: Arc::default(), reads: Arc::default() }
     }
 
     /// Selects the changes that fail, counting the next one as 0.
     pub fn fail_changes(&self, failing: Range<usize>) {
-        *self.changes.lock().unwrap() = Calls { count: 0, failing };
+        *self.changes.lock().unwrap() = CallFaults { count: 0, failing };
     }
 
     /// Returns the number of changes attempted since `fail_changes`, including failed ones.
@@ -40,7 +40,7 @@ impl FailingDisk {
 
     /// Fails the next `number` reads.
     pub fn fail_reads(&self, number: usize) {
-        *self.reads.lock().unwrap() = Calls { count: 0, failing: 0..number };
+        *self.reads.lock().unwrap() = CallFaults { count: 0, failing: 0..number };
     }
 
     fn wrap_file(&self, file: Box<dyn DiskFile>) -> Box<dyn DiskFile> {
@@ -48,7 +48,7 @@ impl FailingDisk {
     }
 }
 
-fn count_call(calls: &Mutex<Calls>) -> io::Result<()> {
+fn count_call(calls: &Mutex<CallFaults>) -> io::Result<()> {
     let mut calls = calls.lock().unwrap();
     let number = calls.count;
     calls.count += 1;
@@ -59,8 +59,8 @@ fn count_call(calls: &Mutex<Calls>) -> io::Result<()> {
 }
 
 impl Disk for FailingDisk {
-    fn list(&self, folder: &str) -> io::Result<Vec<String>> {
-        self.disk.list(folder)
+    fn list(&self, dir: &str) -> io::Result<Vec<String>> {
+        self.disk.list(dir)
     }
 
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
@@ -82,12 +82,12 @@ impl Disk for FailingDisk {
         self.disk.remove(path)
     }
 
-    fn sync_folder(&self, _: &str) -> io::Result<()> {
+    fn sync_dir(&self, _: &str) -> io::Result<()> {
         count_call(&self.changes)
     }
 
-    fn room(&self) -> io::Result<DiskSpace> {
-        self.disk.room()
+    fn space(&self) -> io::Result<DiskSpace> {
+        self.disk.space()
     }
 }
 

@@ -7,7 +7,7 @@
 //! Numbers are big-endian. The checksum is the XXH3-128 of the other fields and the message. The
 //! frame itself never changes, so corruption can be told apart from a newer format.
 //!
-//! **Versions.** A [`Format`] lists readers for the current and the previous version, and writes
+//! **Versions.** A [`FileFormat`] lists readers for the current and the previous version, and writes
 //! the last one listed. A new version adds a reader and drops the one that is two versions old.
 //!
 //! **Atomic writes.** A file gets its final name only once it is complete and durable: write to a
@@ -19,15 +19,15 @@ use std::io;
 
 use xxhash_rust::xxh3::Xxh3;
 
-use super::{StorageError, give_way};
-use crate::seams::{Disk, DiskFile};
+use super::{StorageError, yield_cpu};
+use crate::environment::{Disk, DiskFile};
 
 /// Size of the frame that precedes the message.
 pub(crate) const FRAME_BYTES: usize = 32;
 /// Maximum message size in bytes. A snapshot header has up to 256 members of about 400 bytes each.
 pub(crate) const MESSAGE_BYTES_MAX: usize = 1 << 20;
 /// The suffix of temporary files.
-pub(crate) const TEMPORARY: &str = ".tmp";
+pub(crate) const TEMPORARY_SUFFIX: &str = ".tmp";
 /// Bytes of a large file written between syncs. Each sync stalls the log's own syncs, and therefore
 /// commands, by about 80 ms per 40 MB (`node/benches/snapshot_stall.rs`).
 const BYTES_PER_SYNC: u64 = 4 << 20;
@@ -35,7 +35,7 @@ const BYTES_PER_SYNC: u64 = 4 << 20;
 /// Decodes one version of a message, or describes why it cannot.
 pub(crate) type Reader<T> = fn(&[u8]) -> Result<T, String>;
 
-pub(crate) struct Format<T: 'static> {
+pub(crate) struct FileFormat<T: 'static> {
     /// The magic bytes at the start of the file.
     pub magic: [u8; 8],
     /// The readable versions and their readers, oldest first and without gaps. The last version is
@@ -45,7 +45,7 @@ pub(crate) struct Format<T: 'static> {
     pub damaged: fn(String, String) -> StorageError,
 }
 
-impl<T> Format<T> {
+impl<T> FileFormat<T> {
     pub fn version(&self) -> u32 {
         self.readers.last().map_or(0, |(version, _)| *version)
     }
@@ -149,8 +149,8 @@ pub(crate) fn number(bytes: &[u8], what: &str) -> Result<u128, String> {
 }
 
 /// Returns `folder/name`, or just `name` if `folder` is empty (the root).
-pub(crate) fn path(folder: &str, name: &str) -> String {
-    if folder.is_empty() { name.into() } else { format!("{folder}/{name}") }
+pub(crate) fn path(dir: &str, name: &str) -> String {
+    if dir.is_empty() { name.into() } else { format!("{dir}/{name}") }
 }
 
 fn write_parts<'a>(
@@ -163,7 +163,7 @@ fn write_parts<'a>(
     for (number, part) in parts.into_iter().enumerate() {
         // Do not yield for small files: screens are written under a lock.
         if number % 16 == 15 {
-            give_way();
+            yield_cpu();
         }
         file.write_at(at, part).map_err(StorageError::io("write", temporary))?;
         at += part.len() as u64;
@@ -254,30 +254,30 @@ pub(crate) fn write_unsynced_with(
 /// Durably renames a synced temporary file.
 pub(crate) fn publish(
     disk: &dyn Disk,
-    folder: &str,
+    dir: &str,
     temporary: &str,
     name: &str,
 ) -> Result<(), StorageError> {
-    rename(disk, &path(folder, temporary), &path(folder, name))?;
-    sync_names(disk, folder)
+    rename(disk, &path(dir, temporary), &path(dir, name))?;
+    sync_dir_entries(disk, dir)
 }
 
 /// Makes a directory's entries durable.
-pub(crate) fn sync_names(disk: &dyn Disk, folder: &str) -> Result<(), StorageError> {
-    let shown = if folder.is_empty() { "the data directory" } else { folder };
-    disk.sync_folder(folder).map_err(StorageError::io("sync", shown))?;
-    if !folder.is_empty() {
+pub(crate) fn sync_dir_entries(disk: &dyn Disk, dir: &str) -> Result<(), StorageError> {
+    let shown = if dir.is_empty() { "the data directory" } else { dir };
+    disk.sync_dir(dir).map_err(StorageError::io("sync", shown))?;
+    if !dir.is_empty() {
         // The directory itself may have been created along with its first file.
-        disk.sync_folder("").map_err(StorageError::io("sync the directory of", folder))?;
+        disk.sync_dir("").map_err(StorageError::io("sync the directory of", dir))?;
     }
     Ok(())
 }
 
 /// Removes temporary files left by a crash.
-pub(crate) fn remove_temporary(disk: &dyn Disk, folder: &str) -> Result<(), StorageError> {
-    for name in disk.list(folder).map_err(StorageError::io("list", folder))? {
-        if name.ends_with(TEMPORARY) {
-            let file = path(folder, &name);
+pub(crate) fn remove_temporary(disk: &dyn Disk, dir: &str) -> Result<(), StorageError> {
+    for name in disk.list(dir).map_err(StorageError::io("list", dir))? {
+        if name.ends_with(TEMPORARY_SUFFIX) {
+            let file = path(dir, &name);
             disk.remove(&file).map_err(StorageError::io("remove", &file))?;
         }
     }
@@ -287,14 +287,17 @@ pub(crate) fn remove_temporary(disk: &dyn Disk, folder: &str) -> Result<(), Stor
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seams::RealDisk;
+    use crate::environment::RealDisk;
 
     /// A format that has only version 1, like all current formats.
-    const FIRST: Format<u64> = Format { magic: *b"QC-TEST\n", readers: &[(1, seconds)], damaged };
+    const FORMAT_V1: FileFormat<u64> =
+        FileFormat { magic: *b"QC-TEST\n", readers: &[(1, seconds)], damaged };
     /// Version 2 of the format, which stores milliseconds.
-    const SECOND: Format<u64> = Format { readers: &[(1, seconds), (2, milliseconds)], ..FIRST };
+    const FORMAT_V2: FileFormat<u64> =
+        FileFormat { readers: &[(1, seconds), (2, milliseconds)], ..FORMAT_V1 };
     /// Version 3 of the format.
-    const THIRD: Format<u64> = Format { readers: &[(2, milliseconds), (3, milliseconds)], ..FIRST };
+    const FORMAT_V3: FileFormat<u64> =
+        FileFormat { readers: &[(2, milliseconds), (3, milliseconds)], ..FORMAT_V1 };
 
     fn seconds(message: &[u8]) -> Result<u64, String> {
         milliseconds(message).map(|seconds| seconds * 1_000)
@@ -308,9 +311,9 @@ mod tests {
         StorageError::MarkerDamaged { file, what }
     }
 
-    fn read(format: &Format<u64>, bytes: &[u8]) -> Result<(u64, u64), StorageError> {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let disk = RealDisk::new(folder.path());
+    fn read(format: &FileFormat<u64>, bytes: &[u8]) -> Result<(u64, u64), StorageError> {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let disk = RealDisk::new(dir.path());
         let mut file = disk.create("f").expect("a file");
         file.write_at(0, bytes).expect("a write");
         format.read(&*file, "f")
@@ -318,23 +321,23 @@ mod tests {
 
     #[test]
     fn previous_version_is_readable() {
-        let first = FIRST.frame(&7_u64.to_be_bytes());
-        let second = SECOND.frame(&7_u64.to_be_bytes());
-        assert_eq!(read(&SECOND, &first).unwrap(), (7_000, 40));
-        assert_eq!(read(&SECOND, &second).unwrap(), (7, 40));
-        assert_eq!(read(&THIRD, &second).unwrap(), (7, 40));
+        let first = FORMAT_V1.frame(&7_u64.to_be_bytes());
+        let second = FORMAT_V2.frame(&7_u64.to_be_bytes());
+        assert_eq!(read(&FORMAT_V2, &first).unwrap(), (7_000, 40));
+        assert_eq!(read(&FORMAT_V2, &second).unwrap(), (7, 40));
+        assert_eq!(read(&FORMAT_V3, &second).unwrap(), (7, 40));
     }
 
     #[test]
     fn newer_version_is_rejected_with_explanation() {
-        let third = THIRD.frame(&7_u64.to_be_bytes());
+        let third = FORMAT_V3.frame(&7_u64.to_be_bytes());
         assert_eq!(
-            read(&SECOND, &third).unwrap_err().to_string(),
+            read(&FORMAT_V2, &third).unwrap_err().to_string(),
             "f was written by a newer release in format version 3; this release supports versions \
              1 to 2; run the newer release again"
         );
         assert_eq!(
-            read(&FIRST, &third).unwrap_err().to_string(),
+            read(&FORMAT_V1, &third).unwrap_err().to_string(),
             "f was written by a newer release in format version 3; this release supports version \
              1; run the newer release again"
         );
@@ -342,9 +345,9 @@ mod tests {
 
     #[test]
     fn version_before_previous_is_rejected_with_explanation() {
-        let first = FIRST.frame(&7_u64.to_be_bytes());
+        let first = FORMAT_V1.frame(&7_u64.to_be_bytes());
         assert_eq!(
-            read(&THIRD, &first).unwrap_err().to_string(),
+            read(&FORMAT_V3, &first).unwrap_err().to_string(),
             "f was written by an older release in format version 1; this release supports versions \
              2 to 3; upgrade one release at a time"
         );
@@ -352,15 +355,15 @@ mod tests {
 
     #[test]
     fn corrupt_or_truncated_file_is_rejected() {
-        let good = FIRST.frame(&7_u64.to_be_bytes());
-        for at in 0..good.len() {
+        let valid = FORMAT_V1.frame(&7_u64.to_be_bytes());
+        for at in 0..valid.len() {
             for bit in 0..8 {
-                let mut bytes = good.clone();
+                let mut bytes = valid.clone();
                 bytes[at] ^= 1 << bit;
-                let error = read(&FIRST, &bytes).unwrap_err();
+                let error = read(&FORMAT_V1, &bytes).unwrap_err();
                 assert_eq!(error.code(), "E-MARKER-DAMAGED", "byte {at}: {error}");
             }
-            assert!(read(&FIRST, &good[..at]).is_err(), "{at} bytes");
+            assert!(read(&FORMAT_V1, &valid[..at]).is_err(), "{at} bytes");
         }
     }
 }

@@ -31,27 +31,27 @@
 //! and index go through [`Disk`](crate::seams::Disk). The log uses the file system directly, and
 //! simulations substitute their own log.
 
+pub mod dashboard_snapshots;
 pub mod disk_identity;
+mod erasure_progress;
 mod error;
 pub mod events;
 #[cfg(test)]
 pub(crate) mod failing_disk;
-mod forgotten;
 mod framed;
-mod give_way;
 pub mod log;
 #[cfg(test)]
 mod power_cut;
-pub mod reads;
+pub mod read_audit;
 pub mod records;
-pub mod screens;
 pub mod snapshots;
 #[cfg(test)]
 mod tests;
+mod yielding;
 
 pub use disk_identity::DiskIdentity;
 pub use error::StorageError;
-pub(crate) use give_way::{give_way, without_yielding};
 pub use log::{FileLog, LogSettings};
 pub use records::{RecordStore, SortedIndex};
-pub use snapshots::{Payload, Snapshot, SnapshotReceiver, SnapshotStore, SnapshotWriter};
+pub use snapshots::{PayloadReader, Snapshot, SnapshotReceiver, SnapshotStore, SnapshotWriter};
+pub(crate) use yielding::{without_yielding, yield_cpu};

@@ -5,19 +5,19 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use crate::seams::{Disk, DiskFile, DiskSpace, RealDisk};
+use crate::environment::{Disk, DiskFile, DiskSpace, RealDisk};
 
 /// A disk that stores a limited number of bytes and fails every change after that.
-pub struct PowerCut {
+pub struct PowerCutDisk {
     disk: RealDisk,
     /// Bytes that can still be written. 0 means that the power has failed.
-    left: Arc<AtomicUsize>,
+    bytes_left: Arc<AtomicUsize>,
 }
 
-impl PowerCut {
+impl PowerCutDisk {
     /// Creates a disk whose power fails after `bytes` bytes.
-    pub fn after(bytes: usize, folder: &Path) -> Self {
-        Self { disk: RealDisk::new(folder), left: Arc::new(AtomicUsize::new(bytes)) }
+    pub fn after(bytes: usize, dir: &Path) -> Self {
+        Self { disk: RealDisk::new(dir), bytes_left: Arc::new(AtomicUsize::new(bytes)) }
     }
 }
 
@@ -28,14 +28,17 @@ fn check_power(left: &AtomicUsize) -> io::Result<()> {
     }
 }
 
-impl Disk for PowerCut {
-    fn list(&self, folder: &str) -> io::Result<Vec<String>> {
-        self.disk.list(folder)
+impl Disk for PowerCutDisk {
+    fn list(&self, dir: &str) -> io::Result<Vec<String>> {
+        self.disk.list(dir)
     }
 
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        check_power(&self.left)?;
-        Ok(Box::new(PowerCutFile { file: self.disk.create(path)?, left: self.left.clone() }))
+        check_power(&self.bytes_left)?;
+        Ok(Box::new(PowerCutFile {
+            file: self.disk.create(path)?,
+            bytes_left: self.bytes_left.clone(),
+        }))
     }
 
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
@@ -43,37 +46,37 @@ impl Disk for PowerCut {
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        check_power(&self.left)?;
+        check_power(&self.bytes_left)?;
         self.disk.rename(from, to)
     }
 
     fn remove(&self, path: &str) -> io::Result<()> {
-        check_power(&self.left)?;
+        check_power(&self.bytes_left)?;
         self.disk.remove(path)
     }
 
     /// Writes are modelled as immediately durable.
-    fn sync_folder(&self, _: &str) -> io::Result<()> {
-        check_power(&self.left)
+    fn sync_dir(&self, _: &str) -> io::Result<()> {
+        check_power(&self.bytes_left)
     }
 
-    fn room(&self) -> io::Result<DiskSpace> {
-        self.disk.room()
+    fn space(&self) -> io::Result<DiskSpace> {
+        self.disk.space()
     }
 }
 
 struct PowerCutFile {
     file: Box<dyn DiskFile>,
-    left: Arc<AtomicUsize>,
+    bytes_left: Arc<AtomicUsize>,
 }
 
 impl DiskFile for PowerCutFile {
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        let left = self.left.load(Ordering::Relaxed);
+        let left = self.bytes_left.load(Ordering::Relaxed);
         let written = left.min(bytes.len());
-        self.left.store(left - written, Ordering::Relaxed);
+        self.bytes_left.store(left - written, Ordering::Relaxed);
         self.file.write_at(offset, &bytes[..written])?;
-        if written < bytes.len() { check_power(&self.left) } else { Ok(()) }
+        if written < bytes.len() { check_power(&self.bytes_left) } else { Ok(()) }
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
@@ -85,6 +88,6 @@ impl DiskFile for PowerCutFile {
     }
 
     fn sync(&mut self) -> io::Result<()> {
-        check_power(&self.left)
+        check_power(&self.bytes_left)
     }
 }

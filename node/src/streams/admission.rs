@@ -16,48 +16,50 @@ const WAIT_MAX: Duration = Duration::from_secs(30);
 
 /// The rate limit for one kind of stream.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Rate {
+pub(super) struct AdmissionRate {
     /// Admissions per second after the initial burst.
     pub(super) per_second: u32,
     /// Maximum concurrent admissions, and also the burst size.
-    pub(super) at_once: usize,
+    pub(super) concurrent_max: usize,
     /// Maximum number of waiting streams. Further streams are rejected.
     pub(super) waiting_max: usize,
 }
 
 /// The limit for agent logins: 10,000 in 10 s, a third of the maximum wait. Per node, that is 1 %
 /// of a cluster's 100,000 commands per second. The wait queue is as long as the connection limit.
-pub(super) const LOGIN_RATE: Rate = Rate { per_second: 1_000, at_once: 64, waiting_max: 16_384 };
+pub(super) const LOGIN_RATE: AdmissionRate =
+    AdmissionRate { per_second: 1_000, concurrent_max: 64, waiting_max: 16_384 };
 /// The limit for ingresses. They are few, and each disconnect costs a scan of all contacts.
-pub(super) const ATTACH_RATE: Rate = Rate { per_second: 100, at_once: 16, waiting_max: 1_024 };
+pub(super) const ATTACH_RATE: AdmissionRate =
+    AdmissionRate { per_second: 100, concurrent_max: 16, waiting_max: 1_024 };
 
 pub(super) struct Admission<RT: AsyncRuntime> {
-    rate: Rate,
+    rate: AdmissionRate,
     /// Has no permits until [`open`](Self::open) is called.
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     waiting: AtomicUsize,
     /// The token bucket state: the theoretical arrival time of the generic cell rate algorithm.
     due: Mutex<Option<RT::Instant>>,
 }
 
 /// An admission permit, released on drop.
-pub(super) type Admitted = OwnedSemaphorePermit;
+pub(super) type AdmissionPermit = OwnedSemaphorePermit;
 
 impl<RT: AsyncRuntime> Admission<RT> {
     /// Creates a limiter that admits nothing until opened.
-    pub(super) fn new(rate: Rate) -> Self {
-        let places = Arc::new(Semaphore::new(0));
-        Self { rate, places, waiting: AtomicUsize::new(0), due: Mutex::new(None) }
+    pub(super) fn new(rate: AdmissionRate) -> Self {
+        let permits = Arc::new(Semaphore::new(0));
+        Self { rate, permits, waiting: AtomicUsize::new(0), due: Mutex::new(None) }
     }
 
     /// Starts admitting streams. Must be called only once.
     pub(super) fn open(&self) {
-        self.places.add_permits(self.rate.at_once);
+        self.permits.add_permits(self.rate.concurrent_max);
     }
 
     /// Rejects all waiting and future streams.
     pub(super) fn close(&self) {
-        self.places.close();
+        self.permits.close();
     }
 
     /// Waits for admission.
@@ -66,21 +68,21 @@ impl<RT: AsyncRuntime> Admission<RT> {
     ///
     /// Returns `UNAVAILABLE` if the wait queue is full, the wait times out, or the node is shutting
     /// down.
-    pub(super) async fn enter(&self) -> Result<Admitted, Status> {
-        let _waiting = Waiting::take(&self.waiting, self.rate.waiting_max)?;
-        let place = RT::timeout(WAIT_MAX, self.places.clone().acquire_owned()).await;
+    pub(super) async fn acquire(&self) -> Result<AdmissionPermit, Status> {
+        let _waiting = WaitSlot::take(&self.waiting, self.rate.waiting_max)?;
+        let place = RT::timeout(WAIT_MAX, self.permits.clone().acquire_owned()).await;
         let place = match place {
             Ok(Ok(place)) => place,
             Ok(Err(_)) => {
                 return Err(Status::unavailable("this node is shutting down; try another node"));
             }
             Err(_) => {
-                let words = "timed out opening the stream: the node is starting, has no leader \
+                let message = "timed out opening the stream: the node is starting, has no leader \
                              or is overloaded; retry shortly, or try another node";
-                return Err(Status::unavailable(words));
+                return Err(Status::unavailable(message));
             }
         };
-        // At most `at_once` streams wait here, which takes under a second at any sensible rate.
+        // At most `concurrent_max` streams wait here, which takes under a second at any sensible rate.
         let delay = self.delay();
         if !delay.is_zero() {
             RT::sleep(delay).await;
@@ -91,7 +93,7 @@ impl<RT: AsyncRuntime> Admission<RT> {
     /// Returns the delay needed to maintain the rate.
     fn delay(&self) -> Duration {
         let interval = Duration::from_secs(1) / self.rate.per_second;
-        let ahead = interval * u32::try_from(self.rate.at_once).unwrap_or(u32::MAX);
+        let ahead = interval * u32::try_from(self.rate.concurrent_max).unwrap_or(u32::MAX);
         let now = RT::Instant::now();
         let mut due = self.due.lock().unwrap_or_else(PoisonError::into_inner);
         let next = due.map_or(now, |due| due.max(now)) + interval;
@@ -101,24 +103,24 @@ impl<RT: AsyncRuntime> Admission<RT> {
 }
 
 /// A slot in the wait queue.
-struct Waiting<'a>(&'a AtomicUsize);
+struct WaitSlot<'a>(&'a AtomicUsize);
 
-impl<'a> Waiting<'a> {
+impl<'a> WaitSlot<'a> {
     fn take(waiting: &'a AtomicUsize, max: usize) -> Result<Self, Status> {
         let before = waiting.fetch_add(1, Ordering::Relaxed);
         let taken = Self(waiting);
         if before >= max {
-            let words = format!(
+            let message = format!(
                 "{max} streams are already waiting to open on this node; try another node, or \
                  retry in a few seconds"
             );
-            return Err(Status::unavailable(words));
+            return Err(Status::unavailable(message));
         }
         Ok(taken)
     }
 }
 
-impl Drop for Waiting<'_> {
+impl Drop for WaitSlot<'_> {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }
@@ -133,22 +135,23 @@ mod tests {
 
     type TestAdmission = Admission<TokioRuntime>;
 
-    const RATE: Rate = Rate { per_second: 100, at_once: 4, waiting_max: 50 };
+    const RATE: AdmissionRate =
+        AdmissionRate { per_second: 100, concurrent_max: 4, waiting_max: 50 };
 
-    fn open(rate: Rate) -> Arc<TestAdmission> {
+    fn open(rate: AdmissionRate) -> Arc<TestAdmission> {
         let admission = Arc::new(TestAdmission::new(rate));
         admission.open();
         admission
     }
 
     /// Returns the admission times of `count` streams, in ms.
-    async fn entered(admission: &Arc<TestAdmission>, count: usize) -> Vec<(usize, u128)> {
+    async fn admission_times(admission: &Arc<TestAdmission>, count: usize) -> Vec<(usize, u128)> {
         let started = tokio::time::Instant::now();
         let (to, mut entered) = tokio::sync::mpsc::unbounded_channel();
         for number in 0..count {
             let (admission, to) = (admission.clone(), to.clone());
             TokioRuntime::spawn(async move {
-                let _place = admission.enter().await.unwrap();
+                let _place = admission.acquire().await.unwrap();
                 to.send((number, started.elapsed().as_millis())).unwrap();
             });
         }
@@ -162,7 +165,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn burst_is_spread_out_in_order() {
-        let all = entered(&open(RATE), 44).await;
+        let all = admission_times(&open(RATE), 44).await;
         assert!(all.iter().map(|(number, _)| *number).eq(0..44), "{all:?}");
         assert!(all[..4].iter().all(|(_, ms)| *ms == 0), "the initial burst is admitted: {all:?}");
         let (_, last) = all[43];
@@ -171,7 +174,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn ten_thousand_logins_take_about_ten_seconds() {
-        let all = entered(&open(LOGIN_RATE), 10_000).await;
+        let all = admission_times(&open(LOGIN_RATE), 10_000).await;
         let (_, last) = all[9_999];
         assert!((9_800..=11_000).contains(&last), "{last}");
     }
@@ -180,10 +183,10 @@ mod tests {
     async fn concurrent_admissions_are_limited() {
         let admission = open(RATE);
         let mut places = Vec::new();
-        for _ in 0..RATE.at_once {
-            places.push(admission.enter().await.unwrap());
+        for _ in 0..RATE.concurrent_max {
+            places.push(admission.acquire().await.unwrap());
         }
-        let mut next = std::pin::pin!(admission.enter());
+        let mut next = std::pin::pin!(admission.acquire());
         assert!((&mut next).now_or_never().is_none());
         drop(places.pop());
         assert!(next.await.is_ok());
@@ -195,11 +198,11 @@ mod tests {
         let waiting: Vec<_> = (0..RATE.waiting_max)
             .map(|_| {
                 let admission = admission.clone();
-                TokioRuntime::spawn(async move { admission.enter().await.map(drop) })
+                TokioRuntime::spawn(async move { admission.acquire().await.map(drop) })
             })
             .collect();
         tokio::task::yield_now().await;
-        let refused = admission.enter().await.unwrap_err();
+        let refused = admission.acquire().await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::Unavailable);
         assert!(refused.message().contains("try another"), "{refused}");
         // While closed, no stream is admitted and every wait times out.
@@ -208,14 +211,14 @@ mod tests {
             assert!(late.message().contains("timed out"), "{late}");
         }
         admission.open();
-        assert!(admission.enter().await.is_ok());
+        assert!(admission.acquire().await.is_ok());
     }
 
     #[tokio::test(start_paused = true)]
     async fn shutdown_rejects_waiting_streams() {
         let admission = Arc::new(TestAdmission::new(RATE));
         let waits = admission.clone();
-        let waits = TokioRuntime::spawn(async move { waits.enter().await.map(drop) });
+        let waits = TokioRuntime::spawn(async move { waits.acquire().await.map(drop) });
         tokio::task::yield_now().await;
         admission.close();
         let refused = waits.await.unwrap().unwrap_err();

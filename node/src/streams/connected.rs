@@ -32,9 +32,9 @@ use proto::stored::v1 as stored;
 use tonic::Status;
 
 use super::desktop_view::{self, DesktopView};
-use super::outbox::{Outbox, TooMany};
+use super::outbox::{Outbox, OutboxFull};
 use super::reaper::PendingReports;
-use crate::replica::{Ended, State, View, Watch};
+use crate::replica::{ReplicaState, StateView, Watch, WatchEnd};
 use crate::shutdown::Shutdown;
 use crate::storage::events::EntryEvents;
 
@@ -54,43 +54,43 @@ pub(super) const STREAMS_PER_INGRESS_MAX: usize = 16;
 /// Number of sessions resynchronised per acquisition of the state lock. Each takes about 2 µs.
 const RESYNC_BATCH: usize = 256;
 
-pub(super) struct Connected {
+pub(super) struct Connections {
     node: NodeId,
-    state: State,
+    state: ReplicaState,
     reports: Arc<PendingReports>,
-    routes: Mutex<Routes>,
+    table: Mutex<ConnectionTable>,
 }
 
 #[derive(Default)]
-struct Routes {
+struct ConnectionTable {
     is_closed: bool,
     /// Slots in use, including ended connections with unread messages.
-    taken: usize,
+    slots_used: usize,
     sessions: BTreeMap<AgentId, OpenSession>,
-    joining: BTreeMap<AgentId, u32>,
+    logging_in: BTreeMap<AgentId, u32>,
     /// Agents with an in-doubt login that may still commit. Bounded by the roster size. Entries are
     /// kept until the node stops, because a log entry can commit at any later time.
-    doubtful: BTreeSet<AgentId>,
+    in_doubt_agents: BTreeSet<AgentId>,
     /// Ingresses with open or opening streams to this node.
-    ingresses: BTreeMap<PrincipalId, FrontEnd>,
+    ingresses: BTreeMap<PrincipalId, IngressSlots>,
     /// Ingresses with an in-doubt attachment. Bounded by the number of principals with roles.
-    doubtful_ingresses: BTreeSet<PrincipalId>,
+    in_doubt_ingresses: BTreeSet<PrincipalId>,
     last_stream: u64,
 }
 
 struct OpenSession {
     epoch: SessionEpoch,
-    shown: DesktopView,
+    view: DesktopView,
     outbox: Arc<Outbox<DesktopEvent>>,
 }
 
 #[derive(Default)]
-struct FrontEnd {
+struct IngressSlots {
     attaching: usize,
-    streams: Vec<Stream>,
+    streams: Vec<StreamSlot>,
 }
 
-struct Stream {
+struct StreamSlot {
     number: u64,
     /// Events up to this index are not sent.
     after: u64,
@@ -104,24 +104,24 @@ pub(super) enum StreamRejection {
     Closed,
 }
 
-impl Connected {
-    /// Creates an empty registry, and the watch to pass to [`follow`](Self::follow).
+impl Connections {
+    /// Creates an empty registry, and the watch to pass to [`run`](Self::run).
     pub(super) fn new(
         node: NodeId,
-        state: State,
+        state: ReplicaState,
         reports: Arc<PendingReports>,
     ) -> (Arc<Self>, Watch) {
         let ((), watch) = state.watch(|_| ());
-        (Arc::new(Self { node, state, reports, routes: Mutex::default() }), watch)
+        (Arc::new(Self { node, state, reports, table: Mutex::default() }), watch)
     }
 
-    fn routes(&self) -> MutexGuard<'_, Routes> {
+    fn table(&self) -> MutexGuard<'_, ConnectionTable> {
         // Poisoning is harmless: no code under this lock panics midway.
-        self.routes.lock().unwrap_or_else(PoisonError::into_inner)
+        self.table.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Delivers events until shutdown.
-    pub(super) async fn follow<RT: AsyncRuntime>(
+    pub(super) async fn run<RT: AsyncRuntime>(
         self: Arc<Self>,
         mut watch: Watch,
         shutdown: Shutdown,
@@ -134,10 +134,12 @@ impl Connected {
             };
             match next {
                 Select2::First(()) => return,
-                Select2::Second(Ok(entry)) => self.tell(&entry),
-                Select2::Second(Err(Ended::Compacted | Ended::Behind)) => watch = self.resync_all(),
+                Select2::Second(Ok(entry)) => self.deliver(&entry),
+                Select2::Second(Err(WatchEnd::Compacted | WatchEnd::Behind)) => {
+                    watch = self.resync_all()
+                }
                 // The node has stopped or halted, so no more events will arrive.
-                Select2::Second(Err(Ended::Closed)) => {
+                Select2::Second(Err(WatchEnd::Closed)) => {
                     self.close();
                     return shutdown.wait().await;
                 }
@@ -146,8 +148,8 @@ impl Connected {
     }
 
     /// Delivers the events of an entry.
-    fn tell(&self, entry: &EntryEvents) {
-        let mut routes = self.routes();
+    fn deliver(&self, entry: &EntryEvents) {
+        let mut routes = self.table();
         let routes = &mut *routes;
         if routes.has_no_subscribers() {
             return;
@@ -173,7 +175,7 @@ impl Connected {
                         && let Some(ingress) = ingress_of(centre, contact, live, what)
                         && let Some(front_end) = routes.ingresses.get_mut(ingress)
                     {
-                        let is_idle = front_end.tell(ingress, entry.index, event);
+                        let is_idle = front_end.broadcast(ingress, entry.index, event);
                         if is_idle {
                             let ingress = ingress.clone();
                             routes.on_stream_closed(&self.reports, &ingress);
@@ -181,21 +183,22 @@ impl Connected {
                     }
                 }
                 Event::Agent { agent, what }
-                    if routes.sessions.contains_key(agent) || routes.doubtful.contains(agent) =>
+                    if routes.sessions.contains_key(agent)
+                        || routes.in_doubt_agents.contains(agent) =>
                 {
                     let why = touched.entry(agent.clone()).or_default();
-                    *why = why.or(desktop_view::why_offline(what));
+                    *why = why.or(desktop_view::offline_reason(what));
                 }
                 Event::IngressStreams { ingress, .. } => {
                     routes.check_streams(self, centre, ingress, entry.index);
                 }
-                Event::Audit(record) => forced_out.extend(desktop_view::forced_out(record)),
+                Event::Audit(record) => forced_out.extend(desktop_view::forced_logout(record)),
                 _ => {}
             }
         }
         for (agent, why_offline) in touched {
             let by = forced_out.get(&agent).copied();
-            routes.look_at(self, &view, &agent, why_offline, by);
+            routes.sync_session(self, &view, &agent, why_offline, by);
             routes.check_in_doubt_login(self, centre, &agent);
         }
     }
@@ -203,7 +206,7 @@ impl Connected {
     /// Resynchronises after a gap in the events: sessions get their full state, and ingresses must
     /// reattach.
     fn resync_all(&self) -> Watch {
-        let mut routes = self.routes();
+        let mut routes = self.table();
         let routes = &mut *routes;
         tracing::info!(
             sessions = routes.sessions.len(),
@@ -219,7 +222,8 @@ impl Connected {
         for ingress in ingresses {
             routes.on_stream_closed(&self.reports, &ingress);
         }
-        let mut agents: Vec<_> = routes.sessions.keys().chain(&routes.doubtful).cloned().collect();
+        let mut agents: Vec<_> =
+            routes.sessions.keys().chain(&routes.in_doubt_agents).cloned().collect();
         agents.sort();
         agents.dedup();
         for agents in agents.chunks(RESYNC_BATCH) {
@@ -229,26 +233,26 @@ impl Connected {
                 routes.check_in_doubt_login(self, view.centre(), agent);
             }
         }
-        for ingress in std::mem::take(&mut routes.doubtful_ingresses) {
+        for ingress in std::mem::take(&mut routes.in_doubt_ingresses) {
             let is_attached = self.is_attached(self.state.view().centre(), &ingress);
             if is_attached && !routes.ingresses.contains_key(&ingress) {
                 self.reports.on_stream_lost(ingress.clone());
             }
-            routes.doubtful_ingresses.insert(ingress);
+            routes.in_doubt_ingresses.insert(ingress);
         }
         watch
     }
 
     /// Ends all connections at node shutdown.
     pub(super) fn close(&self) {
-        let mut routes = self.routes();
+        let mut routes = self.table();
         routes.is_closed = true;
         let index = self.state.last_applied();
         for (_, open) in std::mem::take(&mut routes.sessions) {
-            open.outbox.end(desktop_view::ended(index, Why::NodeEnding, None));
+            open.outbox.end(desktop_view::ended_message(index, Why::NodeEnding, None));
         }
-        for (_, front_end) in std::mem::take(&mut routes.ingresses) {
-            for stream in front_end.streams {
+        for (_, ingress) in std::mem::take(&mut routes.ingresses) {
+            for stream in ingress.streams {
                 stream
                     .outbox
                     .fail(Status::unavailable("this node is stopping; reconnect to another node"));
@@ -257,8 +261,8 @@ impl Connected {
     }
 
     /// Returns the number of open sessions and streams, including ended ones with unread messages.
-    pub(super) fn taken(&self) -> usize {
-        self.routes().taken
+    pub(super) fn slots_used(&self) -> usize {
+        self.table().slots_used
     }
 
     fn is_attached(&self, centre: &Centre, ingress: &PrincipalId) -> bool {
@@ -316,8 +320,8 @@ fn affected_agents<'a>(
             | ContactEvent::Transferred { .. }
             | ContactEvent::NotesSet { .. }
     );
-    let asked = live.filter(|_| is_for_them).map_or(&[][..], Contact::consults);
-    let others = asked_about.into_iter().chain(asked).filter_map(|id| centre.contact(id));
+    let consulted = live.filter(|_| is_for_them).map_or(&[][..], Contact::consults);
+    let others = asked_about.into_iter().chain(consulted).filter_map(|id| centre.contact(id));
     let with = others.filter_map(|other| other.stage.engagement());
     with.map(|with| centre.tables().agent(with.agent).id()).collect()
 }
@@ -341,34 +345,34 @@ fn ingress_of<'a>(
     }
 }
 
-impl Routes {
+impl ConnectionTable {
     fn has_no_subscribers(&self) -> bool {
         self.sessions.is_empty()
             && self.ingresses.is_empty()
-            && self.doubtful.is_empty()
-            && self.doubtful_ingresses.is_empty()
+            && self.in_doubt_agents.is_empty()
+            && self.in_doubt_ingresses.is_empty()
     }
 
     /// Sends a session its state changes, or ends it. `by` is the principal who just forced the
     /// logout, if any.
-    fn look_at(
+    fn sync_session(
         &mut self,
-        connected: &Connected,
-        view: &View<'_>,
+        connected: &Connections,
+        view: &StateView<'_>,
         agent: &AgentId,
         why_offline: Option<Why>,
         by: Option<&PrincipalId>,
     ) {
         let Some(open) = self.sessions.get_mut(agent) else { return };
         let (centre, index) = (view.centre(), index_of(view));
-        match desktop_view::present(centre, agent, open.epoch) {
+        match desktop_view::connected_agent(centre, agent, open.epoch) {
             Ok(found) => {
                 let outbox = &open.outbox;
-                let told =
-                    open.shown.send_changes(centre, index, found, |message| outbox.tell(message));
-                if let Err(TooMany) = told {
+                let sent =
+                    open.view.send_changes(centre, index, found, |message| outbox.push(message));
+                if let Err(OutboxFull) = sent {
                     tracing::info!(%agent, "session dropped: the desktop is not reading its messages");
-                    outbox.fail(cut_off(DESKTOP_OUTBOX_MAX));
+                    outbox.fail(overflow_status(DESKTOP_OUTBOX_MAX));
                     connected.reports.on_session_lost(agent.clone(), open.epoch);
                     self.sessions.remove(agent);
                 }
@@ -384,13 +388,13 @@ impl Routes {
     }
 
     /// Sends a session its full state, or ends it.
-    fn resync_session(&mut self, view: &View<'_>, agent: &AgentId) {
+    fn resync_session(&mut self, view: &StateView<'_>, agent: &AgentId) {
         let Some(open) = self.sessions.get_mut(agent) else { return };
         let (centre, index) = (view.centre(), index_of(view));
-        match desktop_view::present(centre, agent, open.epoch) {
+        match desktop_view::connected_agent(centre, agent, open.epoch) {
             Ok(found) => {
                 let (shown, opened) = DesktopView::open(centre, index, found, open.epoch);
-                open.shown = shown;
+                open.view = shown;
                 open.outbox.replace_queued(opened);
             }
             Err(why) => self.end_session(agent, index, why.unwrap_or(Why::Lost), None),
@@ -400,7 +404,7 @@ impl Routes {
     fn end_session(&mut self, agent: &AgentId, index: u64, why: Why, by: Option<&PrincipalId>) {
         if let Some(open) = self.sessions.remove(agent) {
             tracing::debug!(%agent, epoch = open.epoch.0, ?why, "session ended");
-            open.outbox.end(desktop_view::ended(index, why, by));
+            open.outbox.end(desktop_view::ended_message(index, why, by));
         }
     }
 
@@ -408,14 +412,14 @@ impl Routes {
     /// can log in.
     fn record_in_doubt_login(&mut self, centre: &Centre, agent: &AgentId) {
         if centre.agent(agent).is_some() {
-            self.doubtful.insert(agent.clone());
+            self.in_doubt_agents.insert(agent.clone());
         }
     }
 
     /// Checks whether an in-doubt login has opened a session. Such a session has no stream, so it
     /// is reported as lost.
-    fn check_in_doubt_login(&mut self, connected: &Connected, centre: &Centre, agent: &AgentId) {
-        if !self.doubtful.contains(agent) || self.joining.contains_key(agent) {
+    fn check_in_doubt_login(&mut self, connected: &Connections, centre: &Centre, agent: &AgentId) {
+        if !self.in_doubt_agents.contains(agent) || self.logging_in.contains_key(agent) {
             return;
         }
         let session = centre.agent(agent).and_then(|agent| agent.live_session());
@@ -430,7 +434,7 @@ impl Routes {
     /// Handles a change in the set of nodes to which an ingress is attached.
     fn check_streams(
         &mut self,
-        connected: &Connected,
+        connected: &Connections,
         centre: &Centre,
         ingress: &PrincipalId,
         index: u64,
@@ -449,7 +453,7 @@ impl Routes {
                 self.on_stream_closed(&connected.reports, ingress);
             }
             Some(_) => {}
-            None if is_attached && self.doubtful_ingresses.contains(ingress) => {
+            None if is_attached && self.in_doubt_ingresses.contains(ingress) => {
                 connected.reports.on_stream_lost(ingress.clone());
             }
             None => {}
@@ -467,18 +471,18 @@ impl Routes {
     }
 }
 
-fn index_of(view: &View<'_>) -> u64 {
+fn index_of(view: &StateView<'_>) -> u64 {
     view.applied().map_or(0, |id| id.index)
 }
 
-fn cut_off(waiting_max: usize) -> Status {
-    let words = format!("stream dropped: {waiting_max} messages were unread; open a new stream");
-    Status::resource_exhausted(words)
+fn overflow_status(waiting_max: usize) -> Status {
+    let message = format!("stream dropped: {waiting_max} messages were unread; open a new stream");
+    Status::resource_exhausted(message)
 }
 
-impl FrontEnd {
+impl IngressSlots {
     /// Sends an event to every stream. Returns `true` if this disconnected the last stream.
-    fn tell(&mut self, ingress: &PrincipalId, index: u64, event: &Event) -> bool {
+    fn broadcast(&mut self, ingress: &PrincipalId, index: u64, event: &Event) -> bool {
         if self.streams.is_empty() {
             return false;
         }
@@ -495,18 +499,18 @@ impl FrontEnd {
             if index <= stream.after {
                 return true;
             }
-            let told = stream.outbox.tell(IngressEvent { index, event: Some(happened.clone()) });
-            if told == Err(TooMany) {
+            let sent = stream.outbox.push(IngressEvent { index, event: Some(happened.clone()) });
+            if sent == Err(OutboxFull) {
                 tracing::info!(%ingress, "stream dropped: the ingress is not reading its messages");
-                stream.outbox.fail(cut_off(INGRESS_OUTBOX_MAX));
+                stream.outbox.fail(overflow_status(INGRESS_OUTBOX_MAX));
             }
-            told.is_ok()
+            sent.is_ok()
         });
         self.streams.is_empty()
     }
 }
 
-impl Stream {
+impl StreamSlot {
     fn compact(self, index: u64) {
         let compacted = ingress_event::Event::Compacted(ingress_event::Compacted {});
         self.outbox.end(IngressEvent { index, event: Some(compacted) });

@@ -18,10 +18,10 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::connected::{DESKTOP_OUTBOX_MAX, SessionGuard};
 use super::desktop_view;
-use super::exchange::{Happened, StreamLoop, index_of, submission};
 use super::outbox::Outbox;
-use super::{Shared, caller, first_message, not_opened};
-use crate::submit::{Answer, told};
+use super::stream_loop::{StreamEvent, StreamLoop, index_of, submission};
+use super::{Shared, caller, first_message, open_error};
+use crate::submit::{Answer, encode_response};
 
 /// Maximum in-flight requests per session. Further requests are not read, which applies
 /// backpressure.
@@ -41,16 +41,16 @@ impl<RT: AsyncRuntime> Desktop for DesktopService<RT> {
     ) -> Result<Response<Self::SessionStream>, Status> {
         let caller = caller(&request)?;
         let opening =
-            Opening { shared: self.shared.clone(), caller, requests: request.into_inner() };
+            OpeningSession { shared: self.shared.clone(), caller, requests: request.into_inner() };
         let phase = Phase::Opening(Box::new(opening));
         Ok(Response::new(Box::pin(stream::unfold(phase, Phase::next))))
     }
 }
 
 enum Phase<RT: AsyncRuntime> {
-    Opening(Box<Opening<RT>>),
+    Opening(Box<OpeningSession<RT>>),
     Open(Box<Session<RT>>),
-    Over,
+    Closed,
 }
 
 impl<RT: AsyncRuntime> Phase<RT> {
@@ -60,36 +60,38 @@ impl<RT: AsyncRuntime> Phase<RT> {
             // open, but few are opening.
             Self::Opening(opening) => match Box::pin(opening.open()).await {
                 Ok(session) => Box::new(session),
-                Err(SessionOpenError::Refused(status)) => return Some((Err(status), Self::Over)),
-                Err(SessionOpenError::Ended(last)) => return Some((Ok(last), Self::Over)),
+                Err(SessionOpenError::Rejected(status)) => {
+                    return Some((Err(status), Self::Closed));
+                }
+                Err(SessionOpenError::Ended(last)) => return Some((Ok(last), Self::Closed)),
             },
             Self::Open(session) => session,
-            Self::Over => return None,
+            Self::Closed => return None,
         };
         let next = session.next().await?;
-        Some((next, if session.is_over { Self::Over } else { Self::Open(session) }))
+        Some((next, if session.has_ended { Self::Closed } else { Self::Open(session) }))
     }
 }
 
 enum SessionOpenError {
-    Refused(Status),
+    Rejected(Status),
     /// The session ended immediately after opening.
     Ended(DesktopEvent),
 }
 
 impl From<Status> for SessionOpenError {
     fn from(status: Status) -> Self {
-        Self::Refused(status)
+        Self::Rejected(status)
     }
 }
 
-struct Opening<RT: AsyncRuntime> {
+struct OpeningSession<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
     caller: PrincipalId,
     requests: Streaming<DesktopRequest>,
 }
 
-impl<RT: AsyncRuntime> Opening<RT> {
+impl<RT: AsyncRuntime> OpeningSession<RT> {
     async fn open(mut self: Box<Self>) -> Result<Session<RT>, SessionOpenError> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Open(Open { agent })) = first.request else {
@@ -97,28 +99,28 @@ impl<RT: AsyncRuntime> Opening<RT> {
         };
         let agent =
             AgentId::new(&agent).map_err(|why| Status::invalid_argument(why.to_string()))?;
-        let admitted = self.shared.log_ins.enter().await?;
-        let mut joining = self.shared.connected.joining(agent.clone());
+        let admitted = self.shared.logins.acquire().await?;
+        let mut joining = self.shared.connections.begin_login(agent.clone());
         // The state machine checks that the caller is the agent or a gateway.
         let log_in = AgentCommand::LogIn { agent: agent.clone(), node: self.shared.node };
         let log_in = Submission::new(self.caller.clone(), log_in.into());
-        joining.sent();
+        joining.mark_sent();
         let answer = self.shared.submit_with_retry(&log_in, |answer| {
             if let Answer::Unknown { .. } = answer {
-                joining.doubt();
+                joining.mark_in_doubt();
             }
         });
         let answer = answer.await;
         let Answer::Committed { index, reply: Reply::LoggedIn { epoch, .. } } = answer else {
             joining.on_login_failed();
-            return Err(not_opened(answer).into());
+            return Err(open_error(answer).into());
         };
-        joining.opened(epoch);
+        joining.on_opened(epoch);
         drop(admitted);
-        self.shared.applied(index).await?;
+        self.shared.wait_applied(index).await?;
         let outbox = Arc::new(Outbox::new(DESKTOP_OUTBOX_MAX));
-        let place = joining.take_place(outbox.clone()).map_err(|why| {
-            SessionOpenError::Ended(desktop_view::ended(
+        let guard = joining.register(outbox.clone()).map_err(|why| {
+            SessionOpenError::Ended(desktop_view::ended_message(
                 self.shared.state.last_applied(),
                 why,
                 None,
@@ -127,72 +129,73 @@ impl<RT: AsyncRuntime> Opening<RT> {
         tracing::debug!(%agent, epoch = epoch.0, caller = %self.caller, "session opened");
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
         Ok(Session {
-            exchange: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
+            stream_loop: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
             caller: self.caller,
             agent,
-            place,
-            leaving: None,
-            last: None,
-            is_over: false,
+            guard,
+            pending_logout: None,
+            final_message: None,
+            has_ended: false,
         })
     }
 }
 
 struct Session<RT: AsyncRuntime> {
-    exchange: StreamLoop<RT, DesktopRequest, DesktopEvent>,
+    stream_loop: StreamLoop<RT, DesktopRequest, DesktopEvent>,
     caller: PrincipalId,
     agent: AgentId,
-    place: SessionGuard,
+    guard: SessionGuard,
     /// The number of the pending logout request.
-    leaving: Option<u64>,
+    pending_logout: Option<u64>,
     /// The final message, sent after the logout's response.
-    last: Option<DesktopEvent>,
-    is_over: bool,
+    final_message: Option<DesktopEvent>,
+    has_ended: bool,
 }
 
 impl<RT: AsyncRuntime> Session<RT> {
     async fn next(&mut self) -> Option<Result<DesktopEvent, Status>> {
         loop {
-            if self.leaving.is_none()
-                && let Some(last) = self.last.take()
+            if self.pending_logout.is_none()
+                && let Some(last) = self.final_message.take()
             {
-                self.is_over = true;
+                self.has_ended = true;
                 return Some(Ok(last));
             }
-            match self.exchange.next().await {
-                Happened::Asked(request) => match self.submit_request(request) {
+            match self.stream_loop.next().await {
+                StreamEvent::Request(request) => match self.submit_request(request) {
                     Ok(None) => {}
                     Ok(Some(refused)) => return Some(Ok(refused)),
                     Err(status) => return self.fail(status),
                 },
-                Happened::Answered { number, tag, answer, over } => {
-                    if self.leaving == Some(number) {
-                        self.leaving = None;
+                StreamEvent::Response { number, tag, answer, already_closed } => {
+                    if self.pending_logout == Some(number) {
+                        self.pending_logout = None;
                         if let Answer::Committed { index, .. } = answer {
-                            self.place.mark_logged_out();
-                            self.last = Some(desktop_view::ended(index, Why::LoggedOut, None));
+                            self.guard.mark_logged_out();
+                            self.final_message =
+                                Some(desktop_view::ended_message(index, Why::LoggedOut, None));
                         }
                     }
-                    return Some(Ok(response_event(tag, answer, over)));
+                    return Some(Ok(response_event(tag, answer, already_closed)));
                 }
-                Happened::Told(message) => return Some(Ok(message)),
+                StreamEvent::Message(message) => return Some(Ok(message)),
                 // During a logout, its response determines the reason for the end.
-                Happened::Last(last) => self.last = Some(last),
-                Happened::Failed(status) => return self.fail(status),
-                Happened::Gone => return None,
+                StreamEvent::Last(last) => self.final_message = Some(last),
+                StreamEvent::Failed(status) => return self.fail(status),
+                StreamEvent::Closed => return None,
             }
         }
     }
 
     fn fail(&mut self, status: Status) -> Option<Result<DesktopEvent, Status>> {
-        self.is_over = true;
+        self.has_ended = true;
         Some(Err(status))
     }
 
     /// Submits a desktop's request. Returns the response if it is rejected immediately.
     fn submit_request(&mut self, request: DesktopRequest) -> Result<Option<DesktopEvent>, Status> {
         let DesktopRequest { tag, request } = request;
-        let (agent, epoch) = (self.agent.as_str().to_owned(), self.place.epoch().0);
+        let (agent, epoch) = (self.agent.as_str().to_owned(), self.guard.epoch().0);
         let presence = |command| Command::Agent(StoredAgentCommand { command: Some(command) });
         let leaves = matches!(request, Some(Asked::LogOut(_)));
         let (session, command) = match request {
@@ -230,8 +233,8 @@ impl<RT: AsyncRuntime> Session<RT> {
             }
         };
         let submission = submission(self.caller.as_str(), session, command);
-        match self.exchange.submit(tag, &submission) {
-            Ok(number) if leaves => self.leaving = Some(number),
+        match self.stream_loop.submit(tag, &submission) {
+            Ok(number) if leaves => self.pending_logout = Some(number),
             Ok(_) => {}
             Err(refused) => return Ok(Some(response_event(tag, refused, false))),
         }
@@ -243,6 +246,6 @@ fn response_event(tag: u64, answer: Answer, over: bool) -> DesktopEvent {
     let index = index_of(&answer);
     desktop_view::message(
         index,
-        Event::Answered(Answered { tag, answer: Some(told(answer, over)) }),
+        Event::Answered(Answered { tag, answer: Some(encode_response(answer, over)) }),
     )
 }

@@ -3,7 +3,7 @@
 //! A desktop receives the resulting state rather than the events. It therefore does not matter how
 //! far the state is ahead of the events, and an offer withdrawn in the meantime is never shown.
 
-use acd::agent::{Agent, PassedOn, Presence};
+use acd::agent::{Agent, Presence, TransferWrapUp};
 use acd::channel::Media;
 use acd::codec::{
     channel_to_stored, media_to_stored, not_ready_reason_to_stored, presence_to_stored,
@@ -22,7 +22,7 @@ use proto::api::v1::{DesktopEvent, desktop_event::Event, desktop_event::Why};
 
 /// Returns the agent if this session is current and connected, or else why the session ended. The
 /// reason is `None` if the agent is offline, in which case only the event has it.
-pub(super) fn present<'a>(
+pub(super) fn connected_agent<'a>(
     centre: &'a Centre,
     id: &AgentId,
     epoch: SessionEpoch,
@@ -37,7 +37,7 @@ pub(super) fn present<'a>(
 }
 
 /// Returns why the session ends, if this event takes the agent offline.
-pub(super) fn why_offline(event: &AgentEvent) -> Option<Why> {
+pub(super) fn offline_reason(event: &AgentEvent) -> Option<Why> {
     match event {
         AgentEvent::LoggedOut => Some(Why::Forced),
         AgentEvent::Unreachable | AgentEvent::Offline => Some(Why::Lost),
@@ -46,10 +46,10 @@ pub(super) fn why_offline(event: &AgentEvent) -> Option<Why> {
 }
 
 /// Returns the agent and the acting principal if the audit entry is a successful forced logout.
-pub(super) fn forced_out(act: &AuditRecord) -> Option<(&AgentId, &PrincipalId)> {
-    match &act.command {
-        Command::Agent(AgentCommand::ForceLogOut { agent }) if act.refused.is_none() => {
-            Some((agent, &act.principal))
+pub(super) fn forced_logout(audit: &AuditRecord) -> Option<(&AgentId, &PrincipalId)> {
+    match &audit.command {
+        Command::Agent(AgentCommand::ForceLogOut { agent }) if audit.refused.is_none() => {
+            Some((agent, &audit.principal))
         }
         _ => None,
     }
@@ -58,12 +58,12 @@ pub(super) fn forced_out(act: &AuditRecord) -> Option<(&AgentId, &PrincipalId)> 
 /// The state last sent to an agent's desktop.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct DesktopView {
-    standing: Standing,
-    items: Vec<Item>,
+    state: AgentStateView,
+    items: Vec<ItemView>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Standing {
+struct AgentStateView {
     presence: Presence,
     pending: Option<NotReadyReason>,
     closed_media: Media,
@@ -73,7 +73,7 @@ struct Standing {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Item {
+struct ItemView {
     contact: ContactId,
     token: OfferToken,
     stage: wire::Stage,
@@ -81,13 +81,13 @@ struct Item {
     muted: bool,
     recorded: bool,
     in_conference: bool,
-    consults: Vec<Consult>,
+    consults: Vec<ConsultView>,
     notes: Notes,
 }
 
 /// A consultation with another agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Consult {
+struct ConsultView {
     contact: ContactId,
     with: Option<(AgentId, wire::Stage)>,
     in_conference: bool,
@@ -103,32 +103,34 @@ impl DesktopView {
     ) -> (Self, DesktopEvent) {
         let desk = Self::of(centre, agent);
         let work = centre.tables().work_of(agent);
-        let passed_on = agent.passed_on.iter().map(|passed_on| wrap_up_to_wire(centre, passed_on));
+        let transferred =
+            agent.passed_on.iter().map(|transferred| wrap_up_to_wire(centre, transferred));
         let opened = wire::Opened {
             epoch: epoch.0,
-            standing: Some(desk.standing.to_wire()),
+            standing: Some(desk.state.to_wire()),
             items: work
                 .filter_map(|contact| item_to_wire(centre, contact))
-                .chain(passed_on)
+                .chain(transferred)
                 .collect(),
         };
         (desk, message(index, Event::Opened(opened)))
     }
 
     fn of(centre: &Centre, agent: &Agent) -> Self {
-        let stretch = agent.stretch.as_deref();
-        let asked_by = stretch.and_then(|stretch| stretch.asked_by.clone());
-        let standing = Standing {
+        let state_period = agent.stretch.as_deref();
+        let asked_by = state_period.and_then(|state_period| state_period.asked_by.clone());
+        let state = AgentStateView {
             presence: agent.presence.clone(),
             pending: agent.pending.clone(),
             closed_media: agent.closed_media,
-            since: stretch.map(|stretch| stretch.since),
-            set_by: stretch.and_then(|stretch| stretch.set_by.clone()),
+            since: state_period.map(|state_period| state_period.since),
+            set_by: state_period.and_then(|state_period| state_period.set_by.clone()),
             pending_set_by: asked_by.filter(|_| agent.pending.is_some()),
         };
-        let items = centre.tables().work_of(agent).filter_map(|contact| Item::of(centre, contact));
-        let items = items.chain(agent.passed_on.iter().map(Item::for_transferred)).collect();
-        Self { standing, items }
+        let items =
+            centre.tables().work_of(agent).filter_map(|contact| ItemView::of(centre, contact));
+        let items = items.chain(agent.passed_on.iter().map(ItemView::for_transferred)).collect();
+        Self { state, items }
     }
 
     /// Sends the changes since the last message.
@@ -137,32 +139,32 @@ impl DesktopView {
         centre: &Centre,
         index: u64,
         agent: &Agent,
-        mut tell: impl FnMut(DesktopEvent) -> Result<(), E>,
+        mut emit: impl FnMut(DesktopEvent) -> Result<(), E>,
     ) -> Result<(), E> {
         let now = Self::of(centre, agent);
         if now == *self {
             return Ok(());
         }
-        for Item { contact, token, .. } in &self.items {
-            let is_theirs = |item: &Item| item.contact == *contact && item.token == *token;
+        for ItemView { contact, token, .. } in &self.items {
+            let is_theirs = |item: &ItemView| item.contact == *contact && item.token == *token;
             if !now.items.iter().any(is_theirs) {
                 let gone = wire::Gone { contact: contact.as_str().into(), token: token.0 };
-                tell(message(index, Event::Gone(gone)))?;
+                emit(message(index, Event::Gone(gone)))?;
             }
         }
-        if now.standing != self.standing {
-            tell(message(index, Event::Standing(now.standing.to_wire())))?;
+        if now.state != self.state {
+            emit(message(index, Event::Standing(now.state.to_wire())))?;
         }
         for contact in centre.tables().work_of(agent) {
-            if Item::of(centre, contact).is_some_and(|item| !self.items.contains(&item))
+            if ItemView::of(centre, contact).is_some_and(|item| !self.items.contains(&item))
                 && let Some(item) = item_to_wire(centre, contact)
             {
-                tell(message(index, Event::Changed(item)))?;
+                emit(message(index, Event::Changed(item)))?;
             }
         }
-        for passed_on in &agent.passed_on {
-            if !self.items.contains(&Item::for_transferred(passed_on)) {
-                tell(message(index, Event::Changed(wrap_up_to_wire(centre, passed_on))))?;
+        for transferred in &agent.passed_on {
+            if !self.items.contains(&ItemView::for_transferred(transferred)) {
+                emit(message(index, Event::Changed(wrap_up_to_wire(centre, transferred))))?;
             }
         }
         *self = now;
@@ -171,7 +173,7 @@ impl DesktopView {
 }
 
 /// Builds the message that ends a session. `by` is the principal who forced the logout, if any.
-pub(super) fn ended(index: u64, why: Why, by: Option<&PrincipalId>) -> DesktopEvent {
+pub(super) fn ended_message(index: u64, why: Why, by: Option<&PrincipalId>) -> DesktopEvent {
     let by = by.map(|who| who.as_str().into());
     message(index, Event::Ended(wire::Ended { why: why as i32, by }))
 }
@@ -180,7 +182,7 @@ pub(super) fn message(index: u64, event: Event) -> DesktopEvent {
     DesktopEvent { index, event: Some(event) }
 }
 
-impl Standing {
+impl AgentStateView {
     fn to_wire(&self) -> wire::Standing {
         wire::Standing {
             presence: Some(presence_to_stored(&self.presence)),
@@ -205,10 +207,10 @@ fn stage_of(contact: &Contact) -> Option<wire::Stage> {
     })
 }
 
-impl Item {
+impl ItemView {
     /// Returns `None` if no agent has the contact.
     fn of(centre: &Centre, contact: &Contact) -> Option<Self> {
-        let consults = contact.consults().iter().filter_map(|id| Consult::of(centre, id));
+        let consults = contact.consults().iter().filter_map(|id| ConsultView::of(centre, id));
         Some(Self {
             contact: contact.id.clone(),
             token: contact.stage.engagement()?.token,
@@ -224,12 +226,12 @@ impl Item {
 
     /// Returns the item for a transferred contact, which stays on the desktop until its wrap-up
     /// ends.
-    fn for_transferred(passed_on: &PassedOn) -> Self {
+    fn for_transferred(transferred: &TransferWrapUp) -> Self {
         Self {
-            contact: passed_on.contact.clone(),
-            token: passed_on.token,
+            contact: transferred.contact.clone(),
+            token: transferred.token,
             stage: wire::Stage::WrapUp,
-            deadline: Some(passed_on.deadline),
+            deadline: Some(transferred.deadline),
             muted: false,
             recorded: false,
             in_conference: false,
@@ -246,7 +248,7 @@ fn notes_on(centre: &Centre, contact: &Contact) -> Notes {
     contact.notes().written().or_else(on_customer).unwrap_or_default()
 }
 
-impl Consult {
+impl ConsultView {
     fn of(centre: &Centre, id: &ContactId) -> Option<Self> {
         let contact = centre.contact(id)?;
         let with = contact.stage.engagement().zip(stage_of(contact));
@@ -269,23 +271,23 @@ impl Consult {
 }
 
 /// Builds the wrap-up item for a transferred contact, which may be closed or with another agent.
-fn wrap_up_to_wire(centre: &Centre, passed_on: &PassedOn) -> wire::Item {
-    let live = centre.contact(&passed_on.contact);
-    let closed = centre.closed_contact(&passed_on.contact);
+fn wrap_up_to_wire(centre: &Centre, transferred: &TransferWrapUp) -> wire::Item {
+    let live = centre.contact(&transferred.contact);
+    let closed = centre.closed_contact(&transferred.contact);
     let channel = live.map(|contact| contact.channel).or(closed.map(|closed| closed.channel));
     let arrived = live.map(|contact| contact.arrived).or(closed.map(|closed| closed.arrived));
     let attributes = live.map(|contact| Bytes::copy_from_slice(contact.attributes.as_bytes()));
     let now = centre.clocks().attended();
     wire::Item {
-        contact: passed_on.contact.as_str().into(),
-        token: passed_on.token.0,
+        contact: transferred.contact.as_str().into(),
+        token: transferred.token.0,
         stage: wire::Stage::WrapUp as i32,
-        ends_in_ms: Some(passed_on.deadline.since(now).0),
+        ends_in_ms: Some(transferred.deadline.since(now).0),
         auto_answer: false,
         channel: channel.as_ref().map_or(0, channel_to_stored),
-        queue: passed_on.queue.as_str().into(),
+        queue: transferred.queue.as_str().into(),
         priority: live.map_or(0, |contact| u32::from(contact.priority.get())),
-        arrived_ms: arrived.unwrap_or(passed_on.since).0,
+        arrived_ms: arrived.unwrap_or(transferred.since).0,
         consult_of: None,
         attributes: attributes.unwrap_or_default(),
         muted: false,
@@ -297,9 +299,9 @@ fn wrap_up_to_wire(centre: &Centre, passed_on: &PassedOn) -> wire::Item {
 }
 
 fn item_to_wire(centre: &Centre, contact: &Contact) -> Option<wire::Item> {
-    let item = Item::of(centre, contact)?;
-    let Item { contact: id, token, stage, deadline, muted, recorded, .. } = item;
-    let Item { in_conference, consults, notes, .. } = item;
+    let item = ItemView::of(centre, contact)?;
+    let ItemView { contact: id, token, stage, deadline, muted, recorded, .. } = item;
+    let ItemView { in_conference, consults, notes, .. } = item;
     let tables: Tables<'_> = centre.tables();
     let queue = &tables.queue(contact.queue).config;
     let now = centre.clocks().attended();
@@ -317,7 +319,7 @@ fn item_to_wire(centre: &Centre, contact: &Contact) -> Option<wire::Item> {
         attributes: Bytes::copy_from_slice(contact.attributes.as_bytes()),
         muted,
         recorded,
-        consults: consults.iter().map(Consult::to_wire).collect(),
+        consults: consults.iter().map(ConsultView::to_wire).collect(),
         in_conference,
         notes: notes.as_str().to_owned(),
     })

@@ -24,11 +24,11 @@ use proto::stored::v1::contact_command::Command as StoredCommand;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::connected::{INGRESS_OUTBOX_MAX, STREAMS_PER_INGRESS_MAX, StreamGuard, StreamRejection};
-use super::exchange::{Happened, StreamLoop, index_of, submission};
 use super::outbox::Outbox;
-use super::{Shared, caller, first_message, not_opened};
-use crate::replica::State;
-use crate::submit::{Answer, answer_to_wire, ask, loggable_age, told};
+use super::stream_loop::{StreamEvent, StreamLoop, index_of, submission};
+use super::{Shared, caller, first_message, open_error};
+use crate::replica::ReplicaState;
+use crate::submit::{Answer, answer_to_wire, encode_response, loggable_age, submit_with_deadline};
 
 /// Maximum in-flight commands per stream. Further commands are not read, which applies
 /// backpressure.
@@ -48,42 +48,42 @@ impl<RT: AsyncRuntime> Ingress for IngressService<RT> {
     ) -> Result<Response<Self::AttachStream>, Status> {
         let caller = caller(&request)?;
         let opening =
-            Opening { shared: self.shared.clone(), caller, requests: request.into_inner() };
+            OpeningStream { shared: self.shared.clone(), caller, requests: request.into_inner() };
         let phase = Phase::Opening(Box::new(opening));
         Ok(Response::new(Box::pin(stream::unfold(phase, Phase::next))))
     }
 }
 
 enum Phase<RT: AsyncRuntime> {
-    Opening(Box<Opening<RT>>),
+    Opening(Box<OpeningStream<RT>>),
     Open(Box<IngressStream<RT>>),
-    Over,
+    Closed,
 }
 
 impl<RT: AsyncRuntime> Phase<RT> {
     async fn next(self) -> Option<(Result<IngressEvent, Status>, Self)> {
-        let mut front_end = match self {
+        let mut ingress = match self {
             Self::Opening(opening) => match Box::pin(opening.open()).await {
-                Ok((attached, front_end)) => {
-                    return Some((Ok(attached), Self::Open(Box::new(front_end))));
+                Ok((attached, ingress)) => {
+                    return Some((Ok(attached), Self::Open(Box::new(ingress))));
                 }
-                Err(status) => return Some((Err(status), Self::Over)),
+                Err(status) => return Some((Err(status), Self::Closed)),
             },
-            Self::Open(front_end) => front_end,
-            Self::Over => return None,
+            Self::Open(ingress) => ingress,
+            Self::Closed => return None,
         };
-        let next = front_end.next().await?;
-        Some((next, if front_end.is_over { Self::Over } else { Self::Open(front_end) }))
+        let next = ingress.next().await?;
+        Some((next, if ingress.has_ended { Self::Closed } else { Self::Open(ingress) }))
     }
 }
 
-struct Opening<RT: AsyncRuntime> {
+struct OpeningStream<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
     caller: PrincipalId,
     requests: Streaming<IngressRequest>,
 }
 
-impl<RT: AsyncRuntime> Opening<RT> {
+impl<RT: AsyncRuntime> OpeningStream<RT> {
     async fn open(mut self: Box<Self>) -> Result<(IngressEvent, IngressStream<RT>), Status> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Attach(Attach { ingress, held })) = first.request else {
@@ -92,8 +92,8 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let invalid = |why: Rejection| Status::invalid_argument(why.to_string());
         let ingress = PrincipalId::new(&ingress).map_err(invalid)?;
         let held = held_contacts(held).map_err(invalid)?;
-        let admitted = self.shared.attachments.enter().await?;
-        let attaching = self.shared.connected.attaching(ingress.clone());
+        let admitted = self.shared.attachments.acquire().await?;
+        let attaching = self.shared.connections.begin_attach(ingress.clone());
         let mut attaching = attaching.map_err(|why| match why {
             StreamRejection::TooMany => Status::resource_exhausted(format!(
                 "{ingress} already has {STREAMS_PER_INGRESS_MAX} streams to this node; close one \
@@ -106,22 +106,22 @@ impl<RT: AsyncRuntime> Opening<RT> {
         // The state machine checks that the caller is the ingress or a gateway.
         let attach = ContactCommand::Attach { ingress: ingress.clone(), node: self.shared.node };
         let attach = Submission::new(self.caller.clone(), attach.into());
-        attaching.sent();
+        attaching.mark_sent();
         let mut in_doubt = false;
         let answer = self.shared.submit_with_retry(&attach, |answer| {
             in_doubt |= matches!(answer, Answer::Unknown { .. });
         });
         let answer = answer.await;
         if !in_doubt {
-            attaching.answered();
+            attaching.mark_resolved();
         }
         let Answer::Committed { index, reply: Reply::Done } = answer else {
-            return Err(not_opened(answer));
+            return Err(open_error(answer));
         };
         drop(admitted);
-        self.shared.applied(index).await?;
+        self.shared.wait_applied(index).await?;
         let outbox = Arc::new(Outbox::new(INGRESS_OUTBOX_MAX));
-        let place = attaching.take_place(outbox.clone()).ok_or_else(|| {
+        let place = attaching.register(outbox.clone()).ok_or_else(|| {
             Status::unavailable("the cluster has marked this node as lost; connect to another node")
         })?;
         // The stream is already registered, so it receives the resulting events.
@@ -130,7 +130,8 @@ impl<RT: AsyncRuntime> Opening<RT> {
             false => {
                 let reattach = ContactCommand::Reattach { contacts: held };
                 let reattach = Submission::new(self.caller.clone(), reattach.into());
-                ask::<RT>(|submitted| (self.shared.submit)(submitted), &reattach).await
+                submit_with_deadline::<RT>(|submitted| (self.shared.submit)(submitted), &reattach)
+                    .await
             }
         };
         tracing::debug!(%ingress, caller = %self.caller, "ingress stream opened");
@@ -139,12 +140,12 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let attached = Attached { verdicts: Some(answer_to_wire(verdicts)), epoch };
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
         let front_end = IngressStream {
-            exchange: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
+            stream_loop: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
             state: self.shared.state.clone(),
             caller: self.caller,
             ingress,
-            _place: place,
-            is_over: false,
+            _guard: place,
+            has_ended: false,
         };
         Ok((IngressEvent { index, event: Some(Event::Attached(attached)) }, front_end))
     }
@@ -163,39 +164,39 @@ fn held_contacts(held: Vec<stored::HeldContact>) -> Result<Vec<HeldContact>, Rej
 }
 
 struct IngressStream<RT: AsyncRuntime> {
-    exchange: StreamLoop<RT, IngressRequest, IngressEvent>,
-    state: State,
+    stream_loop: StreamLoop<RT, IngressRequest, IngressEvent>,
+    state: ReplicaState,
     caller: PrincipalId,
     ingress: PrincipalId,
-    _place: StreamGuard,
-    is_over: bool,
+    _guard: StreamGuard,
+    has_ended: bool,
 }
 
 impl<RT: AsyncRuntime> IngressStream<RT> {
     async fn next(&mut self) -> Option<Result<IngressEvent, Status>> {
         loop {
-            match self.exchange.next().await {
-                Happened::Asked(request) => match self.submit_request(request) {
+            match self.stream_loop.next().await {
+                StreamEvent::Request(request) => match self.submit_request(request) {
                     Ok(None) => {}
                     Ok(Some(refused)) => return Some(Ok(refused)),
                     Err(status) => return self.fail(status),
                 },
-                Happened::Answered { tag, answer, over, .. } => {
-                    return Some(Ok(answered(tag, answer, over)));
+                StreamEvent::Response { tag, answer, already_closed, .. } => {
+                    return Some(Ok(response_event(tag, answer, already_closed)));
                 }
-                Happened::Told(message) => return Some(Ok(message)),
-                Happened::Last(last) => {
-                    self.is_over = true;
+                StreamEvent::Message(message) => return Some(Ok(message)),
+                StreamEvent::Last(last) => {
+                    self.has_ended = true;
                     return Some(Ok(last));
                 }
-                Happened::Failed(status) => return self.fail(status),
-                Happened::Gone => return None,
+                StreamEvent::Failed(status) => return self.fail(status),
+                StreamEvent::Closed => return None,
             }
         }
     }
 
     fn fail(&mut self, status: Status) -> Option<Result<IngressEvent, Status>> {
-        self.is_over = true;
+        self.has_ended = true;
         Some(Err(status))
     }
 
@@ -210,7 +211,7 @@ impl<RT: AsyncRuntime> IngressStream<RT> {
             None => {
                 let what = "the request is missing or not supported by this version".to_owned();
                 let refused = Answer::refused(0, &Rejection::Malformed { what });
-                return Ok(Some(answered(tag, refused, false)));
+                return Ok(Some(response_event(tag, refused, false)));
             }
         };
         let submitted = self.check_allowed(&command).and_then(|()| {
@@ -219,9 +220,9 @@ impl<RT: AsyncRuntime> IngressStream<RT> {
                 age_ms: loggable_age(&self.state, age_ms),
                 ..submission(self.caller.as_str(), None, command)
             };
-            self.exchange.submit(tag, &submission)
+            self.stream_loop.submit(tag, &submission)
         });
-        Ok(submitted.err().map(|refused| answered(tag, refused, false)))
+        Ok(submitted.err().map(|refused| response_event(tag, refused, false)))
     }
 
     /// Rejects commands that are not allowed on an ingress stream.
@@ -246,8 +247,8 @@ impl<RT: AsyncRuntime> IngressStream<RT> {
     }
 }
 
-fn answered(tag: u64, answer: Answer, over: bool) -> IngressEvent {
+fn response_event(tag: u64, answer: Answer, over: bool) -> IngressEvent {
     let index = index_of(&answer);
-    let answered = Answered { tag, answer: Some(told(answer, over)) };
+    let answered = Answered { tag, answer: Some(encode_response(answer, over)) };
     IngressEvent { index, event: Some(Event::Answered(answered)) }
 }

@@ -24,10 +24,10 @@ mod admission;
 mod connected;
 mod desktop;
 mod desktop_view;
-mod exchange;
 mod ingress;
 mod outbox;
 mod reaper;
+mod stream_loop;
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -44,15 +44,15 @@ use tokio::sync::watch;
 use tonic::{Code, Request, Status};
 
 use self::admission::{ATTACH_RATE, Admission, LOGIN_RATE};
-use self::connected::Connected;
+use self::connected::Connections;
 use self::desktop::DesktopService;
 use self::ingress::IngressService;
 use self::reaper::{PendingReports, Reaper};
 use crate::read_index::ReadIndex;
-use crate::replica::State;
+use crate::replica::ReplicaState;
 use crate::rpc::Caller;
 use crate::shutdown::Shutdown;
-use crate::submit::{Answer, Arrivals, COMMAND_DEADLINE, Submitted, ask};
+use crate::submit::{Answer, ArrivalChecks, COMMAND_DEADLINE, Submitted, submit_with_deadline};
 
 type Submit = Arc<dyn Fn(Submitted) + Send + Sync>;
 
@@ -65,12 +65,12 @@ const INGRESS_MESSAGE_BYTES_MAX: usize = 512 << 10;
 /// Timeout for a client's first message.
 const FIRST_MESSAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Retry delay for a command that opens a stream while there is no leader.
-const AGAIN_AFTER: Duration = Duration::from_millis(100);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 /// Retry delay for ending the node's old sessions at startup.
 const CLEANUP_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Grace period at shutdown for clients to read their final messages.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(1);
-const LOOK_EVERY: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// A node's streams. Clones share state.
 pub struct Streams<RT: AsyncRuntime> {
@@ -80,14 +80,14 @@ pub struct Streams<RT: AsyncRuntime> {
 struct Shared<RT: AsyncRuntime> {
     node: NodeId,
     principal: PrincipalId,
-    state: State,
+    state: ReplicaState,
     submit: Submit,
-    arrivals: Arrivals,
-    connected: Arc<Connected>,
-    log_ins: Admission<RT>,
+    arrivals: ArrivalChecks,
+    connections: Arc<Connections>,
+    logins: Admission<RT>,
     attachments: Admission<RT>,
     /// Whether the node's old sessions have been ended, so that streams are admitted.
-    begun: watch::Sender<bool>,
+    is_admitting: watch::Sender<bool>,
 }
 
 impl<RT: AsyncRuntime> Clone for Streams<RT> {
@@ -101,25 +101,25 @@ pub type VitalTask = (&'static str, BoxFuture<'static, ()>);
 
 impl<RT: AsyncRuntime> Streams<RT> {
     /// Creates the streams and their tasks, which the caller must spawn. No stream is admitted
-    /// until [`begin`](Self::begin) completes.
+    /// until [`start`](Self::start) completes.
     pub fn new(
         node: NodeId,
         principal: PrincipalId,
-        state: State,
+        state: ReplicaState,
         submit: Arc<dyn Fn(Submitted) + Send + Sync>,
         shutdown: Shutdown,
     ) -> (Self, [VitalTask; 2]) {
         let reports = Arc::new(PendingReports::default());
-        let (connected, watch) = Connected::new(node, state.clone(), reports.clone());
+        let (connections, watch) = Connections::new(node, state.clone(), reports.clone());
         let reaper = Reaper {
             reports,
-            connected: connected.clone(),
+            connections: connections.clone(),
             node,
             principal: principal.clone(),
             submit: submit.clone(),
             shutdown: shutdown.clone(),
         };
-        let follow = connected.clone().follow::<RT>(watch, shutdown);
+        let follow = connections.clone().run::<RT>(watch, shutdown);
         let tasks: [VitalTask; 2] = [
             ("the session event dispatcher", Box::pin(follow)),
             ("the session reaper", Box::pin(reaper.run::<RT>())),
@@ -127,13 +127,13 @@ impl<RT: AsyncRuntime> Streams<RT> {
         let shared = Shared {
             node,
             principal,
-            arrivals: Arrivals::new(state.clone()),
+            arrivals: ArrivalChecks::new(state.clone()),
             state,
             submit,
-            connected,
-            log_ins: Admission::new(LOGIN_RATE),
+            connections,
+            logins: Admission::new(LOGIN_RATE),
             attachments: Admission::new(ATTACH_RATE),
-            begun: watch::Sender::new(false),
+            is_admitting: watch::Sender::new(false),
         };
         (Self { shared: Arc::new(shared) }, tasks)
     }
@@ -152,28 +152,28 @@ impl<RT: AsyncRuntime> Streams<RT> {
     /// starts admitting streams. Retries until it succeeds.
     ///
     /// This takes a single command, with which the node reports itself as lost.
-    pub async fn begin(&self, reads: &ReadIndex<RT>) {
+    pub async fn start(&self, reads: &ReadIndex<RT>) {
         while !self.clean_up(reads).await {
             RT::sleep(CLEANUP_RETRY_DELAY).await;
         }
-        self.shared.log_ins.open();
+        self.shared.logins.open();
         self.shared.attachments.open();
-        self.shared.begun.send_replace(true);
+        self.shared.is_admitting.send_replace(true);
     }
 
-    pub fn have_begun(&self) -> bool {
-        *self.shared.begun.borrow()
+    pub fn is_admitting(&self) -> bool {
+        *self.shared.is_admitting.borrow()
     }
 
     /// Waits until streams are admitted.
-    pub async fn begun(&self) {
+    pub async fn wait_admitting(&self) {
         // The sender lives in `shared`, so waiting cannot fail.
-        let _ = self.shared.begun.subscribe().wait_for(|begun| *begun).await;
+        let _ = self.shared.is_admitting.subscribe().wait_for(|is_admitting| *is_admitting).await;
     }
 
     async fn clean_up(&self, reads: &ReadIndex<RT>) -> bool {
         let is_used = match reads.catch_up().await {
-            Ok(view) => is_used(view.centre(), self.shared.node),
+            Ok(view) => has_connections(view.centre(), self.shared.node),
             Err(_) => return false,
         };
         if !is_used {
@@ -184,10 +184,10 @@ impl<RT: AsyncRuntime> Streams<RT> {
                 tracing::info!(
                     "closed the sessions and streams left from this node's previous run"
                 );
-                self.shared.applied(index).await.is_ok()
+                self.shared.wait_applied(index).await.is_ok()
             }
             // The cluster does not know this node, so there are no old sessions.
-            Answer::Refused { message, .. } => {
+            Answer::Rejected { message, .. } => {
                 tracing::info!(
                     why = message,
                     "no sessions or streams to close from this node's previous run"
@@ -201,27 +201,27 @@ impl<RT: AsyncRuntime> Streams<RT> {
     /// Ends all streams at shutdown and notifies the cluster. Takes at most about two seconds. Must
     /// be called while commands are still being processed.
     pub async fn close(&self) {
-        self.shared.begun.send_replace(false);
-        self.shared.log_ins.close();
+        self.shared.is_admitting.send_replace(false);
+        self.shared.logins.close();
         self.shared.attachments.close();
-        let is_used = is_used(self.shared.state.view().centre(), self.shared.node);
-        self.shared.connected.close();
+        let is_used = has_connections(self.shared.state.view().centre(), self.shared.node);
+        self.shared.connections.close();
         if is_used {
             // If this times out, the leader detects the loss on its own.
             let _ = RT::timeout(SHUTDOWN_GRACE, self.shared.report_as_lost()).await;
         }
-        let told = async {
-            while self.shared.connected.taken() > 0 {
-                RT::sleep(LOOK_EVERY).await;
+        let notify = async {
+            while self.shared.connections.slots_used() > 0 {
+                RT::sleep(POLL_INTERVAL).await;
             }
         };
         // A client that does not read in time just sees the connection close.
-        let _ = RT::timeout(SHUTDOWN_GRACE, told).await;
+        let _ = RT::timeout(SHUTDOWN_GRACE, notify).await;
     }
 }
 
 /// Returns whether the state has any session or stream on `node`.
-fn is_used(centre: &Centre, node: NodeId) -> bool {
+fn has_connections(centre: &Centre, node: NodeId) -> bool {
     let mut agents = centre.tables().agents();
     agents.any(|agent| agent.live_session().is_some_and(|session| session.node == node))
         || centre.ingresses().any(|(_, nodes)| nodes.contains(&node))
@@ -231,11 +231,11 @@ impl<RT: AsyncRuntime> Shared<RT> {
     async fn report_as_lost(&self) -> Answer {
         let lost = SiteCommand::NodeLost { node: self.node };
         let lost = Submission::new(self.principal.clone(), lost.into());
-        ask::<RT>(|submitted| (self.submit)(submitted), &lost).await
+        submit_with_deadline::<RT>(|submitted| (self.submit)(submitted), &lost).await
     }
 
     /// Waits until this replica has applied entry `index`.
-    async fn applied(&self, index: u64) -> Result<(), Status> {
+    async fn wait_applied(&self, index: u64) -> Result<(), Status> {
         match RT::timeout(COMMAND_DEADLINE, self.state.wait_applied(index)).await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) => Err(Status::unavailable("this node is shutting down; try another node")),
@@ -248,17 +248,18 @@ impl<RT: AsyncRuntime> Shared<RT> {
     async fn submit_with_retry(
         &self,
         submission: &Submission,
-        mut told: impl FnMut(&Answer) + Send,
+        mut notify: impl FnMut(&Answer) + Send,
     ) -> Answer {
         let until = RT::Instant::now() + COMMAND_DEADLINE;
         loop {
-            let answer = ask::<RT>(|submitted| (self.submit)(submitted), submission).await;
-            told(&answer);
-            let is_final = matches!(answer, Answer::Committed { .. } | Answer::Refused { .. });
+            let answer =
+                submit_with_deadline::<RT>(|submitted| (self.submit)(submitted), submission).await;
+            notify(&answer);
+            let is_final = matches!(answer, Answer::Committed { .. } | Answer::Rejected { .. });
             if is_final || RT::Instant::now() >= until {
                 return answer;
             }
-            RT::sleep(AGAIN_AFTER).await;
+            RT::sleep(RETRY_DELAY).await;
         }
     }
 }
@@ -288,9 +289,9 @@ where
 }
 
 /// Converts the response to a failed stream-opening command into a status.
-fn not_opened(answer: Answer) -> Status {
+fn open_error(answer: Answer) -> Status {
     match answer {
-        Answer::Refused { code, message, .. } => {
+        Answer::Rejected { code, message, .. } => {
             let status = match &*code {
                 "not-permitted" | "not-yours" => Code::PermissionDenied,
                 "unknown" => Code::NotFound,

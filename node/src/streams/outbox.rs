@@ -14,10 +14,10 @@ use tonic::Status;
 use crate::submit::{Answer, AnswerSink};
 
 #[derive(Debug)]
-pub(super) enum Next<M> {
-    Told(M),
+pub(super) enum OutboxItem<M> {
+    Message(M),
     /// The response to a command, with the command's number.
-    Answered(u64, Answer),
+    Response(u64, Answer),
     /// The final message.
     Last(M),
     /// The stream has failed.
@@ -26,42 +26,42 @@ pub(super) enum Next<M> {
 
 /// An error returned when the queue is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct TooMany;
+pub(super) struct OutboxFull;
 
 /// A single-consumer message queue.
 #[derive(Debug)]
 pub(super) struct Outbox<M> {
     inner: Mutex<Inner<M>>,
     /// Maximum number of queued messages, excluding responses.
-    told_max: usize,
+    messages_max: usize,
 }
 
 #[derive(Debug)]
 struct Inner<M> {
     /// Kept apart from responses, which are bounded by the number of in-flight commands.
-    told: VecDeque<M>,
-    answers: VecDeque<(u64, Answer)>,
-    end: End<M>,
+    messages: VecDeque<M>,
+    responses: VecDeque<(u64, Answer)>,
+    end: OutboxEnd<M>,
     reader: Option<Waker>,
 }
 
 #[derive(Debug)]
-enum End<M> {
-    NotYet,
+enum OutboxEnd<M> {
+    Open,
     Last(Box<M>),
     Failed(Box<Status>),
-    Read,
+    Consumed,
 }
 
 impl<M> Outbox<M> {
-    pub(super) fn new(told_max: usize) -> Self {
+    pub(super) fn new(messages_max: usize) -> Self {
         let inner = Inner {
-            told: VecDeque::new(),
-            answers: VecDeque::new(),
-            end: End::NotYet,
+            messages: VecDeque::new(),
+            responses: VecDeque::new(),
+            end: OutboxEnd::Open,
             reader: None,
         };
-        Self { inner: Mutex::new(inner), told_max }
+        Self { inner: Mutex::new(inner), messages_max }
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner<M>> {
@@ -70,7 +70,7 @@ impl<M> Outbox<M> {
     }
 
     /// Modifies the queue and wakes the reader.
-    fn change<T>(&self, change: impl FnOnce(&mut Inner<M>) -> T) -> T {
+    fn update<T>(&self, change: impl FnOnce(&mut Inner<M>) -> T) -> T {
         let mut inner = self.inner();
         let result = change(&mut inner);
         let reader = inner.reader.take();
@@ -86,11 +86,11 @@ impl<M> Outbox<M> {
     /// # Errors
     ///
     /// Fails and drops the message if the queue is full.
-    pub(super) fn tell(&self, message: M) -> Result<(), TooMany> {
-        self.change(|inner| match inner.end {
-            End::NotYet if inner.told.len() >= self.told_max => Err(TooMany),
-            End::NotYet => {
-                inner.told.push_back(message);
+    pub(super) fn push(&self, message: M) -> Result<(), OutboxFull> {
+        self.update(|inner| match inner.end {
+            OutboxEnd::Open if inner.messages.len() >= self.messages_max => Err(OutboxFull),
+            OutboxEnd::Open => {
+                inner.messages.push_back(message);
                 Ok(())
             }
             _ => Ok(()),
@@ -99,53 +99,53 @@ impl<M> Outbox<M> {
 
     /// Replaces all queued messages with one that supersedes them. Responses are kept.
     pub(super) fn replace_queued(&self, message: M) {
-        self.change(|inner| {
-            if let End::NotYet = inner.end {
-                inner.told.clear();
-                inner.told.push_back(message);
+        self.update(|inner| {
+            if let OutboxEnd::Open = inner.end {
+                inner.messages.clear();
+                inner.messages.push_back(message);
             }
         });
     }
 
     /// Queues the final message, unless the queue has already ended.
     pub(super) fn end(&self, last: M) {
-        self.change(|inner| {
-            if let End::NotYet = inner.end {
-                inner.end = End::Last(Box::new(last));
+        self.update(|inner| {
+            if let OutboxEnd::Open = inner.end {
+                inner.end = OutboxEnd::Last(Box::new(last));
             }
         });
     }
 
     /// Ends the queue with an error and drops its contents.
     pub(super) fn fail(&self, status: Status) {
-        self.change(|inner| {
-            if let End::NotYet = inner.end {
-                inner.end = End::Failed(Box::new(status));
+        self.update(|inner| {
+            if let OutboxEnd::Open = inner.end {
+                inner.end = OutboxEnd::Failed(Box::new(status));
                 // Replace rather than clear, to free the memory.
-                (inner.told, inner.answers) = (VecDeque::new(), VecDeque::new());
+                (inner.messages, inner.responses) = (VecDeque::new(), VecDeque::new());
             }
         });
     }
 
     /// Waits for the next message. Responses take priority, since clients are waiting for them.
-    pub(super) async fn next(&self) -> Next<M> {
+    pub(super) async fn next(&self) -> OutboxItem<M> {
         poll_fn(|cx| {
             let mut inner = self.inner();
-            if let Some((number, answer)) = inner.answers.pop_front() {
-                return Poll::Ready(Next::Answered(number, answer));
+            if let Some((number, answer)) = inner.responses.pop_front() {
+                return Poll::Ready(OutboxItem::Response(number, answer));
             }
-            if let Some(message) = inner.told.pop_front() {
-                if inner.told.is_empty() {
-                    inner.told = VecDeque::new();
+            if let Some(message) = inner.messages.pop_front() {
+                if inner.messages.is_empty() {
+                    inner.messages = VecDeque::new();
                 }
-                return Poll::Ready(Next::Told(message));
+                return Poll::Ready(OutboxItem::Message(message));
             }
-            match std::mem::replace(&mut inner.end, End::Read) {
-                End::NotYet => inner.end = End::NotYet,
-                End::Last(message) => return Poll::Ready(Next::Last(*message)),
-                End::Failed(status) => return Poll::Ready(Next::Failed(*status)),
+            match std::mem::replace(&mut inner.end, OutboxEnd::Consumed) {
+                OutboxEnd::Open => inner.end = OutboxEnd::Open,
+                OutboxEnd::Last(message) => return Poll::Ready(OutboxItem::Last(*message)),
+                OutboxEnd::Failed(status) => return Poll::Ready(OutboxItem::Failed(*status)),
                 // Only responses can follow.
-                End::Read => {}
+                OutboxEnd::Consumed => {}
             }
             match &mut inner.reader {
                 Some(reader) => reader.clone_from(cx.waker()),
@@ -160,10 +160,10 @@ impl<M> Outbox<M> {
 impl<M: Send> AnswerSink for Outbox<M> {
     /// Accepts responses even after the final message, because a logout completes after its session
     /// has ended.
-    fn take(&self, number: u64, answer: Answer) {
-        self.change(|inner| {
-            if !matches!(inner.end, End::Failed(_)) {
-                inner.answers.push_back((number, answer));
+    fn on_answer(&self, number: u64, answer: Answer) {
+        self.update(|inner| {
+            if !matches!(inner.end, OutboxEnd::Failed(_)) {
+                inner.responses.push_back((number, answer));
             }
         });
     }
@@ -179,10 +179,10 @@ mod tests {
 
     fn next(outbox: &Outbox<u32>) -> Option<String> {
         outbox.next().now_or_never().map(|next| match next {
-            Next::Told(message) => format!("told {message}"),
-            Next::Answered(number, _) => format!("answered {number}"),
-            Next::Last(message) => format!("last {message}"),
-            Next::Failed(status) => format!("failed {}", status.message()),
+            OutboxItem::Message(message) => format!("told {message}"),
+            OutboxItem::Response(number, _) => format!("answered {number}"),
+            OutboxItem::Last(message) => format!("last {message}"),
+            OutboxItem::Failed(status) => format!("failed {}", status.message()),
         })
     }
 
@@ -190,24 +190,24 @@ mod tests {
     fn messages_are_ordered_with_responses_first() {
         let outbox = Outbox::new(10);
         assert_eq!(next(&outbox), None);
-        outbox.tell(1).unwrap();
-        outbox.tell(2).unwrap();
-        outbox.take(7, Answer::unknown("x"));
+        outbox.push(1).unwrap();
+        outbox.push(2).unwrap();
+        outbox.on_answer(7, Answer::unknown("x"));
         outbox.end(3);
-        outbox.tell(4).unwrap();
-        outbox.take(8, Answer::unknown("x"));
+        outbox.push(4).unwrap();
+        outbox.on_answer(8, Answer::unknown("x"));
         let all: Vec<_> = std::iter::from_fn(|| next(&outbox)).collect();
         assert_eq!(all, ["answered 7", "answered 8", "told 1", "told 2", "last 3"]);
-        outbox.take(9, Answer::unknown("x"));
+        outbox.on_answer(9, Answer::unknown("x"));
         assert_eq!(next(&outbox).as_deref(), Some("answered 9"), "a logout response is sent late");
     }
 
     #[test]
     fn overflow_is_rejected_and_failure_drops_queue() {
         let outbox = Outbox::new(2);
-        outbox.tell(1).unwrap();
-        outbox.tell(2).unwrap();
-        assert_eq!(outbox.tell(3), Err(TooMany));
+        outbox.push(1).unwrap();
+        outbox.push(2).unwrap();
+        assert_eq!(outbox.push(3), Err(OutboxFull));
         outbox.fail(Status::aborted("cut off"));
         outbox.end(4);
         assert_eq!(next(&outbox).as_deref(), Some("failed cut off"));
@@ -217,8 +217,8 @@ mod tests {
     #[test]
     fn resync_replaces_queued_messages() {
         let outbox = Outbox::new(2);
-        outbox.tell(1).unwrap();
-        outbox.tell(2).unwrap();
+        outbox.push(1).unwrap();
+        outbox.push(2).unwrap();
         outbox.replace_queued(3);
         assert_eq!(next(&outbox).as_deref(), Some("told 3"));
         assert_eq!(next(&outbox), None);
@@ -229,9 +229,11 @@ mod tests {
         let outbox = std::sync::Arc::new(Outbox::new(2));
         let reader = outbox.clone();
         let reading =
-            TokioRuntime::spawn(async move { matches!(reader.next().await, Next::Told(5)) });
+            TokioRuntime::spawn(
+                async move { matches!(reader.next().await, OutboxItem::Message(5)) },
+            );
         tokio::task::yield_now().await;
-        outbox.tell(5).unwrap();
+        outbox.push(5).unwrap();
         assert!(reading.await.unwrap());
     }
 }

@@ -23,7 +23,7 @@ use openraft_rt::{AsyncRuntime, Select2};
 use tokio::sync::{Notify, mpsc};
 
 use super::Submit;
-use super::connected::Connected;
+use super::connected::Connections;
 use crate::shutdown::Shutdown;
 use crate::submit::{Answer, COMMAND_DEADLINE, ReplyTo, Submitted};
 
@@ -107,7 +107,7 @@ impl PendingReports {
 /// Sends pending reports until the cluster acknowledges them.
 pub(super) struct Reaper {
     pub(super) reports: Arc<PendingReports>,
-    pub(super) connected: Arc<Connected>,
+    pub(super) connections: Arc<Connections>,
     pub(super) node: NodeId,
     pub(super) principal: PrincipalId,
     pub(super) submit: Submit,
@@ -118,11 +118,11 @@ impl Reaper {
     pub(super) async fn run<RT: AsyncRuntime>(self) {
         let shutdown = self.shutdown.clone();
         let shutdown = pin!(shutdown.wait());
-        let work = pin!(self.work::<RT>());
+        let work = pin!(self.run_loop::<RT>());
         RT::select2(shutdown, work).await;
     }
 
-    async fn work<RT: AsyncRuntime>(&self) {
+    async fn run_loop<RT: AsyncRuntime>(&self) {
         let mut pause = RETRY_DELAY;
         loop {
             let reports = self.reports.take(CONCURRENT_REPORTS_MAX);
@@ -159,7 +159,7 @@ impl Reaper {
                     true
                 }
                 // The lock ensures that a concurrently opened stream is reported after this detach.
-                PendingReport::Stream(ingress) => self.connected.run_if_no_streams(ingress, send),
+                PendingReport::Stream(ingress) => self.connections.run_if_no_streams(ingress, send),
             };
             if is_sent {
                 open.insert(tag, report);
@@ -172,7 +172,7 @@ impl Reaper {
             {
                 match answer {
                     Answer::Committed { .. } => drop(open.remove(&tag)),
-                    Answer::Refused { code, message, .. } => {
+                    Answer::Rejected { code, message, .. } => {
                         // The session had already ended or been taken over, or the node is no
                         // longer a member.
                         tracing::debug!(report = ?open.remove(&tag), code, message, "session loss report not needed");

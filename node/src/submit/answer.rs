@@ -9,7 +9,7 @@ use acd::rejection::Rejection;
 use acd::reply::Reply;
 use tokio::sync::mpsc::UnboundedSender;
 
-use super::tally::{Origin, SubmitStats};
+use super::stats::{Origin, SubmitStats};
 use crate::raft::NodeId;
 
 /// Time after which a command's outcome is reported as unknown. Longer than the failover time of
@@ -25,7 +25,7 @@ pub enum Answer {
         reply: Reply,
     },
     /// The command was rejected and changed nothing.
-    Refused {
+    Rejected {
         /// The log index of the command's entry, or 0 if it never reached the log.
         index: u64,
         /// A stable code, documented in `docs/errors.md`.
@@ -51,13 +51,13 @@ impl Answer {
         }
         let values = why.values().into_iter().map(|(name, value)| (name.to_owned(), value));
         let (code, message) = (why.code().to_owned(), why.to_string());
-        Self::Refused { index, code, message, values: values.collect() }
+        Self::Rejected { index, code, message, values: values.collect() }
     }
 
     /// Builds a rejection made locally, before the command reached the log.
     pub fn rejected_locally(code: &str, message: impl Into<String>) -> Self {
         let (code, message) = (code.to_owned(), message.into());
-        Self::Refused { index: 0, code, message, values: BTreeMap::new() }
+        Self::Rejected { index: 0, code, message, values: BTreeMap::new() }
     }
 
     pub fn unavailable(message: &str, leader: Option<NodeId>) -> Self {
@@ -71,12 +71,12 @@ impl Answer {
 
 pub trait AnswerSink: Send + Sync {
     /// Receives the response to the command with this tag. Must not block.
-    fn take(&self, tag: u64, answer: Answer);
+    fn on_answer(&self, tag: u64, answer: Answer);
 }
 
 enum To {
     Channel(UnboundedSender<(u64, Answer)>),
-    Taker(Arc<dyn AnswerSink>),
+    Sink(Arc<dyn AnswerSink>),
 }
 
 /// The return path for a command's response. Every command gets a response: dropping this reports
@@ -85,7 +85,7 @@ pub struct ReplyTo {
     tag: u64,
     to: Option<To>,
     /// The metrics to update, with the command's origin and arrival time.
-    counted: Option<(Arc<SubmitStats>, Origin, Duration)>,
+    metrics: Option<(Arc<SubmitStats>, Origin, Duration)>,
 }
 
 impl fmt::Debug for ReplyTo {
@@ -98,19 +98,19 @@ impl ReplyTo {
     /// Creates a return path that sends the response to `to` with `tag`. The receiver must limit
     /// its in-flight commands, which bounds the channel.
     pub fn new(tag: u64, to: UnboundedSender<(u64, Answer)>) -> Self {
-        Self { tag, to: Some(To::Channel(to)), counted: None }
+        Self { tag, to: Some(To::Channel(to)), metrics: None }
     }
 
     /// Creates a return path that passes the response to `taker`, which must limit its in-flight
     /// commands.
     pub fn with_sink(taker: Arc<dyn AnswerSink>, tag: u64) -> Self {
-        Self { tag, to: Some(To::Taker(taker)), counted: None }
+        Self { tag, to: Some(To::Sink(taker)), metrics: None }
     }
 
     /// Counts the response under `origin`. `came` is the command's arrival time on the clock of
     /// `tally`.
-    pub(super) fn count(&mut self, tally: &Arc<SubmitStats>, origin: Origin, came: Duration) {
-        self.counted = Some((tally.clone(), origin, came));
+    pub(super) fn track(&mut self, stats: &Arc<SubmitStats>, origin: Origin, arrived_at: Duration) {
+        self.metrics = Some((stats.clone(), origin, arrived_at));
     }
 
     pub fn answer(mut self, answer: Answer) {
@@ -125,16 +125,16 @@ impl ReplyTo {
 
     fn send(&mut self, answer: Answer, now: Option<Duration>) {
         let Some(to) = self.to.take() else { return };
-        if let Some((tally, origin, came)) = &self.counted {
-            let now = now.unwrap_or_else(|| tally.now());
-            tally.answered(*origin, now.saturating_sub(*came), &answer);
+        if let Some((stats, origin, arrived_at)) = &self.metrics {
+            let now = now.unwrap_or_else(|| stats.now());
+            stats.record(*origin, now.saturating_sub(*arrived_at), &answer);
         }
         match to {
             To::Channel(to) => {
                 // The client may have disconnected.
                 let _ = to.send((self.tag, answer));
             }
-            To::Taker(taker) => taker.take(self.tag, answer),
+            To::Sink(taker) => taker.on_answer(self.tag, answer),
         }
     }
 }

@@ -13,8 +13,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use acd::command::{Command, ContactCommand, Submission, WorkCommand};
 use acd::config::NumberSource;
+use acd::customer_id::lacks_country;
 use acd::ids::{PrincipalId, Seq};
-use acd::naming::lacks_country;
 use acd::reply::Reply;
 use acd::rules::LEVEL_5;
 use acd::text::Attributes;
@@ -23,22 +23,22 @@ use proto::api::v1 as api;
 use proto::api::v1::answer::Answer as Wire;
 
 use super::answer::Answer;
-use super::numbers::with_completed_numbers;
+use super::phone_numbers::with_completed_numbers;
 use super::service::answer_to_wire;
-use crate::replica::State;
+use crate::replica::ReplicaState;
 
 /// Maximum number of clients remembered as already warned about.
 const WARNED_CLIENTS_MAX: usize = 256;
 
 /// Inspects the contacts that clients enqueue. Clones share state.
 #[derive(Clone)]
-pub struct Arrivals {
-    state: State,
+pub struct ArrivalChecks {
+    state: ReplicaState,
     named: Arc<Mutex<BTreeSet<PrincipalId>>>,
 }
 
-impl Arrivals {
-    pub fn new(state: State) -> Self {
+impl ArrivalChecks {
+    pub fn new(state: ReplicaState) -> Self {
         Self { state, named: Arc::default() }
     }
 
@@ -52,7 +52,7 @@ impl Arrivals {
     ///
     /// Call this before submitting the command, because a new contact may close before its response
     /// arrives.
-    pub fn ended(&self, principal: &PrincipalId, command: &Command) -> Option<Seq> {
+    pub fn closed_seq(&self, principal: &PrincipalId, command: &Command) -> Option<Seq> {
         let contact = match command {
             Command::Contact(ContactCommand::Enqueue(new)) => {
                 if self.should_warn_no_country(principal, &new.attributes) {
@@ -96,17 +96,17 @@ impl Arrivals {
 }
 
 /// Returns whether `answer` repeats the original response for the already closed contact `ended`.
-pub fn is_over(ended: Option<Seq>, answer: &Answer) -> bool {
+pub fn is_already_closed(ended: Option<Seq>, answer: &Answer) -> bool {
     matches!(answer, Answer::Committed { reply: Reply::Enqueued { seq, .. }, .. } if ended == Some(*seq))
 }
 
 /// Encodes a response, flagging whether the contact has already closed.
-pub fn told(answer: Answer, over: bool) -> api::Answer {
-    let mut told = answer_to_wire(answer);
-    if let Some(Wire::Committed(committed)) = &mut told.answer {
+pub fn encode_response(answer: Answer, over: bool) -> api::Answer {
+    let mut response = answer_to_wire(answer);
+    if let Some(Wire::Committed(committed)) = &mut response.answer {
         committed.over = over;
     }
-    told
+    response
 }
 
 /// A stream's commands that re-enqueue closed contacts, keyed by command number.
@@ -114,13 +114,13 @@ pub fn told(answer: Answer, over: bool) -> api::Answer {
 pub struct Reenqueues(BTreeMap<u64, Seq>);
 
 impl Reenqueues {
-    pub fn note(&mut self, number: u64, ended: Option<Seq>) {
+    pub fn insert(&mut self, number: u64, ended: Option<Seq>) {
         self.0.extend(ended.map(|ended| (number, ended)));
     }
 
     /// Applies [`is_over`] to a command's response or timeout, and forgets the command.
-    pub fn is_over(&mut self, number: u64, answer: &Answer) -> bool {
-        is_over(self.0.remove(&number), answer)
+    pub fn take_already_closed(&mut self, number: u64, answer: &Answer) -> bool {
+        is_already_closed(self.0.remove(&number), answer)
     }
 }
 
@@ -136,10 +136,10 @@ mod tests {
 
     #[test]
     fn missing_country_code_is_logged_once_per_client() {
-        let arrivals = Arrivals::new(State::alone(10));
+        let arrivals = ArrivalChecks::new(ReplicaState::standalone(10));
         let [crm, desk] = ["crm", "desk"].map(|who| PrincipalId::new(who).unwrap());
         let is_named = |who: &PrincipalId, number: &str| {
-            let from = Attributes::default().before("from", number).unwrap();
+            let from = Attributes::default().with_appended("from", number).unwrap();
             arrivals.should_warn_no_country(who, &from)
         };
         assert!(!is_named(&crm, "+380441234567"));

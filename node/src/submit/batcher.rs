@@ -16,7 +16,7 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 
 use super::answer::{Answer, ReplyTo};
 use super::inbox::{Inbox, Submitted};
-use super::tally::SubmitStats;
+use super::stats::SubmitStats;
 use crate::log_time::LogClock;
 use crate::raft::{EntryBytes, LeaderId, NodeId, Types};
 use crate::replica::Raft;
@@ -44,10 +44,10 @@ pub struct Batcher<RT: AsyncRuntime, T: BeginTerm> {
     pub terms: T,
     pub limits: BatchLimits,
     /// Limits the number of entries in flight.
-    pub places: Arc<Semaphore>,
+    pub permits: Arc<Semaphore>,
     /// Notified when this node may have become leader.
     pub leadership: Arc<Notify>,
-    pub tally: Arc<SubmitStats>,
+    pub stats: Arc<SubmitStats>,
     pub shutdown: Shutdown,
 }
 
@@ -57,26 +57,26 @@ pub struct Batcher<RT: AsyncRuntime, T: BeginTerm> {
 /// trait.
 pub trait BeginTerm: Send + 'static {
     /// Starts the term of `leader`, unless it has already started.
-    fn begin(&mut self, leader: LeaderId) -> impl Future<Output = Term> + Send;
+    fn begin(&mut self, leader: LeaderId) -> impl Future<Output = TermStart> + Send;
 
     /// Must be called when this node is not the leader, so that its next term starts correctly.
-    fn leads_no_longer(&mut self);
+    fn on_not_leader(&mut self);
 }
 
 /// The result of starting a term.
-pub enum Term {
+pub enum TermStart {
     /// The term has already started, so commands may be written.
-    Begun,
+    Started,
     /// The term starts once these commands are written.
     Starting {
         /// The timestamp of the term's first entry, to be used for these commands too. With a later
         /// one, deadlines would expire before they are applied.
-        stamp: LogTime,
+        timestamp: LogTime,
         /// The initial commands, possibly none. Their responses are discarded.
         first: Vec<Bytes>,
     },
     /// The term cannot start yet. The caller may retry immediately, as `begin` has already waited.
-    NotNow,
+    NotReady,
     /// Raft has stopped or the node is shutting down.
     Stopped,
 }
@@ -87,19 +87,19 @@ type Receiver<RT> =
 struct InFlight<RT: AsyncRuntime> {
     outcome: Receiver<RT>,
     replies: Vec<ReplyTo>,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
     /// Processes commands until Raft stops. Returns only at shutdown.
     pub async fn run(mut self) {
         let (sent, in_flight) = unbounded_channel();
-        drop(RT::spawn(complete(in_flight, self.tally.clone())));
+        drop(RT::spawn(send_responses(in_flight, self.stats.clone())));
         loop {
             let something = {
                 let shutdown = pin!(self.shutdown.wait());
                 let leadership = pin!(self.leadership.notified());
-                let filled = pin!(self.inbox.filled());
+                let filled = pin!(self.inbox.wait_non_empty());
                 RT::select3(shutdown, leadership, filled).await
             };
             if let Select3::First(()) = something {
@@ -107,18 +107,18 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
             }
             let leader = match self.raft.as_leader() {
                 Ok(leader) => leader.to_committed_leader_id(),
-                Err(elsewhere) => {
-                    self.terms.leads_no_longer();
-                    reject_not_leader(self.inbox.drain(), elsewhere.leader_id);
+                Err(redirect) => {
+                    self.terms.on_not_leader();
+                    reject_not_leader(self.inbox.drain(), redirect.leader_id);
                     continue;
                 }
             };
             match self.terms.begin(leader).await {
-                Term::Begun => {}
-                Term::Starting { stamp, first } => {
+                TermStart::Started => {}
+                TermStart::Starting { timestamp, first } => {
                     if !first.is_empty() {
-                        let Some(place) = self.place().await else { break };
-                        if !self.propose(leader, stamp, first, Vec::new(), place, &sent).await {
+                        let Some(place) = self.acquire_permit().await else { break };
+                        if !self.propose(leader, timestamp, first, Vec::new(), place, &sent).await {
                             break;
                         }
                     }
@@ -126,23 +126,23 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
                     self.leadership.notify_one();
                     continue;
                 }
-                Term::NotNow => {
+                TermStart::NotReady => {
                     self.leadership.notify_one();
                     continue;
                 }
-                Term::Stopped => break,
+                TermStart::Stopped => break,
             }
-            let Some(place) = self.place().await else { break };
+            let Some(place) = self.acquire_permit().await else { break };
             let (waiting, _) = self.inbox.load();
-            let places = self.places.available_permits() + 1;
+            let places = self.permits.available_permits() + 1;
             let commands_max = batch_limit(waiting, places, self.limits.commands_max);
             let batch = self.inbox.take(commands_max, self.limits.bytes_max);
             if batch.is_empty() {
                 continue;
             }
             let (commands, replies) = batch.into_iter().map(|s| (s.submission, s.reply_to)).unzip();
-            let stamp = self.clock.stamp();
-            if !self.propose(leader, stamp, commands, replies, place, &sent).await {
+            let timestamp = self.clock.next_timestamp();
+            if !self.propose(leader, timestamp, commands, replies, place, &sent).await {
                 break;
             }
         }
@@ -153,9 +153,9 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
     }
 
     /// Waits for a free in-flight slot. Returns `None` at shutdown.
-    async fn place(&self) -> Option<OwnedSemaphorePermit> {
+    async fn acquire_permit(&self) -> Option<OwnedSemaphorePermit> {
         let shutdown = pin!(self.shutdown.wait());
-        let place = pin!(self.places.clone().acquire_owned());
+        let place = pin!(self.permits.clone().acquire_owned());
         match RT::select2(shutdown, place).await {
             Select2::Second(place) => place.ok(), // The semaphore is never closed.
             Select2::First(()) => None,
@@ -172,14 +172,14 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
         place: OwnedSemaphorePermit,
         sent: &UnboundedSender<InFlight<RT>>,
     ) -> bool {
-        self.tally.batches.count(commands.len() as u64);
+        self.stats.batches.observe(commands.len() as u64);
         let entry = EntryBytes(encode_entry(stamp, commands).into());
         let (responder, outcome) = OneshotResponder::new_pair();
         // Restrict the write to this term, so that an entry from a later term is never reported
         // here.
         let written = self.raft.write(entry).with_leader(leader).responder(responder).await;
         // The receiver lives as long as the batcher.
-        let _ = sent.send(InFlight { outcome, replies, _place: place });
+        let _ = sent.send(InFlight { outcome, replies, _permit: place });
         written.is_ok()
     }
 }
@@ -196,26 +196,26 @@ fn reject_not_leader(waiting: Vec<Submitted>, leader: Option<NodeId>) {
 }
 
 /// Sends responses in log order.
-async fn complete<RT: AsyncRuntime>(
+async fn send_responses<RT: AsyncRuntime>(
     mut in_flight: UnboundedReceiver<InFlight<RT>>,
-    tally: Arc<SubmitStats>,
+    stats: Arc<SubmitStats>,
 ) {
-    while let Some(InFlight { outcome, replies, _place }) = in_flight.recv().await {
+    while let Some(InFlight { outcome, replies, _permit }) = in_flight.recv().await {
         match outcome.await {
             Ok(Ok(written)) => {
-                let (index, now) = (written.log_id.index, tally.now());
+                let (index, now) = (written.log_id.index, stats.now());
                 // Any reply without a result is dropped, which reports it as unknown.
                 for (reply_to, outcome) in replies.into_iter().zip(written.data.0) {
                     let answer = match outcome {
                         Ok(reply) => Answer::Committed { index, reply },
-                        Err(refusal) => Answer::refused(index, &refusal),
+                        Err(rejection) => Answer::refused(index, &rejection),
                     };
                     reply_to.answer_at(now, answer);
                 }
             }
-            Ok(Err(ClientWriteError::ForwardToLeader(elsewhere))) => {
+            Ok(Err(ClientWriteError::ForwardToLeader(redirect))) => {
                 for reply_to in replies {
-                    let leader = elsewhere.leader_id;
+                    let leader = redirect.leader_id;
                     reply_to.answer(Answer::unavailable(
                         "this node is not currently the leader",
                         leader,

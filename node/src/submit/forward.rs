@@ -12,9 +12,9 @@ use proto::api::v1::submit_response::Outcome;
 use tokio::sync::mpsc;
 
 use super::answer::{Answer, ReplyTo};
-use super::inbox::{Class, Submitted};
+use super::inbox::{ShedClass, Submitted};
 use super::service::outcome_from_wire;
-use crate::peers::{Directory, Peers};
+use crate::peers::{MemberDirectory, Peers};
 use crate::raft::NodeId;
 use crate::rpc::RpcError;
 use crate::shutdown::Shutdown;
@@ -33,7 +33,7 @@ impl Forwarder {
     /// Spawns the forwarding task, which runs until shutdown.
     pub fn start<RT: AsyncRuntime>(
         peers: Peers<RT>,
-        directory: Directory,
+        directory: MemberDirectory,
         shutdown: Shutdown,
     ) -> Self {
         let (queue, commands) = mpsc::channel(QUEUE_MAX);
@@ -44,8 +44,8 @@ impl Forwarder {
     pub(super) fn forward(&self, leader: NodeId, submitted: Submitted) {
         if let Err(error) = self.queue.try_send((leader, submitted)) {
             let (_, refused) = error.into_inner();
-            let words = "too many commands are waiting to be forwarded to the leader; try again";
-            refused.reply_to.answer(Answer::unavailable(words, Some(leader)));
+            let message = "too many commands are waiting to be forwarded to the leader; try again";
+            refused.reply_to.answer(Answer::unavailable(message, Some(leader)));
         }
     }
 }
@@ -53,7 +53,7 @@ impl Forwarder {
 async fn forward_commands<RT: AsyncRuntime>(
     mut commands: mpsc::Receiver<(NodeId, Submitted)>,
     peers: Peers<RT>,
-    directory: Directory,
+    directory: MemberDirectory,
     shutdown: Shutdown,
 ) {
     let mut link: Option<LeaderLink> = None;
@@ -70,8 +70,8 @@ async fn forward_commands<RT: AsyncRuntime>(
             None => match LeaderLink::open(&peers, &directory, leader) {
                 Some(open) => open,
                 None => {
-                    let words = "the leader is not in this node's member list";
-                    submitted.reply_to.answer(Answer::unavailable(words, Some(leader)));
+                    let message = "the leader is not in this node's member list";
+                    submitted.reply_to.answer(Answer::unavailable(message, Some(leader)));
                     continue;
                 }
             },
@@ -96,7 +96,7 @@ struct PendingReplies {
 impl LeaderLink {
     fn open<RT: AsyncRuntime>(
         peers: &Peers<RT>,
-        directory: &Directory,
+        directory: &MemberDirectory,
         leader: NodeId,
     ) -> Option<Self> {
         let member = directory.get(leader)?;
@@ -122,12 +122,12 @@ impl LeaderLink {
                 let mut answered = answered.lock().unwrap_or_else(PoisonError::into_inner);
                 std::mem::take(&mut answered.replies)
             };
-            let words = format!("the connection to the leader was lost: {}", why.message());
+            let message = format!("the connection to the leader was lost: {}", why.message());
             for reply_to in replies.into_values() {
                 // If the connection was never established, nothing was sent.
                 reply_to.answer(match RpcError::of(&why) {
-                    Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
-                    _ => Answer::unknown(&words),
+                    Some(RpcError::Connect { .. }) => Answer::unavailable(&message, Some(leader)),
+                    _ => Answer::unknown(&message),
                 });
             }
         }));
@@ -139,7 +139,7 @@ impl LeaderLink {
     }
 
     fn send(&self, submitted: Submitted) {
-        let Submitted { submission, class, leads, reply_to } = submitted;
+        let Submitted { submission, class, must_be_first, reply_to } = submitted;
         let tag = {
             let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
             waiting.last_tag += 1;
@@ -147,13 +147,14 @@ impl LeaderLink {
             waiting.replies.insert(tag, reply_to);
             tag
         };
-        let arrival = class == Class::Arrival;
-        let sent = self.commands.try_send(Command { tag, submission, arrival, leads });
+        let arrival = class == ShedClass::Arrival;
+        let sent =
+            self.commands.try_send(Command { tag, submission, arrival, leads: must_be_first });
         if sent.is_err() {
             let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
             if let Some(reply_to) = waiting.replies.remove(&tag) {
-                let words = "the link to the leader is congested; try again";
-                reply_to.answer(Answer::unavailable(words, Some(self.leader)));
+                let message = "the link to the leader is congested; try again";
+                reply_to.answer(Answer::unavailable(message, Some(self.leader)));
             }
         }
     }

@@ -5,7 +5,7 @@ use std::pin::pin;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use acd::command::{Command, Terms};
+use acd::command::{Command, CommandMetadata};
 use bytes::Bytes;
 use tokio::sync::Notify;
 
@@ -15,7 +15,7 @@ use crate::stopwatch::Stopwatch;
 /// A command's load-shedding class. Arrivals are rejected first. Accepted commands keep their
 /// order, because a hang-up must not overtake its arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Class {
+pub enum ShedClass {
     /// Finishes or controls work: accept, complete, presence, administration and the leader's own
     /// commands.
     Work,
@@ -27,18 +27,18 @@ pub enum Class {
 #[derive(Debug)]
 pub struct Submitted {
     pub submission: Bytes,
-    pub class: Class,
+    pub class: ShedClass,
     /// Whether the command must be the first in its entry.
-    pub leads: bool,
+    pub must_be_first: bool,
     pub reply_to: ReplyTo,
 }
 
 impl Submitted {
     /// Wraps `submission`, the encoded form of `command`.
     pub fn new(submission: Bytes, command: &Command, reply_to: ReplyTo) -> Self {
-        let Terms { is_arrival, moves_time: leads, .. } = command.terms();
-        let class = if is_arrival { Class::Arrival } else { Class::Work };
-        Self { submission, class, leads, reply_to }
+        let CommandMetadata { is_arrival, moves_time: must_be_first, .. } = command.metadata();
+        let class = if is_arrival { ShedClass::Arrival } else { ShedClass::Work };
+        Self { submission, class, must_be_first, reply_to }
     }
 }
 
@@ -67,7 +67,7 @@ pub struct Inbox {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Full {
+pub enum InboxFull {
     /// There is no room for a command of this class.
     ClassFull,
     Closed,
@@ -93,26 +93,26 @@ impl Inbox {
     /// # Errors
     ///
     /// Returns the command and the reason if the inbox is full or closed.
-    pub(super) fn put(
+    pub(super) fn push(
         &self,
         submitted: Submitted,
-        came: Duration,
-    ) -> Result<(), (Submitted, Full)> {
+        arrived_at: Duration,
+    ) -> Result<(), (Submitted, InboxFull)> {
         let InboxLimits { commands_max, bytes_max } = self.limits;
         let (commands_max, bytes_max) = match submitted.class {
-            Class::Work => (commands_max, bytes_max),
-            Class::Arrival => (commands_max / 2, bytes_max / 2),
+            ShedClass::Work => (commands_max, bytes_max),
+            ShedClass::Arrival => (commands_max / 2, bytes_max / 2),
         };
         let bytes = submitted.submission.len();
         let mut queue = self.queue();
         if queue.closed {
-            return Err((submitted, Full::Closed));
+            return Err((submitted, InboxFull::Closed));
         }
         if queue.waiting.len() >= commands_max || queue.bytes + bytes > bytes_max {
-            return Err((submitted, Full::ClassFull));
+            return Err((submitted, InboxFull::ClassFull));
         }
         queue.bytes += bytes;
-        queue.waiting.push_back((submitted, came));
+        queue.waiting.push_back((submitted, arrived_at));
         drop(queue);
         self.filled.notify_one();
         Ok(())
@@ -129,11 +129,11 @@ impl Inbox {
         let mut queue = self.queue();
         let mut taken = Vec::with_capacity(commands_max.min(queue.waiting.len()));
         while taken.len() < commands_max
-            && let Some((first, came)) = queue.waiting.front()
+            && let Some((first, arrived_at)) = queue.waiting.front()
         {
-            let is_late = now.saturating_sub(*came) > COMMAND_DEADLINE;
+            let is_late = now.saturating_sub(*arrived_at) > COMMAND_DEADLINE;
             let size = first.submission.len();
-            let full = first.leads || bytes + size > bytes_max;
+            let full = first.must_be_first || bytes + size > bytes_max;
             if full && !is_late && !taken.is_empty() {
                 break;
             }
@@ -154,7 +154,7 @@ impl Inbox {
     }
 
     /// Waits until the inbox is not empty.
-    pub(super) async fn filled(&self) {
+    pub(super) async fn wait_non_empty(&self) {
         loop {
             let mut filled = pin!(self.filled.notified());
             filled.as_mut().enable();
@@ -196,14 +196,14 @@ mod tests {
 
     use super::*;
 
-    fn submitted(class: Class, text: &'static str) -> Submitted {
+    fn submitted(class: ShedClass, text: &'static str) -> Submitted {
         let (to, _) = mpsc::unbounded_channel();
         let submission = Bytes::from_static(text.as_bytes());
-        Submitted { submission, class, leads: false, reply_to: ReplyTo::new(0, to) }
+        Submitted { submission, class, must_be_first: false, reply_to: ReplyTo::new(0, to) }
     }
 
-    fn put(inbox: &Inbox, class: Class, text: &'static str) -> bool {
-        inbox.put(submitted(class, text), (inbox.now)()).is_ok()
+    fn push(inbox: &Inbox, class: ShedClass, text: &'static str) -> bool {
+        inbox.push(submitted(class, text), (inbox.now)()).is_ok()
     }
 
     fn taken(inbox: &Inbox, commands: usize, bytes: usize) -> Vec<Bytes> {
@@ -218,8 +218,8 @@ mod tests {
     #[test]
     fn commands_keep_their_order() {
         let inbox = inbox(10);
-        assert!(put(&inbox, Class::Arrival, "enqueue"));
-        assert!(put(&inbox, Class::Work, "hang up"));
+        assert!(push(&inbox, ShedClass::Arrival, "enqueue"));
+        assert!(push(&inbox, ShedClass::Work, "hang up"));
         assert_eq!(taken(&inbox, 10, 100), ["enqueue", "hang up"]);
     }
 
@@ -230,9 +230,9 @@ mod tests {
         let limits = InboxLimits { commands_max: 10, bytes_max: 100 };
         let now_s = move || Duration::from_secs(clock.load(Ordering::Relaxed));
         let inbox = Inbox::new(limits, Arc::new(now_s));
-        assert!(put(&inbox, Class::Work, "old"));
+        assert!(push(&inbox, ShedClass::Work, "old"));
         now.store(COMMAND_DEADLINE.as_secs(), Ordering::Relaxed);
-        assert!(put(&inbox, Class::Work, "young"));
+        assert!(push(&inbox, ShedClass::Work, "young"));
         now.store(COMMAND_DEADLINE.as_secs() + 1, Ordering::Relaxed);
         assert_eq!(taken(&inbox, 10, 100), ["young"]);
     }
@@ -241,28 +241,28 @@ mod tests {
     fn closed_inbox_rejects_commands() {
         let inbox = inbox(10);
         inbox.close();
-        let refused = inbox.put(submitted(Class::Work, "late"), Duration::ZERO).unwrap_err();
-        assert_eq!(refused.1, Full::Closed);
+        let refused = inbox.push(submitted(ShedClass::Work, "late"), Duration::ZERO).unwrap_err();
+        assert_eq!(refused.1, InboxFull::Closed);
     }
 
     #[test]
     fn arrivals_are_shed_before_work() {
         let inbox = inbox(4);
-        assert!(put(&inbox, Class::Arrival, "1") && put(&inbox, Class::Arrival, "2"));
-        assert!(!put(&inbox, Class::Arrival, "3"));
-        assert!(put(&inbox, Class::Work, "4") && put(&inbox, Class::Work, "5"));
-        assert!(!put(&inbox, Class::Work, "6"));
+        assert!(push(&inbox, ShedClass::Arrival, "1") && push(&inbox, ShedClass::Arrival, "2"));
+        assert!(!push(&inbox, ShedClass::Arrival, "3"));
+        assert!(push(&inbox, ShedClass::Work, "4") && push(&inbox, ShedClass::Work, "5"));
+        assert!(!push(&inbox, ShedClass::Work, "6"));
         assert_eq!(inbox.load(), (4, 4));
         assert_eq!(taken(&inbox, 1, 100), ["1"]);
         assert_eq!(inbox.load(), (3, 3));
-        assert!(put(&inbox, Class::Work, "6"));
+        assert!(push(&inbox, ShedClass::Work, "6"));
     }
 
     #[test]
     fn batches_are_bounded_by_bytes_but_never_empty() {
         let inbox = inbox(10);
         for text in ["a long one", "short", "short"] {
-            assert!(put(&inbox, Class::Work, text));
+            assert!(push(&inbox, ShedClass::Work, text));
         }
         assert_eq!(taken(&inbox, 10, 3), ["a long one"]);
         assert_eq!(taken(&inbox, 10, 10), ["short", "short"]);
@@ -272,10 +272,10 @@ mod tests {
     #[test]
     fn time_changing_command_starts_new_entry() {
         let inbox = inbox(10);
-        assert!(put(&inbox, Class::Work, "before"));
-        let leads = Submitted { leads: true, ..submitted(Class::Work, "time") };
-        assert!(inbox.put(leads, Duration::ZERO).is_ok());
-        assert!(put(&inbox, Class::Work, "after"));
+        assert!(push(&inbox, ShedClass::Work, "before"));
+        let leads = Submitted { must_be_first: true, ..submitted(ShedClass::Work, "time") };
+        assert!(inbox.push(leads, Duration::ZERO).is_ok());
+        assert!(push(&inbox, ShedClass::Work, "after"));
         assert_eq!(taken(&inbox, 10, 100), ["before"]);
         assert_eq!(taken(&inbox, 10, 100), ["time", "after"]);
     }

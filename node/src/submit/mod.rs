@@ -12,27 +12,27 @@
 
 mod answer;
 mod arrivals;
+mod auth_origin;
 mod batcher;
 mod event_age;
 mod forward;
+mod in_flight;
 mod inbox;
-mod numbers;
+mod phone_numbers;
 mod router;
 mod service;
-mod tally;
-mod unanswered;
-mod way_in;
+mod stats;
 
 pub use answer::{Answer, AnswerSink, COMMAND_DEADLINE, ReplyTo};
-pub use arrivals::{Arrivals, Reenqueues, is_over, told};
-pub use batcher::{BatchLimits, Batcher, BeginTerm, Term};
+pub use arrivals::{ArrivalChecks, Reenqueues, encode_response, is_already_closed};
+pub use auth_origin::describe_auth_origin;
+pub use batcher::{BatchLimits, Batcher, BeginTerm, TermStart};
 pub use event_age::loggable_age;
 pub use forward::Forwarder;
-pub use inbox::{Class, Full, Inbox, InboxLimits, Submitted};
-pub use router::{CommandRouter, ask};
+pub use in_flight::InFlightWindow;
+pub use inbox::{Inbox, InboxFull, InboxLimits, ShedClass, Submitted};
+pub use router::{CommandRouter, submit_with_deadline};
 pub use service::{
     CommandsService, MESSAGE_BYTES_MAX, answer_from_wire, answer_to_wire, outcome_from_wire,
 };
-pub use tally::{OUTCOMES, Origin, SubmitStats};
-pub use unanswered::Unanswered;
-pub use way_in::way_in;
+pub use stats::{OUTCOMES, Origin, SubmitStats};

@@ -15,14 +15,14 @@ use openraft_rt::AsyncRuntime;
 use tokio::sync::mpsc;
 
 use super::answer::{Answer, COMMAND_DEADLINE, ReplyTo};
-use super::arrivals::Arrivals;
+use super::arrivals::ArrivalChecks;
+use super::auth_origin::describe_auth_origin;
 use super::forward::Forwarder;
-use super::inbox::{Class, Full, Inbox, Submitted};
-use super::tally::{Origin, SubmitStats};
-use super::way_in::way_in;
+use super::inbox::{Inbox, InboxFull, ShedClass, Submitted};
+use super::stats::{Origin, SubmitStats};
 use crate::peers::PeerProbes;
 use crate::raft::NodeId;
-use crate::replica::{Raft, State};
+use crate::replica::{Raft, ReplicaState};
 use crate::rpc::Caller;
 
 /// How long to wait for this node to apply an entry that the leader has already acknowledged.
@@ -31,12 +31,12 @@ const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
 /// Accepts commands and routes them to the leader. Clones share state.
 pub struct CommandRouter<RT: AsyncRuntime> {
     raft: Raft<RT>,
-    state: State,
+    state: ReplicaState,
     inbox: Arc<Inbox>,
     forwarder: Forwarder,
-    neighbours: PeerProbes,
-    arrivals: Arrivals,
-    tally: Arc<SubmitStats>,
+    probes: PeerProbes,
+    arrivals: ArrivalChecks,
+    stats: Arc<SubmitStats>,
 }
 
 impl<RT: AsyncRuntime> Clone for CommandRouter<RT> {
@@ -46,9 +46,9 @@ impl<RT: AsyncRuntime> Clone for CommandRouter<RT> {
             state: self.state.clone(),
             inbox: self.inbox.clone(),
             forwarder: self.forwarder.clone(),
-            neighbours: self.neighbours.clone(),
+            probes: self.probes.clone(),
             arrivals: self.arrivals.clone(),
-            tally: self.tally.clone(),
+            stats: self.stats.clone(),
         }
     }
 }
@@ -56,34 +56,34 @@ impl<RT: AsyncRuntime> Clone for CommandRouter<RT> {
 /// The destination and arrival time shared by a batch of commands.
 pub(super) struct Route {
     /// `Ok` if this node is the leader. Otherwise the current leader, if known.
-    leads: Result<(), Option<NodeId>>,
+    leadership: Result<(), Option<NodeId>>,
     /// The arrival time, on the clock shared by the inbox and the metrics.
-    came: Duration,
+    arrived_at: Duration,
 }
 
 impl<RT: AsyncRuntime> CommandRouter<RT> {
     pub fn new(
         raft: Raft<RT>,
-        state: State,
+        state: ReplicaState,
         inbox: Arc<Inbox>,
         forwarder: Forwarder,
-        neighbours: PeerProbes,
+        probes: PeerProbes,
     ) -> Self {
         // Share the inbox's clock, so that one reading serves both.
-        let tally = Arc::new(SubmitStats::new(inbox.clock().clone()));
-        let arrivals = Arrivals::new(state.clone());
-        Self { raft, state, inbox, forwarder, neighbours, arrivals, tally }
+        let stats = Arc::new(SubmitStats::new(inbox.clock().clone()));
+        let arrivals = ArrivalChecks::new(state.clone());
+        Self { raft, state, inbox, forwarder, probes, arrivals, stats }
     }
 
     /// Returns the metrics for commands received by this node.
-    pub fn tally(&self) -> &Arc<SubmitStats> {
-        &self.tally
+    pub fn stats(&self) -> &Arc<SubmitStats> {
+        &self.stats
     }
 
     /// Returns the route for commands arriving now.
     pub(super) fn route(&self) -> Route {
-        let leads = self.raft.as_leader().map(drop).map_err(|elsewhere| elsewhere.leader_id);
-        Route { leads, came: self.tally.now() }
+        let leadership = self.raft.as_leader().map(drop).map_err(|redirect| redirect.leader_id);
+        Route { leadership, arrived_at: self.stats.now() }
     }
 
     /// Submits a client's command. A follower forwards it to the leader, at most once.
@@ -93,9 +93,9 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
 
     /// Like `submit`, with a route computed once for a batch.
     pub(super) fn submit_with_route(&self, route: &Route, mut submitted: Submitted) {
-        submitted.reply_to.count(&self.tally, Origin::Client, route.came);
-        match route.leads {
-            Ok(()) => self.enqueue_in_inbox(submitted, route.came),
+        submitted.reply_to.track(&self.stats, Origin::Client, route.arrived_at);
+        match route.leadership {
+            Ok(()) => self.enqueue_in_inbox(submitted, route.arrived_at),
             Err(Some(leader)) if !self.is_halted() => self.forwarder.forward(leader, submitted),
             Err(leader) => submitted
                 .reply_to
@@ -114,14 +114,14 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.state.view().centre().roles_of(principal).is_empty()
     }
 
-    fn submit_own(&self, submitted: Submitted) {
+    fn submit_internal(&self, submitted: Submitted) {
         self.submit_local(&self.route(), submitted, Origin::Node);
     }
 
     fn submit_local(&self, route: &Route, mut submitted: Submitted, origin: Origin) {
-        submitted.reply_to.count(&self.tally, origin, route.came);
-        match route.leads {
-            Ok(()) => self.enqueue_in_inbox(submitted, route.came),
+        submitted.reply_to.track(&self.stats, origin, route.arrived_at);
+        match route.leadership {
+            Ok(()) => self.enqueue_in_inbox(submitted, route.arrived_at),
             Err(leader) => {
                 submitted
                     .reply_to
@@ -131,8 +131,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     }
 
     /// Returns the caller's authentication method and origin, for the audit log.
-    pub(super) fn way_in(&self, caller: &Caller) -> Option<Label> {
-        way_in(self.state.view().centre(), caller)
+    pub(super) fn auth_origin(&self, caller: &Caller) -> Option<Label> {
+        describe_auth_origin(self.state.view().centre(), caller)
     }
 
     /// Returns whether `principal` is a gateway, which fences its agents' sessions itself.
@@ -146,12 +146,12 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     }
 
     /// Returns the sequence number of the contact being enqueued, if it [has already
-    /// closed](Arrivals::ended).
-    pub fn ended(&self, submission: &Submission) -> Option<Seq> {
-        self.arrivals.ended(&submission.principal, &submission.command)
+    /// closed](ArrivalChecks::closed_seq).
+    pub fn closed_seq(&self, submission: &Submission) -> Option<Seq> {
+        self.arrivals.closed_seq(&submission.principal, &submission.command)
     }
 
-    /// See [`Arrivals::complete_numbers`].
+    /// See [`ArrivalChecks::complete_numbers`].
     pub(super) fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
         self.arrivals.complete_numbers(submission)
     }
@@ -165,29 +165,31 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     }
 
     /// Responds to a client's command without submitting it.
-    pub(super) fn turn_away(&self, mut reply_to: ReplyTo, answer: Answer) {
-        reply_to.count(&self.tally, Origin::Client, self.tally.now());
+    pub(super) fn reject(&self, mut reply_to: ReplyTo, answer: Answer) {
+        reply_to.track(&self.stats, Origin::Client, self.stats.now());
         reply_to.answer(answer);
     }
 
-    fn enqueue_in_inbox(&self, submitted: Submitted, came: Duration) {
+    fn enqueue_in_inbox(&self, submitted: Submitted, arrived_at: Duration) {
         if self.is_halted() {
             submitted.reply_to.answer(Answer::unavailable("this node has stopped", None));
-        } else if let Err((refused, why)) = self.inbox.put(submitted, came) {
-            let words = match (why, refused.class) {
-                (Full::Closed, _) => "this node is stopping",
-                (Full::ClassFull, Class::Work) => "the command queue is full; try again shortly",
-                (Full::ClassFull, Class::Arrival) => {
+        } else if let Err((refused, why)) = self.inbox.push(submitted, arrived_at) {
+            let message = match (why, refused.class) {
+                (InboxFull::Closed, _) => "this node is stopping",
+                (InboxFull::ClassFull, ShedClass::Work) => {
+                    "the command queue is full; try again shortly"
+                }
+                (InboxFull::ClassFull, ShedClass::Arrival) => {
                     "the command queue is congested, so new contacts are being throttled; try \
                      again shortly"
                 }
             };
-            refused.reply_to.answer(Answer::unavailable(words, None));
+            refused.reply_to.answer(Answer::unavailable(message, None));
         }
     }
 
     fn is_halted(&self) -> bool {
-        self.state.halted().is_some()
+        self.state.halt_reason().is_some()
     }
 
     /// Submits a command and waits up to [`COMMAND_DEADLINE`] for its response.
@@ -205,14 +207,15 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         let needs = submission.command.since();
         let now = self.state.view().centre().version();
         let leader = self.raft.as_leader().err().filter(|_| now > 0 && needs > now)?.leader_id?;
-        let program = self.neighbours.program(leader).filter(|program| program.rules < needs);
+        let program =
+            self.probes.software_version(leader).filter(|program| program.feature_level < needs);
         program.map(|_| Answer::refused(0, &Rejection::NeedsUpgrade { now, needs }))
     }
 
     /// Like [`call`](Self::call), but never forwards. For commands that this node may write only as
     /// the leader.
     pub async fn call_local(&self, submission: &Submission) -> Answer {
-        self.submit_and_wait(submission, Self::submit_own).await
+        self.submit_and_wait(submission, Self::submit_internal).await
     }
 
     async fn submit_and_wait(
@@ -220,12 +223,12 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         submission: &Submission,
         submit: fn(&Self, Submitted),
     ) -> Answer {
-        ask::<RT>(|submitted| submit(self, submitted), submission).await
+        submit_with_deadline::<RT>(|submitted| submit(self, submitted), submission).await
     }
 }
 
 /// Passes a command to `submit` and waits up to [`COMMAND_DEADLINE`] for its response.
-pub async fn ask<RT: AsyncRuntime>(
+pub async fn submit_with_deadline<RT: AsyncRuntime>(
     submit: impl FnOnce(Submitted),
     submission: &Submission,
 ) -> Answer {

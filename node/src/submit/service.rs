@@ -17,13 +17,13 @@ use tokio::sync::mpsc::{self, UnboundedSender};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::answer::{Answer, ReplyTo};
-use super::arrivals::{Reenqueues, told};
+use super::arrivals::{Reenqueues, encode_response};
 use super::forward::COMMANDS_PER_MESSAGE_MAX;
-use super::inbox::{Class, Submitted};
+use super::in_flight::InFlightWindow;
+use super::inbox::{ShedClass, Submitted};
 use super::router::{CommandRouter, Route};
-use super::unanswered::Unanswered;
 use crate::identity;
-use crate::peers::Directory;
+use crate::peers::MemberDirectory;
 use crate::rpc::Caller;
 use crate::shutdown::Shutdown;
 
@@ -40,7 +40,7 @@ const RESPONSES_WAITING_MAX: usize = 16;
 
 pub struct CommandsService<RT: AsyncRuntime> {
     pub router: CommandRouter<RT>,
-    pub directory: Directory,
+    pub directory: MemberDirectory,
     pub shutdown: Shutdown,
 }
 
@@ -69,38 +69,38 @@ impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
             StreamClient::Other(caller)
         };
         let (responses, out) = mpsc::channel(RESPONSES_WAITING_MAX);
-        let (answers_to, answers) = mpsc::unbounded_channel();
-        let session = Session::<RT> {
+        let (answer_sender, answers) = mpsc::unbounded_channel();
+        let session = CommandStream::<RT> {
             router: self.router.clone(),
             client,
             requests: request.into_inner(),
-            answers_to,
+            answer_sender,
             answers,
             responses,
-            unanswered: Unanswered::default(),
-            put_again: Reenqueues::default(),
+            unanswered: InFlightWindow::default(),
+            reenqueues: Reenqueues::default(),
             ended: false,
         };
-        drop(RT::spawn(self.shutdown.ends::<RT>(session.run())));
+        drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(session.run())));
         let out = stream::unfold(out, |mut out| async move { Some((out.recv().await?, out)) });
         Ok(Response::new(Box::pin(out)))
     }
 }
 
-struct Session<RT: AsyncRuntime> {
+struct CommandStream<RT: AsyncRuntime> {
     router: CommandRouter<RT>,
     client: StreamClient,
     requests: Streaming<SubmitRequest>,
     /// Responses arrive tagged with their command's number.
-    answers_to: UnboundedSender<(u64, Answer)>,
+    answer_sender: UnboundedSender<(u64, Answer)>,
     answers: mpsc::UnboundedReceiver<(u64, Answer)>,
     responses: mpsc::Sender<Result<SubmitResponse, Status>>,
-    unanswered: Unanswered<RT>,
-    put_again: Reenqueues,
+    unanswered: InFlightWindow<RT>,
+    reenqueues: Reenqueues,
     ended: bool,
 }
 
-impl<RT: AsyncRuntime> Session<RT> {
+impl<RT: AsyncRuntime> CommandStream<RT> {
     async fn run(mut self) {
         loop {
             if self.ended && self.unanswered.is_empty() {
@@ -117,18 +117,18 @@ impl<RT: AsyncRuntime> Session<RT> {
                         false => std::future::pending().await,
                     }
                 });
-                let overdue = pin!(self.unanswered.overdue());
+                let overdue = pin!(self.unanswered.wait_timeout());
                 RT::select3(answer, request, overdue).await
             };
             match next {
                 Select3::First(Some(first)) => {
                     let count = 1 + self.answers.len();
                     outcomes.reserve(count.min(COMMANDS_PER_MESSAGE_MAX));
-                    self.answered(first, &mut outcomes);
+                    self.on_answer(first, &mut outcomes);
                     while outcomes.len() < COMMANDS_PER_MESSAGE_MAX
                         && let Ok(more) = self.answers.try_recv()
                     {
-                        self.answered(more, &mut outcomes);
+                        self.on_answer(more, &mut outcomes);
                     }
                 }
                 // Unreachable, as this session holds a sender.
@@ -137,11 +137,11 @@ impl<RT: AsyncRuntime> Session<RT> {
                 Select3::Second(Ok(Some(_))) if self.responses.is_closed() => return,
                 Select3::Second(Ok(Some(SubmitRequest { commands }))) => {
                     if commands.len() > COMMANDS_PER_MESSAGE_MAX {
-                        let words = format!(
+                        let message = format!(
                             "a message may contain at most {COMMANDS_PER_MESSAGE_MAX} commands"
                         );
                         // If sending fails, the client has disconnected.
-                        let _ = self.responses.send(Err(Status::invalid_argument(words))).await;
+                        let _ = self.responses.send(Err(Status::invalid_argument(message))).await;
                         return;
                     }
                     let (route, now) = (self.router.route(), RT::Instant::now());
@@ -153,7 +153,7 @@ impl<RT: AsyncRuntime> Session<RT> {
                 // The client has disconnected, so drop its responses.
                 Select3::Second(Err(_)) => return,
                 Select3::Third(number) => {
-                    self.answered(
+                    self.on_answer(
                         (number, Answer::unknown("no response before the timeout")),
                         &mut outcomes,
                     );
@@ -167,41 +167,41 @@ impl<RT: AsyncRuntime> Session<RT> {
         }
     }
 
-    fn answered(&mut self, (number, answer): (u64, Answer), outcomes: &mut Vec<Outcome>) {
+    fn on_answer(&mut self, (number, answer): (u64, Answer), outcomes: &mut Vec<Outcome>) {
         // A command that is no longer tracked was already reported as unknown.
-        if let Some(tag) = self.unanswered.answered(number) {
-            let over = self.put_again.is_over(number, &answer);
-            outcomes.push(Outcome { tag, answer: Some(told(answer, over)) });
+        if let Some(tag) = self.unanswered.complete(number) {
+            let over = self.reenqueues.take_already_closed(number, &answer);
+            outcomes.push(Outcome { tag, answer: Some(encode_response(answer, over)) });
         }
     }
 
     fn submit_command(&mut self, command: Command, route: &Route, now: RT::Instant) {
-        let Command { tag, submission, arrival, leads } = command;
+        let Command { tag, submission, arrival, leads: must_be_first } = command;
         let number = self.unanswered.add(tag, now);
-        let reply_to = ReplyTo::new(number, self.answers_to.clone());
+        let reply_to = ReplyTo::new(number, self.answer_sender.clone());
         let caller = match &self.client {
             StreamClient::Node => {
-                let class = if arrival { Class::Arrival } else { Class::Work };
-                let submitted = Submitted { submission, class, leads, reply_to };
+                let class = if arrival { ShedClass::Arrival } else { ShedClass::Work };
+                let submitted = Submitted { submission, class, must_be_first, reply_to };
                 return self.router.submit_forwarded(route, submitted);
             }
             StreamClient::Other(caller) => caller,
         };
-        let turn_away = |reply_to, answer| self.router.turn_away(reply_to, answer);
+        let turn_away = |reply_to, answer| self.router.reject(reply_to, answer);
         if submission.len() > SUBMISSION_BYTES_MAX {
-            let words = format!("a command may not exceed {SUBMISSION_BYTES_MAX} bytes");
-            return turn_away(reply_to, Answer::rejected_locally("malformed", words));
+            let message = format!("a command may not exceed {SUBMISSION_BYTES_MAX} bytes");
+            return turn_away(reply_to, Answer::rejected_locally("malformed", message));
         }
         let mut decoded = match decode_submission(&submission) {
             Ok(decoded) => decoded,
-            Err(refusal) => return turn_away(reply_to, Answer::refused(0, &refusal)),
+            Err(rejection) => return turn_away(reply_to, Answer::refused(0, &rejection)),
         };
         if decoded.principal != caller.principal {
-            let words =
+            let message =
                 format!("{} may not act on behalf of {}", caller.principal, decoded.principal);
-            return turn_away(reply_to, Answer::rejected_locally("not-yours", words));
+            return turn_away(reply_to, Answer::rejected_locally("not-yours", message));
         }
-        if let Some(why) = decoded.command.terms().sent_by.not_streamed() {
+        if let Some(why) = decoded.command.metadata().sent_by.not_streamed() {
             return turn_away(reply_to, Answer::refused(0, &Rejection::WrongMethod { why }));
         }
         // Require a session, so that commands from an agent's superseded desktop are fenced off.
@@ -212,21 +212,21 @@ impl<RT: AsyncRuntime> Session<RT> {
             if self.router.is_unknown_principal(&caller.principal) {
                 // Report unavailability rather than rejecting, as other nodes may know that it is a
                 // gateway.
-                let words = format!(
+                let message = format!(
                     "{} is not yet known to this node; try again, or try another node",
                     caller.principal
                 );
-                return turn_away(reply_to, Answer::unavailable(&words, None));
+                return turn_away(reply_to, Answer::unavailable(&message, None));
             }
             let why = "an agent's command must specify its session";
             return turn_away(reply_to, Answer::refused(0, &Rejection::SessionMissing { why }));
         }
-        self.put_again.note(number, self.router.ended(&decoded));
-        let terms = decoded.command.terms();
+        self.reenqueues.insert(number, self.router.closed_seq(&decoded));
+        let terms = decoded.command.metadata();
         let is_reencoded = terms.is_administration() || terms.since > 1;
         if terms.is_administration() {
             // Only this node knows how the caller authenticated.
-            decoded.way = self.router.way_in(caller);
+            decoded.way = self.router.auth_origin(caller);
         }
         // Only a gateway, which observes the phone, may backdate work commands. Agents must not be
         // able to shorten their own talk time.
@@ -256,7 +256,7 @@ pub fn answer_to_wire(answer: Answer) -> api::Answer {
         Answer::Committed { index, reply } => {
             Wire::Committed(Committed { index, reply: Some(reply_to_stored(&reply)), over: false })
         }
-        Answer::Refused { index, code, message, mut values } => {
+        Answer::Rejected { index, code, message, mut values } => {
             // Deduplicated responses are stored as text only, and leaders on the previous release
             // send no values, so parse them from the message.
             if values.is_empty() {
@@ -285,7 +285,7 @@ pub fn answer_from_wire(answer: Option<api::Answer>) -> Answer {
             }
         }
         Some(Wire::Refused(Refused { index, code, message, values })) => {
-            Answer::Refused { index, code, message, values }
+            Answer::Rejected { index, code, message, values }
         }
         Some(Wire::Unavailable(Unavailable { message, leader })) => {
             Answer::Unavailable { message, leader }

@@ -9,18 +9,18 @@ use acd::command::ContactCommand;
 use acd::ids::ContactId;
 use node::TokioRuntime;
 use node::daemon::Daemon;
-use node::identity::Authority;
-use node::rpc::{Channel, Dial, Timer};
-use node::seams::TcpAcceptor;
+use node::environment::TcpAcceptor;
+use node::identity::CertificateAuthority;
+use node::rpc::{Channel, DialConfig, Timer};
 use node::submit::Answer;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cluster_accepts_commands_and_rejects_untrusted_clients() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     for number in 1..=3 {
-        let operator = &cluster.founded.operator;
+        let operator = &cluster.bootstrapped.operator;
         let put = submission(ADMIN, put_skill(&format!("over-the-wire-{number}")));
-        answered("committed", async || match cluster.ask(number, operator, &put).await {
+        wait_for("committed", async || match cluster.submit(number, operator, &put).await {
             Answer::Committed { .. } => Some(()),
             // There is no leader yet.
             Answer::Unavailable { .. } | Answer::Unknown { .. } => None,
@@ -29,31 +29,32 @@ async fn cluster_accepts_commands_and_rejects_untrusted_clients() {
         .await;
         cluster.reply(number, ADMIN, put_skill(&format!("call-{number}"))).await;
     }
-    cluster.agree().await;
+    cluster.assert_converged().await;
 
     // The certificate identifies the caller.
-    let answer =
-        cluster.ask(1, &cluster.founded.operator, &submission("petro", put_skill("any"))).await;
-    let Answer::Refused { code, message, .. } = answer else { panic!("{answer:?}") };
+    let answer = cluster
+        .submit(1, &cluster.bootstrapped.operator, &submission("petro", put_skill("any")))
+        .await;
+    let Answer::Rejected { code, message, .. } = answer else { panic!("{answer:?}") };
     assert_eq!(
         (code.as_str(), message.as_str()),
         ("not-yours", "olena may not act on behalf of petro")
     );
     let hang_up = ContactCommand::HangUp { contact: ContactId::new("call-1").unwrap() };
-    let answer = cluster.ask(1, &cluster.identity("petro"), &submission("petro", hang_up)).await;
-    assert!(matches!(answer, Answer::Refused { .. }), "{answer:?}");
+    let answer = cluster.submit(1, &cluster.identity("petro"), &submission("petro", hang_up)).await;
+    assert!(matches!(answer, Answer::Rejected { .. }), "{answer:?}");
 
     // A certificate for another cluster, and one for this cluster from another CA. Such a client
     // does not trust the node; if forced to, it is rejected by the node.
-    let name = cluster.founded.operator.principal();
-    for other in [node::identity::ClusterId(77), cluster.founded.founding.cluster] {
-        let other = Authority::create(other, validity(), &mut rand::rng()).unwrap();
-        let stranger = other.issue_to(name, validity(), &mut rand::rng()).unwrap();
-        let answer = cluster.ask(1, &stranger, &submission(ADMIN, put_skill("never"))).await;
+    let name = cluster.bootstrapped.operator.principal();
+    for other in [node::identity::ClusterId(77), cluster.bootstrapped.bootstrap.cluster] {
+        let other = CertificateAuthority::create(other, validity(), &mut rand::rng()).unwrap();
+        let foreign = other.issue_to(name, validity(), &mut rand::rng()).unwrap();
+        let answer = cluster.submit(1, &foreign, &submission(ADMIN, put_skill("never"))).await;
         let Answer::Unknown { message } = answer else { panic!("{answer:?}") };
         assert!(message.contains("invalid peer certificate"), "{message}");
-        let believer = cluster.believing(&stranger);
-        let answer = cluster.ask(1, &believer, &submission(ADMIN, put_skill("never"))).await;
+        let believer = cluster.with_cluster_ca(&foreign);
+        let answer = cluster.submit(1, &believer, &submission(ADMIN, put_skill("never"))).await;
         let Answer::Unknown { message } = answer else { panic!("{answer:?}") };
         assert!(message.contains(" lost: "), "{message}");
     }
@@ -63,7 +64,7 @@ async fn cluster_accepts_commands_and_rejects_untrusted_clients() {
     assert!(last.applied > 0 && last.leader.is_some(), "{last:?}");
     cluster.reply(1, ADMIN, put_skill("while-it-was-away")).await;
     cluster.start(2).await;
-    cluster.agree().await;
+    cluster.assert_converged().await;
     assert!(cluster.node(2).state().last_applied() > last.applied);
     for number in 1..=3 {
         cluster.stop(number).await;
@@ -73,7 +74,7 @@ async fn cluster_accepts_commands_and_rejects_untrusted_clients() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn lagging_node_catches_up_by_snapshot_with_all_records() {
     let settings = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 0\n";
-    let mut cluster = Cluster::found(settings).await;
+    let mut cluster = Cluster::bootstrap(settings).await;
     let away = 3;
     let last = cluster.stop(away).await;
     // Waits until the leader no longer has the entries that the node lacks.
@@ -95,9 +96,9 @@ async fn lagging_node_catches_up_by_snapshot_with_all_records() {
         cluster.reply(1 + number % 2, ADMIN, put).await;
     }
     cluster.start(away).await;
-    cluster.agree().await;
+    cluster.assert_converged().await;
     let missing = || cluster.node(away).records().missing();
-    until("all records have come", || missing().is_empty()).await;
+    wait_until("all records have come", || missing().is_empty()).await;
     for number in 1..=3 {
         cluster.stop(number).await;
     }
@@ -116,7 +117,7 @@ async fn lagging_node_catches_up_by_snapshot_with_all_records() {
 /// are no gaps.
 fn records(data: &Path) -> (u64, Vec<(u64, u32)>) {
     use node::storage::records::{MemoryIndex, RecordStore};
-    let disk = Arc::new(node::seams::RealDisk::new(data));
+    let disk = Arc::new(node::environment::RealDisk::new(data));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     assert_eq!(store.missing(), []);
     assert_eq!(store.segments()[0].from, 0);
@@ -127,7 +128,7 @@ fn records(data: &Path) -> (u64, Vec<(u64, u32)>) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn peers_reject_node_with_wiped_disk() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     let wiped = 2;
     cluster.stop(wiped).await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
@@ -143,25 +144,25 @@ async fn peers_reject_node_with_wiped_disk() {
 
     // The operator re-initialises the disk with a different incarnation, but the peers know the
     // original.
-    let mut founding = cluster.founded.founding.clone();
-    founding.members[wiped as usize - 1].incarnation += 1;
-    fs::write(data.join("founding.toml"), founding.to_toml()).unwrap();
+    let mut bootstrap = cluster.bootstrapped.bootstrap.clone();
+    bootstrap.members[wiped as usize - 1].incarnation += 1;
+    fs::write(data.join("founding.toml"), bootstrap.to_toml()).unwrap();
     cluster.start(wiped).await;
     let impostor = cluster.node(wiped);
     let number = impostor.number();
     let identity = cluster.setup(wiped).identity;
     let headers = [
-        ("quorumcall-cluster", format!("{}", cluster.founded.founding.cluster)),
+        ("quorumcall-cluster", format!("{}", cluster.bootstrapped.bootstrap.cluster)),
         ("quorumcall-from", number.to_string()),
-        ("quorumcall-from-incarnation", format!("{:032x}", founding.members[1].incarnation)),
+        ("quorumcall-from-incarnation", format!("{:032x}", bootstrap.members[1].incarnation)),
         (
             "quorumcall-to-incarnation",
-            format!("{:032x}", cluster.founded.founding.members[0].incarnation),
+            format!("{:032x}", cluster.bootstrapped.bootstrap.members[0].incarnation),
         ),
     ];
     let headers = headers
         .map(|(name, value)| (hyper::http::HeaderName::from_static(name), value.parse().unwrap()));
-    let dial = Dial { headers: headers.into(), ..cluster.dial(1, &identity) };
+    let dial = DialConfig { headers: headers.into(), ..cluster.dial(1, &identity) };
     let channel = Channel::<TokioRuntime>::new(dial, Timer::start());
     let mut peer = proto::peer::v1::peer_client::PeerClient::with_origin(channel, origin());
     let status = peer.probe(proto::peer::v1::ProbeRequest::default()).await.unwrap_err();
@@ -177,7 +178,7 @@ async fn peers_reject_node_with_wiped_disk() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cluster_survives_leadership_transfer_to_down_node() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
     let leads = leader(&cluster).await;
     let gone = leads % 3 + 1;
@@ -186,25 +187,25 @@ async fn cluster_survives_leadership_transfer_to_down_node() {
     cluster.node(leads).transfer_leadership_to(gone).await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
     cluster.start(gone).await;
-    cluster.agree().await;
+    cluster.assert_converged().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn quickly_restarted_follower_knows_its_staleness() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
     let follows = leader(&cluster).await % 3 + 1;
     cluster.stop(follows).await;
     cluster.start(follows).await;
     let leads = leader(&cluster).await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
-    cluster.agree().await;
-    let heard = || {
+    cluster.assert_converged().await;
+    let received = || {
         cluster
             .node(follows)
             .freshness()
             .age
             .is_some_and(|age| age < std::time::Duration::from_secs(1))
     };
-    until("the leader is heard", heard).await;
+    wait_until("the leader is heard", received).await;
 }

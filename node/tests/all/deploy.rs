@@ -85,15 +85,15 @@ fn dashboards_use_only_existing_metrics() {
     let described = metrics(&page);
     for file in ["centre", "nodes"] {
         let text = read(&format!("deploy/prometheus/{file}.dashboard.json"));
-        let board: Value = serde_json::from_str(&text).unwrap();
-        let panels = board["panels"].as_array().unwrap();
+        let dashboard: Value = serde_json::from_str(&text).unwrap();
+        let panels = dashboard["panels"].as_array().unwrap();
         let ids: BTreeSet<_> = panels.iter().map(|panel| panel["id"].as_u64().unwrap()).collect();
         assert_eq!(ids.len(), panels.len(), "{file}: two panels share an ID");
         for panel in panels.iter().filter(|panel| panel["type"] != "row") {
             let title = &panel["title"];
-            let asked = panel["targets"].as_array().unwrap();
-            assert!(!asked.is_empty(), "{title} has no query");
-            for query in asked.iter().map(|target| target["expr"].as_str().unwrap()) {
+            let targets = panel["targets"].as_array().unwrap();
+            assert!(!targets.is_empty(), "{title} has no query");
+            for query in targets.iter().map(|target| target["expr"].as_str().unwrap()) {
                 assert!(
                     query.contains(r#"{job="$job""#),
                     "{title}: the query must select one cluster: {query}"
@@ -111,8 +111,8 @@ fn dashboards_use_only_existing_metrics() {
 fn dashboards_never_show_stale_values_as_current() {
     for file in ["centre", "nodes"] {
         let text = read(&format!("deploy/prometheus/{file}.dashboard.json"));
-        let board: Value = serde_json::from_str(&text).unwrap();
-        for panel in board["panels"].as_array().unwrap() {
+        let dashboard: Value = serde_json::from_str(&text).unwrap();
+        for panel in dashboard["panels"].as_array().unwrap() {
             for target in panel["targets"].as_array().into_iter().flatten() {
                 let query = target["expr"].as_str().unwrap();
                 assert!(panel["type"] != "stat" || target["instant"] == true, "{query}");
@@ -144,9 +144,9 @@ fn anchors(page: &str) -> BTreeSet<String> {
 
 #[test]
 fn section_links_resolve() {
-    let files = |folder: &'static str| {
-        let files = fs::read_dir(root().join(folder)).unwrap();
-        files.map(move |file| format!("{folder}/{}", file.unwrap().file_name().to_str().unwrap()))
+    let files = |dir: &'static str| {
+        let files = fs::read_dir(root().join(dir)).unwrap();
+        files.map(move |file| format!("{dir}/{}", file.unwrap().file_name().to_str().unwrap()))
     };
     let pages = ["README.md", "ARCHITECTURE.md"].map(str::to_owned).into_iter();
     let pages = pages.chain(files("docs")).chain(files("deploy"));
@@ -177,8 +177,8 @@ fn severity_in(guide: &str, section: &str, alert: &str) -> Option<&'static str> 
     let mut parts = guide.split("\n## ");
     let part = parts.find(|part| anchors(&format!("## {part}")).contains(section))?;
     let (before, _) = part.split_once(&format!("`{alert}`"))?;
-    let words = ["**Page**", "**Ticket**"].into_iter();
-    words.filter_map(|word| Some((before.rfind(word)?, word))).max().map(|(_, word)| word)
+    let labels = ["**Page**", "**Ticket**"].into_iter();
+    labels.filter_map(|word| Some((before.rfind(word)?, word))).max().map(|(_, word)| word)
 }
 
 #[test]
@@ -189,17 +189,18 @@ fn every_alert_has_severity_description_and_runbook() {
     for alert in rules.split("- alert: ").skip(1) {
         let (name, rule) = alert.split_once('\n').unwrap();
         assert!(name.starts_with("Quorumcall") && names.insert(name), "{name}");
-        let has = |key: &str| rule.lines().any(|line| line.trim_start().starts_with(key));
-        assert!(has("expr: ") && has("summary: ") && has("description: "), "{name}");
+        let has_key = |key: &str| rule.lines().any(|line| line.trim_start().starts_with(key));
+        assert!(has_key("expr: ") && has_key("summary: ") && has_key("description: "), "{name}");
         assert!(
-            has("labels: { severity: page }") || has("labels: { severity: ticket }"),
+            has_key("labels: { severity: page }") || has_key("labels: { severity: ticket }"),
             "{name}: a severity is required"
         );
         let runbook = rule.lines().find_map(|line| line.trim().strip_prefix("runbook: "));
         let section = runbook.and_then(|link| link.strip_prefix("docs/operations.md#"));
         let section = section.unwrap_or_else(|| panic!("{name} names no section of the guide"));
         assert!(anchors(&guide).contains(section), "{name}: there is no section {section}");
-        let severity = if has("labels: { severity: page }") { "**Page**" } else { "**Ticket**" };
+        let severity =
+            if has_key("labels: { severity: page }") { "**Page**" } else { "**Ticket**" };
         assert_eq!(severity_in(&guide, section, name), Some(severity), "{name} in {section}");
     }
     assert!(names.len() > 25, "{names:?}");
@@ -258,7 +259,7 @@ fn sizing_guide_matches_profile_timings() {
     };
     for profile in Profile::ALL {
         let Timing { rtt_ms, heartbeat_ms, election_ms: (shortest, longest) } = profile.timing();
-        let word = profile.word();
+        let word = profile.keyword();
         let (shortest, longest) = (text(shortest), text(longest));
         for row in [
             format!("| `{word}` | {rtt_ms} ms | {heartbeat_ms} ms | {shortest}–{longest} ms |"),
@@ -276,9 +277,9 @@ fn sizing_guide_matches_profile_timings() {
 #[test]
 fn deploy_files_pass_external_validators() {
     let output = Command::new(root().join("deploy/check")).output().unwrap();
-    let said = String::from_utf8_lossy(&output.stdout);
-    println!("{said}");
-    assert!(output.status.success(), "{said}{}", String::from_utf8_lossy(&output.stderr));
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    println!("{stdout}");
+    assert!(output.status.success(), "{stdout}{}", String::from_utf8_lossy(&output.stderr));
 }
 
 #[cfg(target_os = "linux")]
@@ -286,7 +287,7 @@ fn deploy_files_pass_external_validators() {
 fn skipped_check_fails_in_ci() {
     // Simulate an old systemd and a kernel that denies access to its firewall. Exported bash
     // functions stand in for the binaries.
-    let programs = [
+    let stubs = [
         ("systemd-analyze", "echo 'systemd 249 (249.11)'"),
         ("systemd-sysusers", ":"),
         ("promtool", ":"),
@@ -295,14 +296,14 @@ fn skipped_check_fails_in_ci() {
     ];
     for (ci, word, succeeds) in [("", "skipped", true), ("true", "FAILED ", false)] {
         let mut check = Command::new(root().join("deploy/check"));
-        for (program, does) in programs {
-            check.env(format!("BASH_FUNC_{program}%%"), format!("() {{ {does}; }}"));
+        for (program, script) in stubs {
+            check.env(format!("BASH_FUNC_{program}%%"), format!("() {{ {script}; }}"));
         }
         let output = check.env("CI", ci).output().unwrap();
-        let said = String::from_utf8_lossy(&output.stdout);
+        let stdout = String::from_utf8_lossy(&output.stdout);
         for what in ["the service", "the firewall"] {
-            assert!(said.contains(&format!("{word}  {what}: ")), "{said}");
+            assert!(stdout.contains(&format!("{word}  {what}: ")), "{stdout}");
         }
-        assert_eq!(output.status.success(), succeeds, "{said}");
+        assert_eq!(output.status.success(), succeeds, "{stdout}");
     }
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use node::config::{EventSettings, Limits, LogSettings, MetricsSettings, NodeConfig, Profile};
-use node::founding::Plan;
+use node::founding::ClusterPlan;
 
 fn page(name: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name)).unwrap()
@@ -24,7 +24,7 @@ fn examples(name: &str) -> Vec<String> {
 #[test]
 fn cluster_plan_example_parses() {
     let [plan] = &examples("clusters.md")[..] else { panic!("one example") };
-    assert_eq!(Plan::parse(plan, Path::new("plan.toml")).unwrap().nodes.len(), 3);
+    assert_eq!(ClusterPlan::parse(plan, Path::new("plan.toml")).unwrap().nodes.len(), 3);
 }
 
 #[test]

@@ -28,7 +28,7 @@ const SHORT: Millis = acd::limits::DRILL_MIN;
 const LONG: Millis = Millis::minutes(30);
 
 fn city(node: u64) -> SiteId {
-    site(CITIES[node as usize - 1])
+    site(SITES[node as usize - 1])
 }
 
 fn plan_of(gone: u64, duration: Millis) -> DrillPlan {
@@ -40,51 +40,51 @@ fn plan_of(gone: u64, duration: Millis) -> DrillPlan {
 impl Cluster {
     /// Starts a drill of the site of node `gone`. Waits until that node has isolated itself and
     /// node `at` knows of the drill.
-    async fn drill(&self, at: u64, gone: u64, duration: Millis) {
+    async fn start_drill(&self, at: u64, gone: u64, duration: Millis) {
         let mut config = SiteConfig::new(city(gone), label("City"));
         config.return_mode = ReturnMode::After(Millis(300));
         self.reply(at, ADMIN, SiteCommand::Put { config, expected: None }).await;
         // The leader may have briefly lost contact with a site during bootstrap.
         let is_well = |at: u64| {
             let view = self.node(at).state().view();
-            CITIES.iter().all(|id| {
+            SITES.iter().all(|id| {
                 let site = view.centre().site(&site(id));
                 site.is_some_and(|site| site.state == SiteState::Active && !site.silent)
             })
         };
-        until("all cities are well", || (1..=3).all(is_well)).await;
+        wait_until("all cities are well", || (1..=3).all(is_well)).await;
         let start = DrillCommand::Start { plan: plan_of(gone, duration), expected: None };
         // Node `at` may be isolated before it can reply.
-        let asked = pin!(async {
+        let request = pin!(async {
             self.reply(at, ADMIN, start).await;
             std::future::pending::<()>().await;
         });
-        select(asked, pin!(until("it is cut off", || self.is_cut_off(gone)))).await;
+        select(request, pin!(wait_until("it is cut off", || self.is_partitioned(gone)))).await;
         let is_known = || !self.node(at).state().view().centre().drills().is_empty();
-        until("the asked node knows it, too", is_known).await;
+        wait_until("the asked node knows it, too", is_known).await;
     }
 
-    fn is_cut_off(&self, node: u64) -> bool {
-        self.node(node).fence().standing().is_some()
+    fn is_partitioned(&self, node: u64) -> bool {
+        self.node(node).fence().active().is_some()
     }
 
     /// Returns the latest drill in a node's state.
-    fn last(&self, at: u64) -> Drill {
+    fn last_drill(&self, at: u64) -> Drill {
         self.node(at).state().view().centre().drills().last().expect("a drill").clone()
     }
 
     /// Waits until the drill has ended, the site has returned and the report is complete.
-    async fn is_over(&self, at: u64, gone: u64) -> Drill {
-        until("it takes part again", || !self.is_cut_off(gone)).await;
-        self.is_back(at, gone).await;
-        until("the account is closed", || self.last(at).ended.is_some()).await;
-        let drill = self.last(at);
+    async fn wait_drill_end(&self, at: u64, gone: u64) -> Drill {
+        wait_until("it takes part again", || !self.is_partitioned(gone)).await;
+        self.wait_site_back(at, gone).await;
+        wait_until("the account is closed", || self.last_drill(at).ended.is_some()).await;
+        let drill = self.last_drill(at);
         assert_eq!(drill.nodes_that_differ(), Some(0), "{:?}", drill.logs);
         drill
     }
 
-    async fn is_back(&self, at: u64, gone: u64) {
-        until("the city is in service", || {
+    async fn wait_site_back(&self, at: u64, gone: u64) {
+        wait_until("the city is in service", || {
             let view = self.node(at).state().view();
             let site = view.centre().site(&city(gone));
             site.is_some_and(|site| site.state == SiteState::Active && !site.silent)
@@ -92,8 +92,8 @@ impl Cluster {
         .await;
     }
 
-    async fn serves(&self, node: u64) -> ServingStatus {
-        let channel = self.channel(node, &self.founded.operator);
+    async fn serving_status(&self, node: u64) -> ServingStatus {
+        let channel = self.channel(node, &self.bootstrapped.operator);
         let mut health = HealthClient::with_origin(channel, origin());
         health.check(HealthCheckRequest::default()).await.unwrap().into_inner().status()
     }
@@ -101,11 +101,11 @@ impl Cluster {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drilled_site_neither_serves_nor_votes_until_aborted() {
-    let cluster = Cluster::found("").await;
+    let cluster = Cluster::bootstrap("").await;
     let leads = leader(&cluster).await;
-    let (gone, here) = (leads % 3 + 1, (leads + 1) % 3 + 1);
-    let operator = &cluster.founded.operator;
-    until("it serves", || cluster.node(gone).serves()).await;
+    let (gone, observer) = (leads % 3 + 1, (leads + 1) % 3 + 1);
+    let operator = &cluster.bootstrapped.operator;
+    wait_until("it serves", || cluster.node(gone).is_serving()).await;
     // A client that connected before the drill.
     let before = cluster.channel(gone, operator);
     let mut health = HealthClient::with_origin(before, origin());
@@ -113,82 +113,82 @@ async fn drilled_site_neither_serves_nor_votes_until_aborted() {
     let mut watched = watched.into_inner();
     assert_eq!(watched.message().await.unwrap().unwrap().status(), ServingStatus::Serving);
 
-    cluster.drill(here, gone, LONG).await;
-    let cut = tokio::time::timeout(PATIENCE, watched.message()).await.unwrap();
+    cluster.start_drill(observer, gone, LONG).await;
+    let cut = tokio::time::timeout(TEST_TIMEOUT, watched.message()).await.unwrap();
     assert!(cut.is_err(), "connections are dropped silently: {cut:?}");
-    assert_eq!(cluster.serves(gone).await, ServingStatus::NotServing);
-    let told = cluster.ask(gone, operator, &submission(ADMIN, put_skill("x"))).await;
-    assert!(format!("{told:?}").contains("drill 1 is in progress"), "{told:?}");
-    let identity = Identity::load(&cluster.data(here).join("node.identity")).unwrap();
+    assert_eq!(cluster.serving_status(gone).await, ServingStatus::NotServing);
+    let response = cluster.submit(gone, operator, &submission(ADMIN, put_skill("x"))).await;
+    assert!(format!("{response:?}").contains("drill 1 is in progress"), "{response:?}");
+    let identity = Identity::load(&cluster.data(observer).join("node.identity")).unwrap();
     let mut peer = PeerClient::with_origin(cluster.channel(gone, &identity), origin());
     let vote = peer.vote(VoteRequest::default()).await.unwrap_err();
     assert_eq!(vote.code(), Code::Unavailable, "{vote}");
-    until("it is lost", || cluster.last(here).facts.lost.is_some()).await;
-    assert!(cluster.is_cut_off(gone));
+    wait_until("it is lost", || cluster.last_drill(observer).facts.lost.is_some()).await;
+    assert!(cluster.is_partitioned(gone));
 
     // The node has no connections, but still learns of the abort.
     let why = label("enough seen");
-    cluster.reply(here, ADMIN, DrillCommand::Abort { drill: DrillId(1), why }).await;
-    let drill = cluster.is_over(here, gone).await;
+    cluster.reply(observer, ADMIN, DrillCommand::Abort { drill: DrillId(1), why }).await;
+    let drill = cluster.wait_drill_end(observer, gone).await;
     let by = drill.aborted.as_ref().map(|aborted| aborted.by.as_str());
     assert_eq!((by, drill.until.since(drill.started)), (Some(ADMIN), LONG));
     assert!(drill.facts.active.is_some() && drill.facts.leader.is_none(), "{:?}", drill.facts);
     assert!(drill.logs[0].index >= drill.index, "{:?}", drill.logs);
     assert_eq!(drill.logs[0].same, Some(true));
-    assert_eq!(cluster.serves(gone).await, ServingStatus::Serving);
+    assert_eq!(cluster.serving_status(gone).await, ServingStatus::Serving);
     cluster.reply(gone, ADMIN, put_skill("after")).await;
-    cluster.agree().await;
+    cluster.assert_converged().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drill_of_leader_site_runs_until_its_deadline() {
-    let cluster = Cluster::found("").await;
+    let cluster = Cluster::bootstrap("").await;
     let gone = leader(&cluster).await;
-    let here = gone % 3 + 1;
-    cluster.drill(here, gone, SHORT).await;
+    let observer = gone % 3 + 1;
+    cluster.start_drill(observer, gone, SHORT).await;
     // Another node takes over and accepts commands.
-    cluster.reply(here, ADMIN, put_skill("meanwhile")).await;
-    let drill = cluster.is_over(here, gone).await;
+    cluster.reply(observer, ADMIN, put_skill("meanwhile")).await;
+    let drill = cluster.wait_drill_end(observer, gone).await;
     assert_eq!(drill.aborted, None);
     let leader = drill.facts.leader.clone().expect("another node became leader");
     assert_ne!(leader.node.0, gone);
     // The time between the old leader's last entry and the new one's first.
     assert!(drill.facts.stillness >= leader.gap, "{:?}", drill.facts);
-    cluster.agree().await;
+    cluster.assert_converged().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_restarted_during_drill_stays_isolated() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     let leads = leader(&cluster).await;
-    let (gone, here) = (leads % 3 + 1, (leads + 1) % 3 + 1);
-    cluster.drill(here, gone, LONG).await;
+    let (gone, observer) = (leads % 3 + 1, (leads + 1) % 3 + 1);
+    cluster.start_drill(observer, gone, LONG).await;
     cluster.stop(gone).await;
     cluster.start(gone).await;
-    until("it is cut off again", || cluster.is_cut_off(gone)).await;
-    let left = cluster.node(gone).fence().standing().expect("the fence is active").left;
+    wait_until("it is cut off again", || cluster.is_partitioned(gone)).await;
+    let left = cluster.node(gone).fence().active().expect("the fence is active").remaining;
     assert!(
         left < Duration::from_millis(LONG.0),
         "the fence lasts only for the remaining time: {left:?}"
     );
     let why = label("enough seen");
-    cluster.reply(here, ADMIN, DrillCommand::Abort { drill: DrillId(1), why }).await;
-    until("it takes part again", || !cluster.is_cut_off(gone)).await;
-    cluster.is_back(here, gone).await;
+    cluster.reply(observer, ADMIN, DrillCommand::Abort { drill: DrillId(1), why }).await;
+    wait_until("it takes part again", || !cluster.is_partitioned(gone)).await;
+    cluster.wait_site_back(observer, gone).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drill_aborts_when_quorum_is_lost() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     let leads = leader(&cluster).await;
     let (gone, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
-    cluster.drill(leads, gone, LONG).await;
-    until("it is lost", || cluster.last(leads).facts.lost.is_some()).await;
+    cluster.start_drill(leads, gone, LONG).await;
+    wait_until("it is lost", || cluster.last_drill(leads).facts.lost.is_some()).await;
     cluster.stop(other).await;
     // The remaining node cannot commit an abort, so it recalls the drilled node directly.
-    until("it takes part again", || !cluster.is_cut_off(gone)).await;
-    until("it is aborted", || cluster.last(leads).aborted.is_some()).await;
-    assert_ne!(cluster.last(leads).phase(cluster.node(leads).now()), Phase::Failing);
+    wait_until("it takes part again", || !cluster.is_partitioned(gone)).await;
+    wait_until("it is aborted", || cluster.last_drill(leads).aborted.is_some()).await;
+    assert_ne!(cluster.last_drill(leads).phase(cluster.node(leads).now()), Phase::Failing);
     cluster.reply(gone, ADMIN, put_skill("work-goes-on")).await;
 
     // While that voter is down, no new drill can start, with or without island mode.
@@ -198,13 +198,13 @@ async fn drill_aborts_when_quorum_is_lost() {
         let Some(Group::Drill(command)) = command_to_stored(&begin.into()).command else {
             panic!("a drill")
         };
-        answered("too few voters are left for it", async || {
+        wait_for("too few voters are left for it", async || {
             let command = Some(command.clone());
             let (request, reason) = (Some(request()), Some("a rehearsal".to_owned()));
-            let ask = SteerDrillRequest { request, reason, command };
-            let mut client = cluster.administration(leads, &cluster.founded.operator);
-            let told = client.steer_drill(ask).await.unwrap();
-            format!("{told:?}")
+            let drill_request = SteerDrillRequest { request, reason, command };
+            let mut client = cluster.administration(leads, &cluster.bootstrapped.operator);
+            let response = client.steer_drill(drill_request).await.unwrap();
+            format!("{response:?}")
                 .contains("too few voters are reachable at other sites")
                 .then_some(())
         })
@@ -214,33 +214,33 @@ async fn drill_aborts_when_quorum_is_lost() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn abort_takes_effect_after_leader_dies() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     let leads = leader(&cluster).await;
     let (gone, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
-    cluster.drill(leads, gone, LONG).await;
+    cluster.start_drill(leads, gone, LONG).await;
     let why = label("enough seen");
     cluster.reply(leads, ADMIN, DrillCommand::Abort { drill: DrillId(1), why }).await;
     cluster.stop(leads).await;
-    until("it takes part again", || !cluster.is_cut_off(gone)).await;
-    until("it is known", || cluster.last(gone).aborted.is_some()).await;
+    wait_until("it takes part again", || !cluster.is_partitioned(gone)).await;
+    wait_until("it is known", || cluster.last_drill(gone).aborted.is_some()).await;
     cluster.reply(other, ADMIN, put_skill("work-goes-on")).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn peer_cannot_exempt_node_from_future_drills() {
-    let cluster = Cluster::found("").await;
+    let cluster = Cluster::bootstrap("").await;
     let leads = leader(&cluster).await;
-    let (gone, here) = (leads % 3 + 1, (leads + 1) % 3 + 1);
-    let identity = Identity::load(&cluster.data(here).join("node.identity")).unwrap();
+    let (gone, observer) = (leads % 3 + 1, (leads + 1) % 3 + 1);
+    let identity = Identity::load(&cluster.data(observer).join("node.identity")).unwrap();
     let mut peer = PeerClient::with_origin(cluster.channel(gone, &identity), origin());
     for drill in [u64::MAX, 2] {
         let mut end = Request::new(EndDrillRequest { drill });
         let incarnation =
-            |node: u64| cluster.founded.founding.members[node as usize - 1].incarnation;
+            |node: u64| cluster.bootstrapped.bootstrap.members[node as usize - 1].incarnation;
         for (name, value) in [
-            ("quorumcall-cluster", cluster.founded.founding.cluster.to_string()),
-            ("quorumcall-from", here.to_string()),
-            ("quorumcall-from-incarnation", format!("{:032x}", incarnation(here))),
+            ("quorumcall-cluster", cluster.bootstrapped.bootstrap.cluster.to_string()),
+            ("quorumcall-from", observer.to_string()),
+            ("quorumcall-from-incarnation", format!("{:032x}", incarnation(observer))),
             ("quorumcall-to-incarnation", format!("{:032x}", incarnation(gone))),
         ] {
             end.metadata_mut().insert(name, value.parse().unwrap());
@@ -248,7 +248,7 @@ async fn peer_cannot_exempt_node_from_future_drills() {
         let refused = peer.end_drill(end).await;
         assert_eq!(refused.unwrap_err().code(), Code::FailedPrecondition, "{drill}");
     }
-    cluster.drill(here, gone, SHORT).await;
-    let drill = cluster.is_over(here, gone).await;
+    cluster.start_drill(observer, gone, SHORT).await;
+    let drill = cluster.wait_drill_end(observer, gone).await;
     assert!(drill.aborted.is_none() && drill.facts.leader.is_none(), "{drill:?}");
 }

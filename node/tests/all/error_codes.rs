@@ -13,8 +13,8 @@ fn codes(text: &str, found: &mut BTreeSet<String>) {
     }
 }
 
-fn walk(folder: &Path, found: &mut BTreeSet<String>) {
-    for entry in fs::read_dir(folder).unwrap() {
+fn walk(dir: &Path, found: &mut BTreeSet<String>) {
+    for entry in fs::read_dir(dir).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
             walk(&path, found);

@@ -18,7 +18,7 @@ fn blank(log_id: LogId) -> LogEntry {
 
 /// Sends one append request to a follower, acting as the leader.
 async fn append(
-    follower: &mut PeerClient<Net>,
+    follower: &mut PeerClient<TestChannel>,
     leader_id: LeaderId,
     previous: Option<LogId>,
     entry: Option<LogId>,
@@ -45,12 +45,16 @@ async fn committed(node: &node::Node<TokioRuntime>) -> Option<LogId> {
 /// node 1 is still active.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn former_leader_cannot_commit_overwritten_entry() {
-    let mut cluster = Cluster::found_as(How { sites: &CITIES[..2], ..How::default() }).await;
+    let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        sites: &SITES[..2],
+        ..ClusterOptions::default()
+    })
+    .await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
     let member = |node| cluster.node(1).directory().get(node).unwrap();
     let (one, two) = (member(1), member(2));
     let marker = DiskIdentity {
-        cluster: cluster.founded.founding.cluster.0,
+        cluster: cluster.bootstrapped.bootstrap.cluster.0,
         node: 2,
         incarnation: two.incarnation,
         site: two.site,
@@ -64,11 +68,12 @@ async fn former_leader_cannot_commit_overwritten_entry() {
     append(&mut follower, first, None, None, None).await;
     let before = committed(node).await;
     let next = before.unwrap().index + 1;
-    let (overwritten, kept) = (LogId::new(first, next), LogId::new(later, next));
+    let (overwritten, retained) = (LogId::new(first, next), LogId::new(later, next));
     append(&mut follower, first, before, Some(overwritten), Some(LogId::new(later, next + 5)))
         .await;
     assert_eq!(committed(node).await, before, "the commit index has not advanced");
 
-    append(&mut follower, later, before, Some(kept), Some(kept)).await;
-    until("the later entry is applied", || node.state().view().applied() == Some(kept)).await;
+    append(&mut follower, later, before, Some(retained), Some(retained)).await;
+    wait_until("the later entry is applied", || node.state().view().applied() == Some(retained))
+        .await;
 }

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use acd::ids::{NodeId, PrincipalId};
+use node::environment::WallClock;
 use node::identity::{
-    ALPN, Authority, ClusterId, HandshakeError, Identity, KeyKind, NewKey, SigningRequest, Subject,
-    Validity, client_config, join_name, joining_config, node_name, peer_principal, pinned_config,
-    serial, server_config, sha256,
+    ALPN, CertificateAuthority, ClusterId, HandshakeError, Identity, KeyKind, NewKey,
+    SigningRequest, Subject, Validity, client_config, join_name, joining_config, node_name,
+    peer_principal, pinned_config, serial, server_config, sha256,
 };
-use node::seams::WallClock;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 use rustls::SignatureScheme;
@@ -43,27 +43,32 @@ fn rng() -> StdRng {
     StdRng::seed_from_u64(7)
 }
 
-fn authority() -> Authority {
-    Authority::create(CLUSTER, VALID, &mut rng()).unwrap()
+fn authority() -> CertificateAuthority {
+    CertificateAuthority::create(CLUSTER, VALID, &mut rng()).unwrap()
 }
 
-fn node(authority: &Authority, number: u64) -> Identity {
-    authority.issue_to_node(NodeId(number), VALID, &mut rng()).unwrap()
+fn node(ca: &CertificateAuthority, number: u64) -> Identity {
+    ca.issue_to_node(NodeId(number), VALID, &mut rng()).unwrap()
 }
 
 /// The outcome at each end of a handshake and a one-byte exchange: the peer's principal, or the
 /// error.
-struct Ends {
+struct HandshakeOutcome {
     client: Result<PrincipalId, HandshakeError>,
     server: Result<PrincipalId, HandshakeError>,
 }
 
-async fn meet(client: rustls::ClientConfig, server: &Identity, dialled: u64, now_ms: u64) -> Ends {
-    let (near, far) = tokio::io::duplex(64 * 1024);
+async fn handshake(
+    client: rustls::ClientConfig,
+    server: &Identity,
+    dialled: u64,
+    now_ms: u64,
+) -> HandshakeOutcome {
+    let (near, server_io) = tokio::io::duplex(64 * 1024);
     let acceptor = TlsAcceptor::from(server_config(server, None, clock(now_ms)).unwrap());
     let connector = TlsConnector::from(Arc::new(client));
     let serve = async {
-        let mut stream = acceptor.accept(far).await?;
+        let mut stream = acceptor.accept(server_io).await?;
         let (peer, _) = peer_principal(stream.get_ref().1.peer_certificates(), CLUSTER).unwrap();
         assert_eq!(stream.get_ref().1.alpn_protocol(), Some(ALPN));
         stream.write_u8(1).await?;
@@ -76,7 +81,7 @@ async fn meet(client: rustls::ClientConfig, server: &Identity, dialled: u64, now
         Ok(peer_principal(stream.get_ref().1.peer_certificates(), CLUSTER).unwrap().0)
     };
     let (server, client): (io::Result<_>, io::Result<_>) = tokio::join!(serve, dial);
-    Ends {
+    HandshakeOutcome {
         client: client.map_err(|error| HandshakeError::of(&error)),
         server: server.map_err(|error| HandshakeError::of(&error)),
     }
@@ -88,36 +93,36 @@ fn client(identity: &Identity, now_ms: u64) -> rustls::ClientConfig {
 
 #[tokio::test]
 async fn nodes_authenticate_each_other() {
-    let authority = authority();
-    let (one, two) = (node(&authority, 1), node(&authority, 2));
-    let ends = meet(client(&one, START_MS), &two, 2, START_MS).await;
+    let ca = authority();
+    let (one, two) = (node(&ca, 1), node(&ca, 2));
+    let ends = handshake(client(&one, START_MS), &two, 2, START_MS).await;
     assert_eq!(ends.client.unwrap().as_str(), "node-2");
     assert_eq!(ends.server.unwrap().as_str(), "node-1");
 }
 
 #[tokio::test]
 async fn any_valid_principal_name_authenticates() {
-    let authority = authority();
-    let server = node(&authority, 1);
+    let ca = authority();
+    let server = node(&ca, 1);
     let long = format!("{}.-", "x".repeat(61));
     for slug in ["anna", "sip.edge_1", "a..b-", "0", "nodes", &long] {
         let principal = PrincipalId::new(slug).unwrap();
-        let identity = authority.issue_to(&principal, VALID, &mut rng()).unwrap();
+        let identity = ca.issue_to(&principal, VALID, &mut rng()).unwrap();
         assert_eq!(identity.principal(), &principal);
-        let ends = meet(client(&identity, START_MS), &server, 1, START_MS).await;
+        let ends = handshake(client(&identity, START_MS), &server, 1, START_MS).await;
         assert_eq!(ends.server, Ok(principal));
     }
 }
 
 #[tokio::test]
 async fn client_of_another_cluster_is_rejected() {
-    let other = Authority::create(ClusterId(1), VALID, &mut rng()).unwrap();
-    let ours = authority();
+    let other = CertificateAuthority::create(ClusterId(1), VALID, &mut rng()).unwrap();
+    let own_ca = authority();
     // The client trusts this cluster, but this cluster does not trust the client.
-    let stranger = node(&other, 1);
-    let mixed = mixed(&ours, &stranger, START_MS);
-    let ends = meet(mixed, &node(&ours, 2), 2, START_MS).await;
-    assert_eq!(ends.server, Err(HandshakeError::OtherAuthority));
+    let foreign_node = node(&other, 1);
+    let mixed = spliced_client(&own_ca, &foreign_node, START_MS);
+    let ends = handshake(mixed, &node(&own_ca, 2), 2, START_MS).await;
+    assert_eq!(ends.server, Err(HandshakeError::OtherCa));
     let refused = ends.client.unwrap_err();
     assert!(refused.to_string().contains("E-PEER-REFUSES"), "{refused}");
     assert!(refused.to_string().contains("as belonging to its cluster"), "{refused}");
@@ -125,17 +130,21 @@ async fn client_of_another_cluster_is_rejected() {
 
 /// Builds a client that trusts a CA other than its own issuer, by splicing identity files as an
 /// attacker would.
-fn mixed(trusted: &Authority, shown: &Identity, now_ms: u64) -> rustls::ClientConfig {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("a.identity");
+fn spliced_client(
+    trusted: &CertificateAuthority,
+    shown: &Identity,
+    now_ms: u64,
+) -> rustls::ClientConfig {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("a.identity");
     shown.save(&path).unwrap();
     let text = std::fs::read_to_string(&path).unwrap();
     let own = text.split_inclusive("-----END CERTIFICATE-----\n").next().unwrap();
     let key = &text[text.find("-----BEGIN PRIVATE KEY").unwrap()..];
     trusted.save(&path).unwrap();
-    let theirs = std::fs::read_to_string(&path).unwrap();
-    let theirs = theirs.split_inclusive("-----END CERTIFICATE-----\n").next().unwrap();
-    node::identity::write_private(&path, format!("{own}{theirs}{key}").as_bytes()).unwrap();
+    let foreign = std::fs::read_to_string(&path).unwrap();
+    let foreign = foreign.split_inclusive("-----END CERTIFICATE-----\n").next().unwrap();
+    node::identity::write_private(&path, format!("{own}{foreign}{key}").as_bytes()).unwrap();
     client(&Identity::load(&path).unwrap(), now_ms)
 }
 
@@ -143,16 +152,16 @@ fn mixed(trusted: &Authority, shown: &Identity, now_ms: u64) -> rustls::ClientCo
 async fn server_from_another_ca_is_rejected_despite_matching_name() {
     let impostor = node(&authority(), 2);
     let one = node(&authority(), 1);
-    let ends = meet(client(&one, START_MS), &impostor, 2, START_MS).await;
-    assert_eq!(ends.client, Err(HandshakeError::OtherAuthority));
-    assert!(matches!(ends.server, Err(HandshakeError::Refused { .. })), "{:?}", ends.server);
+    let ends = handshake(client(&one, START_MS), &impostor, 2, START_MS).await;
+    assert_eq!(ends.client, Err(HandshakeError::OtherCa));
+    assert!(matches!(ends.server, Err(HandshakeError::Rejected { .. })), "{:?}", ends.server);
 }
 
 #[tokio::test]
 async fn client_without_certificate_is_rejected() {
-    let authority = authority();
+    let ca = authority();
     let mut roots = rustls::RootCertStore::empty();
-    roots.add(authority.certificate().clone()).unwrap();
+    roots.add(ca.certificate().clone()).unwrap();
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let mut bare = rustls::ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&rustls::version::TLS13])
@@ -160,20 +169,19 @@ async fn client_without_certificate_is_rejected() {
         .with_root_certificates(roots)
         .with_no_client_auth();
     bare.alpn_protocols = vec![ALPN.to_vec()];
-    bare.time_provider = client(&node(&authority, 1), START_MS).time_provider;
-    let ends = meet(bare, &node(&authority, 2), 2, START_MS).await;
-    assert_eq!(ends.server, Err(HandshakeError::Nameless));
+    bare.time_provider = client(&node(&ca, 1), START_MS).time_provider;
+    let ends = handshake(bare, &node(&ca, 2), 2, START_MS).await;
+    assert_eq!(ends.server, Err(HandshakeError::NoPrincipal));
     assert_eq!(
         ends.client,
-        Err(HandshakeError::Refused { reason: "the peer received no certificate" })
+        Err(HandshakeError::Rejected { reason: "the peer received no certificate" })
     );
 }
 
 #[tokio::test]
 async fn node_other_than_dialled_is_rejected() {
-    let authority = authority();
-    let ends =
-        meet(client(&node(&authority, 1), START_MS), &node(&authority, 3), 2, START_MS).await;
+    let ca = authority();
+    let ends = handshake(client(&node(&ca, 1), START_MS), &node(&ca, 3), 2, START_MS).await;
     let error = ends.client.unwrap_err();
     let HandshakeError::NameMismatch { dialled, shown } = &error else { panic!("{error}") };
     assert!(dialled.starts_with("node-2."), "{dialled}");
@@ -183,22 +191,22 @@ async fn node_other_than_dialled_is_rejected() {
 
 #[tokio::test]
 async fn client_certificate_cannot_act_as_node() {
-    let authority = authority();
+    let ca = authority();
     let anna = PrincipalId::new("anna").unwrap();
-    let anna = authority.issue_to(&anna, VALID, &mut rng()).unwrap();
-    let ends = meet(client(&node(&authority, 1), START_MS), &anna, 2, START_MS).await;
+    let anna = ca.issue_to(&anna, VALID, &mut rng()).unwrap();
+    let ends = handshake(client(&node(&ca, 1), START_MS), &anna, 2, START_MS).await;
     assert!(ends.client.is_err());
     let two = PrincipalId::new("node-2").unwrap();
-    let error = authority.issue_to(&two, VALID, &mut rng()).unwrap_err();
+    let error = ca.issue_to(&two, VALID, &mut rng()).unwrap_err();
     assert!(error.to_string().contains("E-NAME-RESERVED"), "{error}");
 }
 
 #[tokio::test]
 async fn certificate_validity_uses_node_clock() {
-    let authority = authority();
-    let (one, two) = (node(&authority, 1), node(&authority, 2));
+    let ca = authority();
+    let (one, two) = (node(&ca, 1), node(&ca, 2));
     let late = START_MS + 101 * DAY_MS;
-    let ends = meet(client(&one, START_MS), &two, 2, late).await;
+    let ends = handshake(client(&one, START_MS), &two, 2, late).await;
     let error = ends.server.unwrap_err();
     assert_eq!(
         error,
@@ -211,7 +219,7 @@ async fn certificate_validity_uses_node_clock() {
     assert!(error.to_string().contains("correct whichever clock is wrong"), "{error}");
 
     let early = START_MS - DAY_MS;
-    let ends = meet(client(&one, early), &two, 2, START_MS).await;
+    let ends = handshake(client(&one, early), &two, 2, START_MS).await;
     let error = ends.client.unwrap_err();
     assert!(matches!(error, HandshakeError::OutOfDate { over: false, .. }), "{error}");
 }
@@ -219,10 +227,10 @@ async fn certificate_validity_uses_node_clock() {
 #[tokio::test]
 async fn simulated_time_may_begin_in_1970() {
     let valid = Validity { not_before_ms: 0, not_after_ms: 1_000 * DAY_MS };
-    let authority = Authority::create(CLUSTER, valid, &mut rng()).unwrap();
-    let one = authority.issue_to_node(NodeId(1), valid, &mut rng()).unwrap();
-    let two = authority.issue_to_node(NodeId(2), valid, &mut rng()).unwrap();
-    let ends = meet(client(&one, 0), &two, 2, 5).await;
+    let ca = CertificateAuthority::create(CLUSTER, valid, &mut rng()).unwrap();
+    let one = ca.issue_to_node(NodeId(1), valid, &mut rng()).unwrap();
+    let two = ca.issue_to_node(NodeId(2), valid, &mut rng()).unwrap();
+    let ends = handshake(client(&one, 0), &two, 2, 5).await;
     assert!(ends.client.is_ok() && ends.server.is_ok());
 }
 
@@ -251,13 +259,12 @@ fn hello_of_tls_1_2() -> Vec<u8> {
 
 #[tokio::test]
 async fn older_tls_is_rejected() {
-    let authority = authority();
-    let acceptor =
-        TlsAcceptor::from(server_config(&node(&authority, 1), None, clock(START_MS)).unwrap());
+    let ca = authority();
+    let acceptor = TlsAcceptor::from(server_config(&node(&ca, 1), None, clock(START_MS)).unwrap());
     for first in [hello_of_tls_1_2(), b"GET / HTTP/1.1\r\n\r\n".to_vec()] {
-        let (mut near, far) = tokio::io::duplex(64 * 1024);
+        let (mut near, server_io) = tokio::io::duplex(64 * 1024);
         near.write_all(&first).await.unwrap();
-        let error = acceptor.accept(far).await.err().unwrap();
+        let error = acceptor.accept(server_io).await.err().unwrap();
         let error = HandshakeError::of(&error);
         assert_eq!(error, HandshakeError::ProtocolMismatch);
         assert!(error.to_string().contains("TLS 1.3"), "{error}");
@@ -265,17 +272,17 @@ async fn older_tls_is_rejected() {
 }
 
 /// Performs the handshake of a joining node, which has no identity and pins one CA certificate.
-async fn ask_to_join(
+async fn join_handshake(
     cluster: ClusterId,
-    pinned: &Authority,
+    pinned: &CertificateAuthority,
     server: &Identity,
 ) -> Result<(), HandshakeError> {
-    let (near, far) = tokio::io::duplex(64 * 1024);
+    let (near, server_io) = tokio::io::duplex(64 * 1024);
     let acceptor = TlsAcceptor::from(joining_config(server, clock(START_MS)).unwrap());
     let pin = sha256(&[pinned.certificate()]);
     let client = pinned_config(cluster, pin, clock(START_MS)).unwrap();
     let serve = async {
-        let mut stream = acceptor.accept(far).await?;
+        let mut stream = acceptor.accept(server_io).await?;
         assert_eq!(stream.get_ref().1.peer_certificates(), None);
         stream.write_u8(1).await?;
         stream.flush().await
@@ -291,39 +298,40 @@ async fn ask_to_join(
 
 #[tokio::test]
 async fn only_pinned_ca_is_trusted() {
-    let ours = authority();
-    assert_eq!(ask_to_join(CLUSTER, &ours, &node(&ours, 3)).await, Ok(()));
+    let own_ca = authority();
+    assert_eq!(join_handshake(CLUSTER, &own_ca, &node(&own_ca, 3)).await, Ok(()));
     // Another CA with the same name, as a man in the middle would present.
-    let forged = Authority::create(CLUSTER, VALID, &mut StdRng::seed_from_u64(8)).unwrap();
-    let refused = ask_to_join(CLUSTER, &ours, &node(&forged, 3)).await;
-    assert_eq!(refused, Err(HandshakeError::OtherAuthority));
-    let theirs = ClusterId(1);
-    let other = Authority::create(theirs, VALID, &mut rng()).unwrap();
-    let refused = ask_to_join(CLUSTER, &ours, &node(&other, 3)).await;
-    assert_eq!(refused, Err(HandshakeError::OtherCluster { theirs }));
+    let forged =
+        CertificateAuthority::create(CLUSTER, VALID, &mut StdRng::seed_from_u64(8)).unwrap();
+    let refused = join_handshake(CLUSTER, &own_ca, &node(&forged, 3)).await;
+    assert_eq!(refused, Err(HandshakeError::OtherCa));
+    let foreign = ClusterId(1);
+    let other = CertificateAuthority::create(foreign, VALID, &mut rng()).unwrap();
+    let refused = join_handshake(CLUSTER, &own_ca, &node(&other, 3)).await;
+    assert_eq!(refused, Err(HandshakeError::OtherCluster { theirs: foreign }));
     // A client certificate has the right CA, but does not identify a node.
-    let anna = ours.issue_to(&PrincipalId::new("anna").unwrap(), VALID, &mut rng()).unwrap();
-    assert!(ask_to_join(CLUSTER, &ours, &anna).await.is_err());
+    let anna = own_ca.issue_to(&PrincipalId::new("anna").unwrap(), VALID, &mut rng()).unwrap();
+    assert!(join_handshake(CLUSTER, &own_ca, &anna).await.is_err());
 }
 
 #[tokio::test]
 async fn certificate_from_signing_request_authenticates() {
-    let authority = authority();
+    let ca = authority();
     let key = NewKey::generate().unwrap();
     let request = SigningRequest::parse(&key.request().unwrap()).unwrap();
-    let sign = |subject: &Subject| authority.sign(subject, &request, serial(5), VALID).unwrap();
+    let sign = |subject: &Subject| ca.sign(subject, &request, serial(5), VALID).unwrap();
     let nine = Subject::Node(NodeId(9));
     assert_eq!(sign(&nine), sign(&nine), "the result is independent of where the CA key is");
-    let nine = key.identity(sign(&nine), authority.certificate().clone()).unwrap();
-    let ends = meet(client(&nine, START_MS), &node(&authority, 2), 2, START_MS).await;
+    let nine = key.identity(sign(&nine), ca.certificate().clone()).unwrap();
+    let ends = handshake(client(&nine, START_MS), &node(&ca, 2), 2, START_MS).await;
     assert_eq!(ends.server.unwrap().as_str(), "node-9");
-    let ends = meet(client(&node(&authority, 2), START_MS), &nine, 9, START_MS).await;
+    let ends = handshake(client(&node(&ca, 2), START_MS), &nine, 9, START_MS).await;
     assert_eq!(ends.client.unwrap().as_str(), "node-9");
     let other = NewKey::generate().unwrap();
-    let mixed_up = other.identity(nine.certificate().clone(), authority.certificate().clone());
+    let mixed_up = other.identity(nine.certificate().clone(), ca.certificate().clone());
     assert!(mixed_up.is_err(), "a certificate for another key is rejected");
     let node_by_trick = Subject::Client(PrincipalId::new("node-2").unwrap());
-    assert!(authority.sign(&node_by_trick, &request, serial(6), VALID).is_err());
+    assert!(ca.sign(&node_by_trick, &request, serial(6), VALID).is_err());
 }
 
 /// The relevant algorithms of a BoringSSL client, which verifies Ed25519 in certificates but not in
@@ -335,12 +343,12 @@ static WITHOUT_ED25519: WebPkiSupportedAlgorithms = WebPkiSupportedAlgorithms {
 
 /// Returns the server's certificate and the client's principal as seen by the server, or `None` if
 /// the client rejects the certificate.
-async fn shown_to(
+async fn negotiated_identities(
     algorithms: WebPkiSupportedAlgorithms,
     client: &Identity,
     server: Arc<rustls::ServerConfig>,
 ) -> Option<(CertificateDer<'static>, PrincipalId)> {
-    let (near, far) = tokio::io::duplex(64 * 1024);
+    let (near, server_io) = tokio::io::duplex(64 * 1024);
     let mut roots = rustls::RootCertStore::empty();
     roots.add(client.authority().clone()).unwrap();
     let mut provider = rustls::crypto::ring::default_provider();
@@ -353,7 +361,7 @@ async fn shown_to(
             .with_root_certificates(roots)
             .with_client_cert_resolver(usual.client_auth_cert_resolver);
     config.alpn_protocols = vec![ALPN.to_vec()];
-    let (served, dialled) = tokio::join!(TlsAcceptor::from(server).accept(far), async {
+    let (served, dialled) = tokio::join!(TlsAcceptor::from(server).accept(server_io), async {
         let name = node_name(CLUSTER, NodeId(1));
         TlsConnector::from(Arc::new(config)).connect(name, near).await
     });
@@ -365,29 +373,29 @@ async fn shown_to(
 
 #[tokio::test]
 async fn client_without_ed25519_gets_p256_certificate() {
-    let authority = authority();
-    let usual = node(&authority, 1);
-    let p256 = authority.issue_p256_to_node(NodeId(1), VALID, &mut rng()).unwrap();
+    let ca = authority();
+    let usual = node(&ca, 1);
+    let p256 = ca.issue_p256_to_node(NodeId(1), VALID, &mut rng()).unwrap();
     let anna = PrincipalId::new("anna").unwrap();
-    let new = authority.issue_to(&anna, VALID, &mut rng()).unwrap();
+    let new = ca.issue_to(&anna, VALID, &mut rng()).unwrap();
     let key = NewKey::generate().unwrap();
-    let old = authority.issue(&key, &Subject::Client(anna.clone()), VALID, &mut rng()).unwrap();
+    let old = ca.issue(&key, &Subject::Client(anna.clone()), VALID, &mut rng()).unwrap();
     assert_eq!((new.key_kind(), old.key_kind()), (KeyKind::P256, KeyKind::Ed25519));
     let all = rustls::crypto::ring::default_provider().signature_verification_algorithms;
     let server = |p256| server_config(&usual, p256, clock(START_MS)).unwrap();
     for client in [&new, &old] {
-        let shown = shown_to(all, client, server(Some(&p256))).await;
+        let shown = negotiated_identities(all, client, server(Some(&p256))).await;
         assert_eq!(shown, Some((usual.certificate().clone(), anna.clone())));
-        let shown = shown_to(WITHOUT_ED25519, client, server(Some(&p256))).await;
+        let shown = negotiated_identities(WITHOUT_ED25519, client, server(Some(&p256))).await;
         assert_eq!(shown, Some((p256.certificate().clone(), anna.clone())));
-        assert_eq!(shown_to(WITHOUT_ED25519, client, server(None)).await, None);
+        assert_eq!(negotiated_identities(WITHOUT_ED25519, client, server(None)).await, None);
     }
 }
 
 /// Returns the total number of bytes that both ends send during a handshake.
 fn handshake_bytes() -> usize {
-    let authority = authority();
-    let (one, two) = (node(&authority, 1), node(&authority, 2));
+    let ca = authority();
+    let (one, two) = (node(&ca, 1), node(&ca, 2));
     let config = client_config(&one, clock(START_MS)).unwrap();
     let mut client = rustls::ClientConnection::new(config, node_name(CLUSTER, NodeId(2))).unwrap();
     let mut server =

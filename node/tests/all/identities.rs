@@ -3,9 +3,9 @@
 use crate::common::*;
 use acd::command::ConfigCommand;
 use acd::roles::{Role, Roles};
-use node::founding::AUTHORITY_FILE;
+use node::environment::{SystemClock, WallClock};
+use node::founding::CA_FILE;
 use node::identity::{Identity, NewKey, Validity};
-use node::seams::{SystemClock, WallClock};
 use node::submit::Answer;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer as Wire;
@@ -20,20 +20,20 @@ use tonic::{Code, Status};
 const VERA: &str = "vera";
 
 /// Installs the CA key on every node.
-fn give_authority(cluster: &Cluster) {
+fn install_ca_key(cluster: &Cluster) {
     for number in 1..=3 {
-        let folder = cluster.data(number);
+        let dir = cluster.data(number);
         // Write and rename, since the node may be saving a copy from a peer concurrently.
-        let given = folder.join("given.pem");
-        cluster.founded.authority.save(&given).unwrap();
-        std::fs::rename(given, folder.join(AUTHORITY_FILE)).unwrap();
+        let given = dir.join("given.pem");
+        cluster.bootstrapped.ca.save(&given).unwrap();
+        std::fs::rename(given, dir.join(CA_FILE)).unwrap();
     }
 }
 
 /// Bootstraps three sites with the CA key on every node, and adds a viewer.
-async fn found() -> Cluster {
-    let cluster = Cluster::found("").await;
-    give_authority(&cluster);
+async fn bootstrap_with_ca() -> Cluster {
+    let cluster = Cluster::bootstrap("").await;
+    install_ca_key(&cluster);
     grant(&cluster, &[Role::Viewer]).await;
     cluster
 }
@@ -41,14 +41,14 @@ async fn found() -> Cluster {
 /// Grants roles to `vera` and waits until all nodes have applied them.
 async fn grant(cluster: &Cluster, roles: &[Role]) {
     cluster.grant(VERA, roles, None).await;
-    let known = |node: u64| {
+    let has_applied = |node: u64| {
         let view = cluster.node(node).state().view();
         view.centre().roles_of(&principal(VERA)) == Roles::of(roles)
     };
-    until("it is known everywhere", || (1..=3).all(known)).await;
+    wait_until("it is known everywhere", || (1..=3).all(has_applied)).await;
 }
 
-fn ask(key: &NewKey, who: &str) -> api::IssueCertificateRequest {
+fn certificate_request(key: &NewKey, who: &str) -> api::IssueCertificateRequest {
     api::IssueCertificateRequest {
         request: Some(request()),
         reason: Some("a new desk".into()),
@@ -62,22 +62,22 @@ async fn issue_as(
     cluster: &Cluster,
     node: u64,
     who: &Identity,
-    ask: &api::IssueCertificateRequest,
+    request: &api::IssueCertificateRequest,
 ) -> Result<Issued, Status> {
     let channel = cluster.channel(node, who);
     let mut client = IdentitiesClient::with_origin(channel, origin());
-    Ok(client.issue(ask.clone()).await?.into_inner().result.unwrap())
+    Ok(client.issue(request.clone()).await?.into_inner().result.unwrap())
 }
 
 /// Requests a certificate, retrying until there is a leader.
 async fn issued(
     cluster: &Cluster,
     node: u64,
-    ask: &api::IssueCertificateRequest,
+    request: &api::IssueCertificateRequest,
 ) -> api::IssuedCertificate {
-    answered("a certificate", async || {
-        let operator = &cluster.founded.operator;
-        match issue_as(cluster, node, operator, ask).await.unwrap() {
+    wait_for("a certificate", async || {
+        let operator = &cluster.bootstrapped.operator;
+        match issue_as(cluster, node, operator, request).await.unwrap() {
             Issued::Issued(issued) => Some(issued),
             _ => None,
         }
@@ -87,21 +87,27 @@ async fn issued(
 
 async fn new_identity(cluster: &Cluster, who: &str) -> (Identity, api::IssuedCertificate) {
     let key = NewKey::generate().unwrap();
-    let issued = issued(cluster, 1, &ask(&key, who)).await;
-    let (certificate, authority) = (issued.certificate.to_vec(), issued.authority.to_vec());
-    (key.identity(certificate.into(), authority.into()).unwrap(), issued)
+    let issued = issued(cluster, 1, &certificate_request(&key, who)).await;
+    let (certificate, ca) = (issued.certificate.to_vec(), issued.authority.to_vec());
+    (key.identity(certificate.into(), ca.into()).unwrap(), issued)
 }
 
 /// Submits an identity command at node 1 as the initial operator.
-async fn steer(cluster: &Cluster, command: Command) -> Wire {
-    let act = api::SteerIdentityRequest {
+async fn submit_identity_command(cluster: &Cluster, command: Command) -> Wire {
+    let identity_request = api::SteerIdentityRequest {
         request: Some(request()),
         reason: Some("lost a laptop".into()),
         command: Some(stored::IdentityCommand { command: Some(command) }),
     };
-    answered("an answer", async || {
-        let mut client = cluster.administration(1, &cluster.founded.operator);
-        let answer = client.steer_identity(act.clone()).await.unwrap().into_inner().answer.unwrap();
+    wait_for("an answer", async || {
+        let mut client = cluster.administration(1, &cluster.bootstrapped.operator);
+        let answer = client
+            .steer_identity(identity_request.clone())
+            .await
+            .unwrap()
+            .into_inner()
+            .answer
+            .unwrap();
         // There is no leader yet.
         (!matches!(answer, Wire::Unavailable(_) | Wire::Unknown(_))).then_some(answer)
     })
@@ -113,18 +119,18 @@ fn revoke(who: &str) -> Command {
 }
 
 /// Attempts a read at a node as `who`.
-async fn look(cluster: &Cluster, node: u64, who: &Identity) -> Result<(), Status> {
+async fn try_read(cluster: &Cluster, node: u64, who: &Identity) -> Result<(), Status> {
     let mut reads = ReadsClient::with_origin(cluster.channel(node, who), origin());
     reads.get_cluster(api::GetClusterRequest::default()).await.map(drop)
 }
 
 /// Waits until all nodes reject `who`.
-async fn refused_everywhere(cluster: &Cluster, who: &Identity) {
+async fn wait_rejected_everywhere(cluster: &Cluster, who: &Identity) {
     for node in 1..=3 {
-        let status = answered("refused", async || {
+        let status = wait_for("refused", async || {
             // Revocation also closes connections, possibly the one that carries this call.
-            let refusal = look(cluster, node, who).await.err();
-            refusal.filter(|status| status.code() == Code::PermissionDenied)
+            let rejection = try_read(cluster, node, who).await.err();
+            rejection.filter(|status| status.code() == Code::PermissionDenied)
         });
         let status = status.await;
         let why = status.message();
@@ -134,38 +140,39 @@ async fn refused_everywhere(cluster: &Cluster, who: &Identity) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn issuance_is_idempotent_across_nodes_and_access_follows_roles() {
-    let cluster = Cluster::found("").await;
+    let cluster = Cluster::bootstrap("").await;
     let key = NewKey::generate().unwrap();
-    let ask = ask(&key, VERA);
-    let operator = &cluster.founded.operator;
-    let Issued::Elsewhere(elsewhere) = issue_as(&cluster, 1, operator, &ask).await.unwrap() else {
+    let request = certificate_request(&key, VERA);
+    let operator = &cluster.bootstrapped.operator;
+    let Issued::Elsewhere(redirect) = issue_as(&cluster, 1, operator, &request).await.unwrap()
+    else {
         panic!("no node has the key")
     };
-    assert!(elsewhere.key_missing && elsewhere.addresses.len() == 2, "{elsewhere:?}");
-    let nobody = |node: u64| cluster.node(node).state().view().centre().holders().count() == 0;
-    assert!((1..=3).all(nobody), "nothing was listed");
-    give_authority(&cluster);
-    let first = issued(&cluster, 1, &ask).await;
+    assert!(redirect.key_missing && redirect.addresses.len() == 2, "{redirect:?}");
+    let has_none = |node: u64| cluster.node(node).state().view().centre().subjects().count() == 0;
+    assert!((1..=3).all(has_none), "nothing was listed");
+    install_ca_key(&cluster);
+    let first = issued(&cluster, 1, &request).await;
     assert!(first.roles.is_empty());
     for node in [2, 3, 1] {
-        assert_eq!(issued(&cluster, node, &ask).await, first);
+        assert_eq!(issued(&cluster, node, &request).await, first);
     }
     let listed = |node: u64| {
         let view = cluster.node(node).state().view();
-        view.centre().holder(&principal(VERA)).map(|holder| holder.certificates.len())
+        view.centre().subject(&principal(VERA)).map(|subject| subject.certificates.len())
     };
-    until("it is listed once", || (1..=3).all(|node| listed(node) == Some(1))).await;
-    let (certificate, authority) = (first.certificate.to_vec(), first.authority.to_vec());
-    let vera = key.identity(certificate.into(), authority.into()).unwrap();
+    wait_until("it is listed once", || (1..=3).all(|node| listed(node) == Some(1))).await;
+    let (certificate, ca) = (first.certificate.to_vec(), first.authority.to_vec());
+    let vera = key.identity(certificate.into(), ca.into()).unwrap();
     assert_eq!(vera.principal(), &principal(VERA));
-    let refused = look(&cluster, 2, &vera).await.unwrap_err();
+    let refused = try_read(&cluster, 2, &vera).await.unwrap_err();
     assert!(refused.message().contains("vera has no roles"), "{refused}");
     grant(&cluster, &[Role::Viewer]).await;
-    look(&cluster, 2, &vera).await.unwrap();
+    try_read(&cluster, 2, &vera).await.unwrap();
     // Only admins can issue certificates, and users cannot take a node's name.
-    let refused = issue_as(&cluster, 1, &vera, &ask).await.unwrap_err();
+    let refused = issue_as(&cluster, 1, &vera, &request).await.unwrap_err();
     assert_eq!(refused.code(), Code::PermissionDenied);
-    let node = self::ask(&key, "node-1");
+    let node = self::certificate_request(&key, "node-1");
     let Issued::Answer(answer) = issue_as(&cluster, 1, operator, &node).await.unwrap() else {
         panic!("a node certificate must be rejected")
     };
@@ -174,11 +181,10 @@ async fn issuance_is_idempotent_across_nodes_and_access_follows_roles() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn revocation_closes_streams_and_denies_access_on_all_nodes() {
-    let cluster = found().await;
+    let cluster = bootstrap_with_ca().await;
     grant(&cluster, &[Role::Viewer, Role::Supervisor]).await;
     let (vera, _) = new_identity(&cluster, VERA).await;
-    let offline =
-        cluster.founded.authority.issue_to(&principal(VERA), validity(), &mut rand::rng());
+    let offline = cluster.bootstrapped.ca.issue_to(&principal(VERA), validity(), &mut rand::rng());
     let offline = offline.unwrap();
     let mut watching = Vec::new();
     for (node, who) in [(1, &vera), (2, &vera), (3, &offline)] {
@@ -188,53 +194,53 @@ async fn revocation_closes_streams_and_denies_access_on_all_nodes() {
         watching.push(stream);
     }
     let mut operators =
-        WatchesClient::with_origin(cluster.channel(2, &cluster.founded.operator), origin());
-    let mut kept = operators.watch(api::WatchRequest::default()).await.unwrap().into_inner();
-    assert!(matches!(steer(&cluster, revoke(VERA)).await, Wire::Committed(_)));
+        WatchesClient::with_origin(cluster.channel(2, &cluster.bootstrapped.operator), origin());
+    let mut open_watch = operators.watch(api::WatchRequest::default()).await.unwrap().into_inner();
+    assert!(matches!(submit_identity_command(&cluster, revoke(VERA)).await, Wire::Committed(_)));
     for mut stream in watching {
         let ended = async { while let Ok(Some(_)) = stream.message().await {} };
-        tokio::time::timeout(PATIENCE, ended).await.expect("the stream is closed");
+        tokio::time::timeout(TEST_TIMEOUT, ended).await.expect("the stream is closed");
     }
-    assert!(kept.message().await.unwrap().is_some(), "other streams are unaffected");
-    refused_everywhere(&cluster, &vera).await;
-    refused_everywhere(&cluster, &offline).await;
+    assert!(open_watch.message().await.unwrap().is_some(), "other streams are unaffected");
+    wait_rejected_everywhere(&cluster, &vera).await;
+    wait_rejected_everywhere(&cluster, &offline).await;
     // A node that has not yet applied the revocation would forward the command.
     for node in 1..=3 {
         let answer = cluster.node(node).call(&submission(VERA, put_skill("english"))).await;
-        assert!(matches!(answer, Answer::Refused { code, .. } if code == "identity-revoked"));
+        assert!(matches!(answer, Answer::Rejected { code, .. } if code == "identity-revoked"));
     }
     // Certificates issued later are valid, and the revoked ones stay revoked.
     let (again, _) = new_identity(&cluster, VERA).await;
-    look(&cluster, 1, &again).await.unwrap();
-    refused_everywhere(&cluster, &vera).await;
-    refused_everywhere(&cluster, &offline).await;
+    try_read(&cluster, 1, &again).await.unwrap();
+    wait_rejected_everywhere(&cluster, &vera).await;
+    wait_rejected_everywhere(&cluster, &offline).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reused_principal_name_requires_newly_signed_certificate() {
-    let cluster = found().await;
+    let cluster = bootstrap_with_ca().await;
     // Sign offline with the CA key, without involving a node.
     let sign = |at_ms: u64| {
-        let valid = Validity::lasting(at_ms);
-        let signed = cluster.founded.authority.issue_to(&principal(VERA), valid, &mut rand::rng());
+        let valid = Validity::long_lived(at_ms);
+        let signed = cluster.bootstrapped.ca.issue_to(&principal(VERA), valid, &mut rand::rng());
         signed.unwrap()
     };
     let first = sign(SystemClock.now_ms() - 60_000);
-    look(&cluster, 1, &first).await.unwrap();
+    try_read(&cluster, 1, &first).await.unwrap();
     let delete = ConfigCommand::DeletePrincipal { principal: principal(VERA), expected: None };
     cluster.reply(1, ADMIN, delete).await;
     grant(&cluster, &[Role::Viewer]).await;
-    refused_everywhere(&cluster, &first).await;
-    look(&cluster, 1, &sign(SystemClock.now_ms() + 60_000)).await.unwrap();
+    wait_rejected_everywhere(&cluster, &first).await;
+    try_read(&cluster, 1, &sign(SystemClock.now_ms() + 60_000)).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rotation_leaves_one_certificate_and_keeps_last_admin() {
-    let cluster = found().await;
+    let cluster = bootstrap_with_ca().await;
     let (first, _) = new_identity(&cluster, VERA).await;
     let (second, issued) = new_identity(&cluster, VERA).await;
     for who in [&first, &second] {
-        look(&cluster, 1, who).await.unwrap();
+        try_read(&cluster, 1, who).await.unwrap();
     }
     let instead = Command::Issue(Issue {
         principal: VERA.into(),
@@ -243,12 +249,12 @@ async fn rotation_leaves_one_certificate_and_keeps_last_admin() {
         instead: true,
         expected: None,
     });
-    assert!(matches!(steer(&cluster, instead).await, Wire::Committed(_)));
-    refused_everywhere(&cluster, &first).await;
+    assert!(matches!(submit_identity_command(&cluster, instead).await, Wire::Committed(_)));
+    wait_rejected_everywhere(&cluster, &first).await;
     for node in 1..=3 {
-        look(&cluster, node, &second).await.unwrap();
+        try_read(&cluster, node, &second).await.unwrap();
     }
-    let channel = cluster.channel(1, &cluster.founded.operator);
+    let channel = cluster.channel(1, &cluster.bootstrapped.operator);
     let mut identities = IdentitiesClient::with_origin(channel, origin());
     let all = api::ListIdentitiesRequest { linearizable: true, ..Default::default() };
     let all = identities.list(all).await.unwrap().into_inner();
@@ -259,9 +265,9 @@ async fn rotation_leaves_one_certificate_and_keeps_last_admin() {
     let page = api::ListIdentitiesRequest { page_size: 1, ..Default::default() };
     let page = identities.list(page).await.unwrap().into_inner();
     assert!(page.more && page.identities.len() == 1 && page.identities[0].principal == ADMIN);
-    let Wire::Refused(refused) = steer(&cluster, revoke(ADMIN)).await else {
+    let Wire::Refused(refused) = submit_identity_command(&cluster, revoke(ADMIN)).await else {
         panic!("the cluster must keep an administrator")
     };
     assert_eq!(refused.code, "last-admin");
-    look(&cluster, 1, &cluster.founded.operator).await.unwrap();
+    try_read(&cluster, 1, &cluster.bootstrapped.operator).await.unwrap();
 }

@@ -5,19 +5,19 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use acd::ids::{NodeId, PrincipalId};
-use node::identity::{Authority, ClusterId, Identity, IdentityError, Validity};
+use node::identity::{CertificateAuthority, ClusterId, Identity, IdentityError, Validity};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
 const CLUSTER: ClusterId = ClusterId(0xc0de);
 const VALID: Validity = Validity { not_before_ms: 1_000_000, not_after_ms: 2_000_000 };
 
-fn authority() -> Authority {
-    Authority::create(CLUSTER, VALID, &mut StdRng::seed_from_u64(1)).unwrap()
+fn authority() -> CertificateAuthority {
+    CertificateAuthority::create(CLUSTER, VALID, &mut StdRng::seed_from_u64(1)).unwrap()
 }
 
-fn node_7(authority: &Authority) -> Identity {
-    authority.issue_to_node(NodeId(7), VALID, &mut StdRng::seed_from_u64(2)).unwrap()
+fn node_7(ca: &CertificateAuthority) -> Identity {
+    ca.issue_to_node(NodeId(7), VALID, &mut StdRng::seed_from_u64(2)).unwrap()
 }
 
 fn mode(path: &Path) -> u32 {
@@ -26,8 +26,8 @@ fn mode(path: &Path) -> u32 {
 
 #[test]
 fn identity_round_trips_through_file() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("node.identity");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("node.identity");
     let written = node_7(&authority());
     written.save(&path).unwrap();
     assert_eq!(mode(&path), 0o600);
@@ -39,26 +39,26 @@ fn identity_round_trips_through_file() {
     read.check(1_500_000).unwrap();
     // A second save leaves no other files.
     written.save(&path).unwrap();
-    assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+    assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
 }
 
 #[test]
 fn reloaded_ca_issues_identical_certificates() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("ca.pem");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("ca.pem");
     let before = authority();
     before.save(&path).unwrap();
     assert_eq!(mode(&path), 0o600);
-    let after = Authority::load(&path).unwrap();
+    let after = CertificateAuthority::load(&path).unwrap();
     assert_eq!(after.cluster(), CLUSTER);
     assert_eq!(after.certificate(), before.certificate());
     node_7(&after).check(1_500_000).unwrap();
 }
 
 #[test]
-fn a_file_that_others_may_read_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("node.identity");
+fn world_readable_file_is_rejected() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("node.identity");
     node_7(&authority()).save(&path).unwrap();
     for open in [0o640, 0o604, 0o620] {
         fs::set_permissions(&path, fs::Permissions::from_mode(open)).unwrap();
@@ -70,25 +70,28 @@ fn a_file_that_others_may_read_is_refused() {
 
 #[test]
 fn corrupt_file_is_rejected_without_leaking_contents() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("node.identity");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("node.identity");
     let (one, other) = (node_7(&authority()), node_7(&authority()));
     one.save(&path).unwrap();
-    let good = fs::read_to_string(&path).unwrap();
+    let original = fs::read_to_string(&path).unwrap();
     other.save(&path).unwrap();
     let foreign = fs::read_to_string(&path).unwrap();
-    let key_at = good.find("-----BEGIN PRIVATE KEY").unwrap();
+    let key_at = original.find("-----BEGIN PRIVATE KEY").unwrap();
     let foreign_key_at = foreign.find("-----BEGIN PRIVATE KEY").unwrap();
-    let secret = good[key_at..].lines().nth(1).unwrap();
+    let secret = original[key_at..].lines().nth(1).unwrap();
 
     for (damage, why) in [
         (String::new(), "in that order"),
         ("rubbish".to_owned(), "in that order"),
-        (good[..key_at].to_owned(), "in that order"),
-        (good[..good.len() - 40].to_owned(), "in that order"),
-        (good.replacen(secret, &secret.replace(&secret[3..6], "!!!"), 1), "not valid PEM"),
-        (good.replace("PRIVATE KEY", "EC PRIVATE KEY"), "other than certificates and private keys"),
-        (format!("{}{}", &good[..key_at], &foreign[foreign_key_at..]), "does not match"),
+        (original[..key_at].to_owned(), "in that order"),
+        (original[..original.len() - 40].to_owned(), "in that order"),
+        (original.replacen(secret, &secret.replace(&secret[3..6], "!!!"), 1), "not valid PEM"),
+        (
+            original.replace("PRIVATE KEY", "EC PRIVATE KEY"),
+            "other than certificates and private keys",
+        ),
+        (format!("{}{}", &original[..key_at], &foreign[foreign_key_at..]), "does not match"),
         ("x".repeat(70_000), "exceeds the size limit"),
     ] {
         node::identity::write_private(&path, damage.as_bytes()).unwrap();
@@ -100,25 +103,22 @@ fn corrupt_file_is_rejected_without_leaking_contents() {
 
 #[test]
 fn keys_are_never_printed() {
-    let authority = authority();
-    let identity = node_7(&authority);
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("a");
+    let ca = authority();
+    let identity = node_7(&ca);
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("a");
     identity.save(&path).unwrap();
     assert_eq!(
         format!("{identity:?}"),
         "Identity { cluster: 0000000000000000000000000000c0de, principal: node-7, .. }"
     );
-    assert_eq!(
-        format!("{authority:?}"),
-        "Authority { cluster: 0000000000000000000000000000c0de, .. }"
-    );
+    assert_eq!(format!("{ca:?}"), "Authority { cluster: 0000000000000000000000000000c0de, .. }");
 }
 
 #[test]
 fn identity_checks_its_validity_period() {
-    let authority = authority();
-    let identity = node_7(&authority);
+    let ca = authority();
+    let identity = node_7(&ca);
     identity.check(1_000_000).unwrap();
     let early = identity.check(999_000).unwrap_err();
     assert!(early.to_string().contains("not yet valid"), "{early}");

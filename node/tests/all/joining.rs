@@ -7,7 +7,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::common::joining::{
-    HOUR, Joiner, act, first, found, found_with, invite, secret, three, token, token_of, voters,
+    HOUR, Joiner, bootstrap, bootstrap_with, first_node, grow_to_three, invite, secret,
+    submit_site_command, token, token_of, voters,
 };
 use crate::common::*;
 use acd::command::SiteCommand;
@@ -18,12 +19,12 @@ use acd::text::Address;
 use acd::time::Millis;
 use node::TokioRuntime;
 use node::daemon::Daemon;
-use node::founding::{AUTHORITY_FILE, NewCluster};
-use node::identity::{Authority, ClusterId, join_name, pinned_config, sha256};
-use node::joining::{JoinError, Pending, TokenKey};
-use node::rpc::{Channel, Dial, Timer};
-use node::seams::{RealDisk, SystemClock, WallClock};
-use node::setup::Setup;
+use node::environment::{RealDisk, SystemClock, WallClock};
+use node::founding::{CA_FILE, NewCluster};
+use node::identity::{CertificateAuthority, ClusterId, join_name, pinned_config, sha256};
+use node::joining::{JoinError, PendingJoin, TokenKey};
+use node::rpc::{Channel, DialConfig, Timer};
+use node::setup::NodeSetup;
 use node::storage::records::{RECORD_DIR, RecordCheck, RecordStore};
 use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
@@ -33,25 +34,27 @@ use tracing_subscriber::layer::SubscriberExt;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn joined_nodes_become_voters_and_store_ca_key() {
-    let mut cluster = found(&["kyiv"]).await;
-    let (lviv, dnipro) = three(&cluster).await;
+    let mut cluster = bootstrap(&["kyiv"]).await;
+    let (lviv, dnipro) = grow_to_three(&cluster).await;
     for member in [&lviv, &dnipro] {
-        let key = member.folder.join(AUTHORITY_FILE);
-        until("the key is there", || key.exists()).await;
+        let key = member.dir.join(CA_FILE);
+        wait_until("the key is there", || key.exists()).await;
         let mode = fs::metadata(&key).unwrap().permissions().mode() & 0o777;
         assert_eq!(mode, 0o600, "the file is accessible only to its owner");
         // The key must not appear in the log or in a snapshot.
         let pem = String::from_utf8(fs::read(&key).unwrap()).unwrap();
         let secret = pem.lines().rev().nth(1).unwrap().as_bytes();
-        let log = fs::read_dir(member.folder.join("log")).unwrap();
+        let log = fs::read_dir(member.dir.join("log")).unwrap();
         for file in log.map(|file| fs::read(file.unwrap().path()).unwrap()) {
             assert!(!file.windows(secret.len()).any(|window| window == secret));
         }
     }
     // Nodes can still join after the first site is lost.
     cluster.stop(1).await;
-    until("another one leads", || lviv.daemon.node().serves() && dnipro.daemon.node().serves())
-        .await;
+    wait_until("another one leads", || {
+        lviv.daemon.node().is_serving() && dnipro.daemon.node().is_serving()
+    })
+    .await;
     let hash = TokenKey::from_secret(&secret(3)).hash();
     let invite = SiteCommand::IssueToken {
         hash,
@@ -61,17 +64,18 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
     };
     reply_of(lviv.daemon.node(), ADMIN, invite).await;
     let address = lviv.daemon.node().directory().get(2).unwrap().address;
-    let (id, authority) = (cluster.founded.founding.cluster, &cluster.founded.authority);
-    let token = token_of(id, authority, 3, &address);
+    let (id, ca) = (cluster.bootstrapped.bootstrap.cluster, &cluster.bootstrapped.ca);
+    let token = token_of(id, ca, 3, &address);
     let odesa = Joiner::new(&cluster, "odesa").await.join(&token).await;
     // The new node's log starts before the current leader was a member.
-    let (ahead, behind) = (lviv.daemon.node(), odesa.daemon.node());
-    until("it has caught up", || {
-        behind.state().last_applied() > 0 && behind.freshness().applied == ahead.freshness().applied
+    let (ahead, lagging) = (lviv.daemon.node(), odesa.daemon.node());
+    wait_until("it has caught up", || {
+        lagging.state().last_applied() > 0
+            && lagging.freshness().applied == ahead.freshness().applied
     })
     .await;
     // Raft's metrics show membership changes shortly after they are applied.
-    until("it knows all voters", || voters(&odesa.daemon).len() >= 3).await;
+    wait_until("it knows all voters", || voters(&odesa.daemon).len() >= 3).await;
     assert_eq!(voters(&odesa.daemon), [1, 2, 3], "a learner remains a learner");
     for member in [lviv, dnipro, odesa] {
         member.daemon.stop().await;
@@ -80,31 +84,31 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rejected_joins_leave_no_trace() {
-    let cluster = found(&["kyiv"]).await;
-    let good = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let cluster = bootstrap(&["kyiv"]).await;
+    let valid_token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let before = cluster.node(1).state().view().centre().state_hash();
     let joiner = Joiner::new(&cluster, "nowhere").await;
     let code = |error: &JoinError| match error {
-        JoinError::Refused { code, .. } => code.clone(),
+        JoinError::Rejected { code, .. } => code.clone(),
         other => panic!("{other:?}"),
     };
     assert_eq!(code(&joiner.refused(&token(&cluster, 9)).await), "token-unknown");
     let address = cluster.setup(1).config.address;
-    let id = cluster.founded.founding.cluster;
+    let id = cluster.bootstrapped.bootstrap.cluster;
     // A forged token with the right CA and another cluster's id.
-    let made_up = token_of(ClusterId(id.0 ^ 1), &cluster.founded.authority, 1, &address);
+    let made_up = token_of(ClusterId(id.0 ^ 1), &cluster.bootstrapped.ca, 1, &address);
     assert!(matches!(joiner.refused(&made_up).await, JoinError::OtherCluster { .. }));
-    let forged = Authority::create(id, validity(), &mut rand::rng()).unwrap();
+    let forged = CertificateAuthority::create(id, validity(), &mut rand::rng()).unwrap();
     let forged = token_of(id, &forged, 1, &address);
-    assert!(matches!(joiner.refused(&forged).await, JoinError::OtherAuthority { .. }));
+    assert!(matches!(joiner.refused(&forged).await, JoinError::OtherCa { .. }));
     let view_hash = || cluster.node(1).state().view().centre().state_hash();
     assert_eq!(view_hash(), before, "nothing is written to the log");
 
-    let member = Joiner::new(&cluster, "lviv").await.join(&good).await;
-    assert_eq!(code(&joiner.refused(&good).await), "token-used");
+    let member = Joiner::new(&cluster, "lviv").await.join(&valid_token).await;
+    assert_eq!(code(&joiner.refused(&valid_token).await), "token-used");
     invite(&cluster, 2, "lviv", NodeRole::Learner).await;
     let tokens = cluster.node(1).state().view().centre().tokens().last().unwrap().id;
-    act(&cluster, 1, SiteCommand::RevokeToken { token: tokens }).await;
+    submit_site_command(&cluster, 1, SiteCommand::RevokeToken { token: tokens }).await;
     assert_eq!(code(&joiner.refused(&token(&cluster, 2)).await), "token-revoked");
     // A joining node cannot use the address of a current member.
     let third = invite(&cluster, 3, "lviv", NodeRole::Learner).await;
@@ -120,22 +124,22 @@ async fn rejected_joins_leave_no_trace() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn joining_or_returning_node_backfills_remaining_records() {
     let settings = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 0\n";
-    let mut cluster = found_with(&["kyiv"], settings).await;
+    let mut cluster = bootstrap_with(&["kyiv"], settings).await;
     // Writes until two segments follow an entry that has been purged from the log, then moves the
     // earlier segments away.
-    async fn forget(cluster: &mut Cluster, upto: u64) -> u64 {
-        let folder = cluster.data(1).join(RECORD_DIR);
+    async fn delete_segments(cluster: &mut Cluster, upto: u64) -> u64 {
+        let dir = cluster.data(1).join(RECORD_DIR);
         // A segment's file name contains the first and last entry that it covers.
         let segments = || {
             // The directory does not exist until the first segment is written.
-            let files = fs::read_dir(&folder).into_iter().flatten();
+            let files = fs::read_dir(&dir).into_iter().flatten();
             let files = files.map(|file| file.unwrap().path());
             let segments = files.filter(|file| file.extension().is_some_and(|end| end == "seg"));
-            let begins = |file: &Path| {
+            let first_index = |file: &Path| {
                 let name = file.file_name().unwrap().to_str().unwrap();
                 name.split('-').next().unwrap().parse::<u64>().unwrap()
             };
-            segments.map(|file| (begins(&file), file)).collect::<BTreeMap<_, _>>()
+            segments.map(|file| (first_index(&file), file)).collect::<BTreeMap<_, _>>()
         };
         let mut number = 0;
         let purged = |cluster: &Cluster| {
@@ -156,72 +160,72 @@ async fn joining_or_returning_node_backfills_remaining_records() {
             fs::remove_file(file).unwrap();
         }
         cluster.start(1).await;
-        until("it serves", || cluster.node(1).serves()).await;
+        wait_until("it serves", || cluster.node(1).is_serving()).await;
         first
     }
 
-    let oldest = forget(&mut cluster, 0).await;
+    let oldest = delete_segments(&mut cluster, 0).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
-    let has_caught_up = |behind: &Daemon, ahead: &Daemon| {
-        behind.node().state().last_applied() >= ahead.node().state().last_applied()
+    let has_caught_up = |lagging: &Daemon, ahead: &Daemon| {
+        lagging.node().state().last_applied() >= ahead.node().state().last_applied()
     };
     let has_all = |daemon: &Daemon| daemon.node().records().missing().is_empty();
     // An empty segment marks a range that no node has any more.
-    let begins = |records: &RecordCheck| {
+    let first_index = |records: &RecordCheck| {
         let with_records = records.segments.iter().find(|segment| segment.records > Some(0));
         with_records.map(|segment| segment.from)
     };
-    until("it has caught up", || has_caught_up(&lviv.daemon, first(&cluster))).await;
-    until("it has all records", || has_all(&lviv.daemon)).await;
-    let applied = stop_for_restart(lviv.daemon, &lviv.folder).await.applied;
-    let joined = records(&lviv.folder);
-    assert_eq!((begins(&joined), joined.missing), (Some(oldest), vec![]));
-    let had = joined.segments.last().unwrap().to;
+    wait_until("it has caught up", || has_caught_up(&lviv.daemon, first_node(&cluster))).await;
+    wait_until("it has all records", || has_all(&lviv.daemon)).await;
+    let applied = stop_for_restart(lviv.daemon, &lviv.dir).await.applied;
+    let joined = records(&lviv.dir);
+    assert_eq!((first_index(&joined), joined.missing), (Some(oldest), vec![]));
+    let covered_to = joined.segments.last().unwrap().to;
 
     // While the node is down, records that it never had are deleted.
-    forget(&mut cluster, applied.max(had + 1)).await;
-    let setup = Setup::load(&lviv.folder, SystemClock.now_ms()).unwrap();
+    delete_segments(&mut cluster, applied.max(covered_to + 1)).await;
+    let setup = NodeSetup::load(&lviv.dir, SystemClock.now_ms()).unwrap();
     let acceptor = bind(&setup.config.listen).await;
     let back = Daemon::start(setup, acceptor).await.unwrap();
-    until("it has caught up", || has_caught_up(&back, first(&cluster))).await;
-    until("it has all records", || has_all(&back)).await;
+    wait_until("it has caught up", || has_caught_up(&back, first_node(&cluster))).await;
+    wait_until("it has all records", || has_all(&back)).await;
     back.stop().await;
-    let kept = records(&lviv.folder);
-    assert_eq!((begins(&kept), kept.missing), (Some(oldest), vec![]));
-    assert!(kept.segments.last().unwrap().to > had);
+    let retained = records(&lviv.dir);
+    assert_eq!((first_index(&retained), retained.missing), (Some(oldest), vec![]));
+    assert!(retained.segments.last().unwrap().to > covered_to);
 }
 
 /// Inspects the records in a data directory.
 fn records(data: &Path) -> RecordCheck {
-    RecordStore::look(Arc::new(RealDisk::new(data))).unwrap()
+    RecordStore::inspect(Arc::new(RealDisk::new(data))).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn interrupted_join_resumes_as_same_node() {
-    let cluster = found(&["kyiv"]).await;
+    let cluster = bootstrap(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let pending = joiner.begin(&token);
-    let first = joiner.ask(&token, &pending).await.unwrap();
+    let first = joiner.request_join(&token, &pending).await.unwrap();
     drop(pending); // Crash before persisting the response.
     let pending = joiner.begin(&token);
-    let elsewhere = Pending::begin(&joiner.folder, &token, 1, "elsewhere:1");
+    let other_pending = PendingJoin::resume_or_start(&joiner.dir, &token, 1, "elsewhere:1");
     assert!(
-        matches!(elsewhere, Err(JoinError::Folder { .. })),
+        matches!(other_pending, Err(JoinError::Dir { .. })),
         "the leader could not reach the node"
     );
-    let again = joiner.ask(&token, &pending).await.unwrap();
+    let again = joiner.request_join(&token, &pending).await.unwrap();
     assert_eq!((first.node, again.node), (NodeId(2), NodeId(2)));
-    joiner.settle(&token, pending, &again).await;
+    joiner.write_dir(&token, pending, &again).await;
     // After a completed join, the node only needs to be started.
-    assert!(Pending::begin(&joiner.folder, &token, 1, "a:1").unwrap().is_none());
-    let setup = Setup::load(&joiner.folder, SystemClock.now_ms()).unwrap();
+    assert!(PendingJoin::resume_or_start(&joiner.dir, &token, 1, "a:1").unwrap().is_none());
+    let setup = NodeSetup::load(&joiner.dir, SystemClock.now_ms()).unwrap();
     let daemon = Daemon::start(setup, joiner.acceptor).await.unwrap();
-    until("it follows", || daemon.node().state().last_applied() > 0).await;
-    let other = Pending::begin(&cluster.folder.path().join("all"), &token, 1, "a:1");
+    wait_until("it follows", || daemon.node().state().last_applied() > 0).await;
+    let other = PendingJoin::resume_or_start(&cluster.dir.path().join("all"), &token, 1, "a:1");
     assert!(
-        matches!(other, Err(JoinError::Folder { .. })),
+        matches!(other, Err(JoinError::Dir { .. })),
         "a directory with other contents is rejected"
     );
     daemon.stop().await;
@@ -229,7 +233,7 @@ async fn interrupted_join_resumes_as_same_node() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unreachable_node_cannot_join_and_keeps_its_token() {
-    let cluster = found(&["kyiv"]).await;
+    let cluster = bootstrap(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let mut joiner = Joiner::new(&cluster, "lviv").await;
     let (host, _) = joiner.address.rsplit_once(':').unwrap();
@@ -244,13 +248,13 @@ async fn unreachable_node_cannot_join_and_keeps_its_token() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn moved_member_is_reached_at_new_address() {
-    let cluster = found(&["kyiv"]).await;
+    let cluster = bootstrap(&["kyiv"]).await;
     let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
     // The leader adds the node to Raft's membership shortly after responding.
-    let old = answered("it is a member", async || cluster.node(1).directory().get(2)).await.address;
-    stop_for_restart(lviv.daemon, &lviv.folder).await;
-    let mut setup = Setup::load(&lviv.folder, SystemClock.now_ms()).unwrap();
+    let old = wait_for("it is a member", async || cluster.node(1).directory().get(2)).await.address;
+    stop_for_restart(lviv.daemon, &lviv.dir).await;
+    let mut setup = NodeSetup::load(&lviv.dir, SystemClock.now_ms()).unwrap();
     let (host, _) = old.rsplit_once(':').unwrap();
     let acceptor = bind(&format!("{host}:0")).await;
     setup.config.address = acceptor.address().unwrap().to_string();
@@ -258,61 +262,64 @@ async fn moved_member_is_reached_at_new_address() {
     let back = Daemon::start(setup, acceptor).await.unwrap();
     let command =
         SiteCommand::MoveNode { node, address: Address::new(&new).unwrap(), expected: None };
-    act(&cluster, 1, command).await;
-    let known = || first(&cluster).node().directory().get(2).unwrap().address;
-    until("it is called there", || known() == new).await;
+    submit_site_command(&cluster, 1, command).await;
+    let known = || first_node(&cluster).node().directory().get(2).unwrap().address;
+    wait_until("it is called there", || known() == new).await;
     cluster.reply(1, ADMIN, put_skill("after")).await;
-    let (ahead, behind) = (first(&cluster).node(), back.node());
-    until("it goes on", || behind.state().last_applied() >= ahead.state().last_applied()).await;
+    let (ahead, lagging) = (first_node(&cluster).node(), back.node());
+    wait_until("it goes on", || lagging.state().last_applied() >= ahead.state().last_applied())
+        .await;
     back.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unanswered_join_can_restart_with_new_token() {
-    let cluster = found(&["kyiv"]).await;
+    let cluster = bootstrap(&["kyiv"]).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
-    let (lost, good) = (token(&cluster, 7), invite(&cluster, 8, "lviv", NodeRole::Learner).await);
-    let begin = |token| Pending::begin(&joiner.folder, token, rand::random(), "lviv-1:7400");
-    let asks = joiner.begin(&lost);
+    let (lost, valid_token) =
+        (token(&cluster, 7), invite(&cluster, 8, "lviv", NodeRole::Learner).await);
+    let begin =
+        |token| PendingJoin::resume_or_start(&joiner.dir, token, rand::random(), "lviv-1:7400");
+    let pending_join = joiner.begin(&lost);
     assert!(
-        matches!(begin(&good), Err(JoinError::Folder { .. })),
+        matches!(begin(&valid_token), Err(JoinError::Dir { .. })),
         "the first join is still in progress"
     );
-    drop(asks);
+    drop(pending_join);
     // The address may change too, since the old one may be why there was no response.
-    drop(begin(&good).unwrap().expect("the node has not joined"));
+    drop(begin(&valid_token).unwrap().expect("the node has not joined"));
     let pending = joiner.begin(&token(&cluster, 9));
     drop(pending);
-    let pending = joiner.begin(&good);
-    let joined = joiner.ask(&good, &pending).await.unwrap();
-    pending.settle(&joined, &joiner.address, &joiner.address).unwrap();
+    let pending = joiner.begin(&valid_token);
+    let joined = joiner.request_join(&valid_token, &pending).await.unwrap();
+    pending.write_node_files(&joined, &joiner.address, &joiner.address).unwrap();
     drop(pending);
     // The node now has an id, and only its disk is left to initialise.
-    assert!(matches!(begin(&lost), Err(JoinError::Folder { .. })));
-    joiner.join(&good).await.daemon.stop().await;
+    assert!(matches!(begin(&lost), Err(JoinError::Dir { .. })));
+    joiner.join(&valid_token).await.daemon.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unanswered_join_continues_with_new_token_after_expiry() {
-    let cluster = found(&["kyiv"]).await;
+    let cluster = bootstrap(&["kyiv"]).await;
     let issue = async |number, ttl| {
         let (hash, site) = (TokenKey::from_secret(&secret(number)).hash(), site("lviv"));
         let issue = SiteCommand::IssueToken { hash, site, role: NodeRole::Learner, ttl };
-        act(&cluster, 1, issue).await;
+        submit_site_command(&cluster, 1, issue).await;
         token(&cluster, number)
     };
     // Neither joiner gets a response, but the cluster received one of the requests. That token is
     // valid just long enough for the request.
-    let (unheard, heard) =
+    let (unheard, reachable) =
         (Joiner::new(&cluster, "unheard").await, Joiner::new(&cluster, "heard").await);
     let mut tries = (1..).map(|number| (number, Millis::seconds(1 << number)));
     let (second, joined) = loop {
         let (number, ttl) = tries.next().unwrap();
         let second = issue(number, ttl).await;
-        let pending = heard.begin(&second);
-        match heard.ask(&second, &pending).await {
+        let pending = reachable.begin(&second);
+        match reachable.request_join(&second, &pending).await {
             Ok(joined) => break (second, joined),
-            Err(JoinError::Refused { code, .. }) if code == "token-expired" => {}
+            Err(JoinError::Rejected { code, .. }) if code == "token-expired" => {}
             Err(other) => panic!("{other}"),
         }
         pending.undo().unwrap();
@@ -321,12 +328,15 @@ async fn unanswered_join_continues_with_new_token_after_expiry() {
     drop(unheard.begin(&first));
     let is_open = |token: &JoinToken| token.is_open(cluster.node(1).now());
     let expired = || !cluster.node(1).state().view().centre().tokens().any(is_open);
-    until("the tokens have expired", expired).await;
+    wait_until("the tokens have expired", expired).await;
 
-    assert_eq!(heard.ask(&second, &heard.begin(&second)).await.unwrap().node, joined.node);
+    assert_eq!(
+        reachable.request_join(&second, &reachable.begin(&second)).await.unwrap().node,
+        joined.node
+    );
     let pending = unheard.begin(&first);
-    let error = unheard.ask(&first, &pending).await.unwrap_err();
-    assert!(matches!(&error, JoinError::Refused { code, .. } if code == "token-expired"));
+    let error = unheard.request_join(&first, &pending).await.unwrap_err();
+    assert!(matches!(&error, JoinError::Rejected { code, .. } if code == "token-expired"));
     assert!(pending.is_unregistered_after(&error));
     pending.undo().unwrap();
     let third = invite(&cluster, 102, "lviv", NodeRole::Learner).await;
@@ -335,19 +345,20 @@ async fn unanswered_join_continues_with_new_token_after_expiry() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn retired_node_stops_and_is_replaced_as_voter() {
-    let cluster = found(&["kyiv"]).await;
-    let (lviv, dnipro) = three(&cluster).await;
+    let cluster = bootstrap(&["kyiv"]).await;
+    let (lviv, dnipro) = grow_to_three(&cluster).await;
     let odesa = invite(&cluster, 3, "odesa", NodeRole::Voter).await;
     let odesa = Joiner::new(&cluster, "odesa").await.join(&odesa).await;
-    until("it is known", || first(&cluster).node().directory().get(4).is_some()).await;
+    wait_until("it is known", || first_node(&cluster).node().directory().get(4).is_some()).await;
     let retire = SiteCommand::RetireNode { node: NodeId(2), fewer: false, expected: None };
-    act(&cluster, 1, retire).await;
-    until("another one votes", || voters(first(&cluster)) == [1, 3, 4]).await;
-    let gone = || first(&cluster).node().state().view().centre().node(NodeId(2)).is_none();
-    until("it is in the state no more", gone).await;
-    let why = tokio::time::timeout(PATIENCE, lviv.daemon.node().failed()).await.unwrap();
+    submit_site_command(&cluster, 1, retire).await;
+    wait_until("another one votes", || voters(first_node(&cluster)) == [1, 3, 4]).await;
+    let gone = || first_node(&cluster).node().state().view().centre().node(NodeId(2)).is_none();
+    wait_until("it is in the state no more", gone).await;
+    let why =
+        tokio::time::timeout(TEST_TIMEOUT, lviv.daemon.node().wait_for_failure()).await.unwrap();
     assert!(why.contains("was removed from the cluster"), "{why}");
-    until("the key is removed", || !lviv.folder.join(AUTHORITY_FILE).exists()).await;
+    wait_until("the key is removed", || !lviv.dir.join(CA_FILE).exists()).await;
     lviv.daemon.stop().await;
     for member in [dnipro, odesa] {
         member.daemon.stop().await;
@@ -381,37 +392,42 @@ fn last_ca_key_copy_is_kept_until_voter_has_it() {
 
 async fn keep_the_last_copy(log: &Path) {
     // Only node 1 has the key; the other nodes' disks cannot store it.
-    let obstacle = |folder: &Path| folder.join(format!("{AUTHORITY_FILE}.new"));
-    let prepare = |founded: &NewCluster, folder: &Path| match folder.ends_with("node-1") {
-        true => founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap(),
-        false => fs::create_dir(obstacle(folder)).unwrap(),
+    let obstacle = |dir: &Path| dir.join(format!("{CA_FILE}.new"));
+    let prepare = |new_cluster: &NewCluster, dir: &Path| match dir.ends_with("node-1") {
+        true => new_cluster.ca.save(&dir.join(CA_FILE)).unwrap(),
+        false => fs::create_dir(obstacle(dir)).unwrap(),
     };
-    let mut cluster = Cluster::found_as(How { prepare: &prepare, ..How::default() }).await;
-    until("somebody leads", || cluster.node(1).serves()).await;
+    let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        prepare: &prepare,
+        ..ClusterOptions::default()
+    })
+    .await;
+    wait_until("somebody leads", || cluster.node(1).is_serving()).await;
     let learner = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
     let learner = Joiner::new(&cluster, "learner").await.join(&learner).await;
     let retire = SiteCommand::RetireNode { node: NodeId(1), fewer: true, expected: None };
-    act(&cluster, 2, retire).await;
+    submit_site_command(&cluster, 2, retire).await;
     let votes = |cluster: &Cluster, number: usize| {
         voters(cluster.running[1].as_ref().unwrap()).contains(&(number as u64))
     };
-    until("node 1 does not vote", || !votes(&cluster, 1)).await;
+    wait_until("node 1 does not vote", || !votes(&cluster, 1)).await;
     // Without the checks, node 1 would delete the key, and the leader would remove node 1.
-    let kept =
+    let retained =
         || fs::read_to_string(log).unwrap().contains("keeps the CA key until a voter has a copy");
-    until("node 1 has decided to keep the key", kept).await;
+    wait_until("node 1 has decided to keep the key", retained).await;
     // The leader still counts node 1 as holding the key while it is briefly unreachable.
     cluster.stop(1).await;
-    let is_heard = |node| cluster.node(node).neighbours().readings().contains_key(&1);
-    until("nobody hears node 1", || !is_heard(2) && !is_heard(3)).await;
+    let is_reachable = |node| cluster.node(node).peer_probes().readings().contains_key(&1);
+    wait_until("nobody hears node 1", || !is_reachable(2) && !is_reachable(3)).await;
     let retire = SiteCommand::RetireNode { node: NodeId(4), fewer: false, expected: None };
-    act(&cluster, 2, retire).await;
-    let is_there = |node: u64| cluster.node(2).state().view().centre().node(NodeId(node)).is_some();
+    submit_site_command(&cluster, 2, retire).await;
+    let is_member =
+        |node: u64| cluster.node(2).state().view().centre().node(NodeId(node)).is_some();
     // The leader checks leaving nodes in order of id.
-    until("the leader has passed node 1 over", || !is_there(4)).await;
-    let key = cluster.data(1).join(AUTHORITY_FILE);
+    wait_until("the leader has passed node 1 over", || !is_member(4)).await;
+    let key = cluster.data(1).join(CA_FILE);
     assert!(key.exists(), "the reference is unique");
-    assert!(is_there(1), "the resource is still needed");
+    assert!(is_member(1), "the resource is still needed");
     cluster.start(1).await;
     learner.daemon.stop().await;
 
@@ -420,55 +436,55 @@ async fn keep_the_last_copy(log: &Path) {
         cluster.stop(number).await;
         cluster.start(number).await;
     }
-    until("a voter has it", || {
-        (2..=3).any(|number| cluster.data(number).join(AUTHORITY_FILE).exists())
+    wait_until("a voter has it", || {
+        (2..=3).any(|number| cluster.data(number).join(CA_FILE).exists())
     })
     .await;
-    until("it is not needed there any more", || !key.exists()).await;
+    wait_until("it is not needed there any more", || !key.exists()).await;
     let gone = || cluster.node(2).state().view().centre().node(NodeId(1)).is_none();
-    until("it is removed", gone).await;
+    wait_until("it is removed", gone).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_removed_while_down_keeps_last_ca_key_copy() {
-    let mut cluster = found(&["kyiv"]).await;
-    let (lviv, dnipro) = three(&cluster).await;
-    let key = lviv.folder.join(AUTHORITY_FILE);
-    until("it has the key", || key.exists()).await;
-    let folder = lviv.folder.clone();
-    stop_for_restart(lviv.daemon, &folder).await;
+    let mut cluster = bootstrap(&["kyiv"]).await;
+    let (lviv, dnipro) = grow_to_three(&cluster).await;
+    let key = lviv.dir.join(CA_FILE);
+    wait_until("it has the key", || key.exists()).await;
+    let dir = lviv.dir.clone();
+    stop_for_restart(lviv.daemon, &dir).await;
     let retire = SiteCommand::RetireNode { node: NodeId(2), fewer: true, expected: None };
-    act(&cluster, 1, retire).await;
+    submit_site_command(&cluster, 1, retire).await;
     let gone =
         |cluster: &Cluster| cluster.node(1).state().view().centre().node(NodeId(2)).is_none();
-    until("it is removed", || gone(&cluster)).await;
+    wait_until("it is removed", || gone(&cluster)).await;
     dnipro.daemon.stop().await;
     // Two sites remain, one with a voter. That voter loses the key.
-    let theirs = cluster.data(1).join(AUTHORITY_FILE);
+    let ca_path = cluster.data(1).join(CA_FILE);
     let aside = cluster.data(1).join("aside");
-    for (from, to, is_kept) in [(&theirs, &aside, true), (&aside, &theirs, false)] {
+    for (from, to, is_kept) in [(&ca_path, &aside, true), (&aside, &ca_path, false)] {
         cluster.stop(1).await;
         fs::rename(from, to).unwrap();
         cluster.start(1).await;
-        until("it serves", || cluster.node(1).serves()).await;
-        let setup = Setup::load(&folder, SystemClock.now_ms()).unwrap();
+        wait_until("it serves", || cluster.node(1).is_serving()).await;
+        let setup = NodeSetup::load(&dir, SystemClock.now_ms()).unwrap();
         let acceptor = bind(&setup.config.listen).await;
         let back = Daemon::start(setup, acceptor).await.unwrap();
-        let why = tokio::time::timeout(PATIENCE, back.node().failed()).await.unwrap();
+        let why = tokio::time::timeout(TEST_TIMEOUT, back.node().wait_for_failure()).await.unwrap();
         assert!(why.contains("was removed from the cluster"), "{why}");
         assert_eq!(key.exists(), is_kept, "the key is kept only if it is the last copy");
-        stop_for_restart(back, &folder).await;
+        stop_for_restart(back, &dir).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unauthenticated_client_can_only_join() {
-    let cluster = found(&["kyiv"]).await;
-    let id = cluster.founded.founding.cluster;
-    let pin = sha256(&[cluster.founded.authority.certificate()]);
+    let cluster = bootstrap(&["kyiv"]).await;
+    let id = cluster.bootstrapped.bootstrap.cluster;
+    let pin = sha256(&[cluster.bootstrapped.ca.certificate()]);
     let tls = pinned_config(id, pin, Arc::new(SystemClock)).unwrap().into();
-    let known = cluster.dial(1, &cluster.founded.operator);
-    let dial = Dial { server_name: join_name(id), tls, ..known };
+    let known = cluster.dial(1, &cluster.bootstrapped.operator);
+    let dial = DialConfig { server_name: join_name(id), tls, ..known };
     let channel = Channel::<TokioRuntime>::new(dial, Timer::start());
     let mut reads = ReadsClient::with_origin(channel, origin());
     let refused = reads.get_cluster(api::GetClusterRequest::default()).await.unwrap_err();

@@ -4,38 +4,38 @@
 
 #![allow(clippy::disallowed_methods, reason = "a test runs on this machine's clocks and chance")]
 
-mod alone;
 mod api;
+mod bootstrapping;
 mod cluster;
+mod command_line;
 mod common;
 mod config;
 mod deploy;
+mod disk_rollback;
 mod documentation;
 mod drill;
-mod duty;
 mod error_codes;
 mod former_leader;
-mod founding;
 mod handshake;
 mod identities;
 mod identity_files;
+mod idle;
 mod joining;
+mod leader_placement;
 mod metrics;
 mod month;
 mod one_thread;
+mod operations;
 mod other_clients;
-mod placement;
-mod program;
-mod quiet;
 mod quorum;
 mod renewal;
 mod replacement;
 mod reports;
 mod sessions;
 mod sign_ins;
+mod single_node;
 mod sites;
-mod source;
+mod source_address;
 mod storage_log_suite;
-mod strangers;
+mod unauthenticated;
 mod upgrade;
-mod went_back;

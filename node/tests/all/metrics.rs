@@ -11,7 +11,7 @@ use acd::command::{ConfigCommand, ContactCommand, Enqueue};
 use acd::config::{AgentConfig, Assignment, Capacity, Grade, QueueConfig};
 use acd::ids::{AgentId, ContactId, QueueId};
 use acd::roles::Role;
-use node::seams::{SystemClock, WallClock};
+use node::environment::{SystemClock, WallClock};
 use node::submit::Answer;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -27,14 +27,15 @@ fn queue() -> QueueId {
 }
 
 /// Bootstraps a cluster with metrics enabled.
-async fn served(sites: &[&str]) -> Cluster {
+async fn cluster_with_metrics(sites: &[&str]) -> Cluster {
     let settings = "\n[metrics]\nlisten = \"127.0.0.1:0\"\n";
-    Cluster::found_as(How { sites, settings, ..How::default() }).await
+    Cluster::bootstrap_with_options(ClusterOptions { sites, settings, ..ClusterOptions::default() })
+        .await
 }
 
 /// Bootstraps three nodes with a queue, an offline agent and a waiting caller.
 async fn centre() -> Cluster {
-    let cluster = served(&CITIES).await;
+    let cluster = cluster_with_metrics(&SITES).await;
     cluster.grant("edge", &[Role::Ingress], Some("lviv")).await;
     let config = QueueConfig::new(queue(), label("Billing"));
     cluster.reply(1, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
@@ -62,13 +63,13 @@ impl Cluster {
     }
 
     /// Scrapes all nodes until the results satisfy `is_so`.
-    async fn scrape_until(&self, what: &str, is_so: impl Fn(&[Scrape]) -> bool) -> Vec<Scrape> {
-        answered(what, async || {
+    async fn scrape_until(&self, what: &str, condition: impl Fn(&[Scrape]) -> bool) -> Vec<Scrape> {
+        wait_for(what, async || {
             let mut scrapes = Vec::new();
-            for number in 1..=CITIES.len() {
+            for number in 1..=SITES.len() {
                 scrapes.push(self.scrape(number).await);
             }
-            is_so(&scrapes).then_some(scrapes)
+            condition(&scrapes).then_some(scrapes)
         })
         .await
     }
@@ -81,23 +82,24 @@ fn call(id: &str) -> Enqueue {
 // -- Scraping -----------------------------------------------------------------------------------------
 
 /// Sends `bytes` and reads until the server closes or resets the connection.
-async fn talk(address: SocketAddr, bytes: &[u8]) -> String {
+async fn exchange(address: SocketAddr, bytes: &[u8]) -> String {
     let mut stream = TcpStream::connect(address).await.unwrap();
     // The server may close the connection before reading all of a bad request.
     let _ = stream.write_all(bytes).await;
-    heard(stream).await
+    read_response(stream).await
 }
 
-async fn heard(mut stream: TcpStream) -> String {
+async fn read_response(mut stream: TcpStream) -> String {
     let mut answer = Vec::new();
-    let read = tokio::time::timeout(PATIENCE, stream.read_to_end(&mut answer)).await;
+    let read = tokio::time::timeout(TEST_TIMEOUT, stream.read_to_end(&mut answer)).await;
     // Ignore a reset: the response has been delivered by then.
     let _ = read.expect("the connection is closed");
     String::from_utf8(answer).unwrap()
 }
 
 async fn get(address: SocketAddr, headers: &str) -> String {
-    talk(address, format!("GET /metrics HTTP/1.1\r\nHost: node\r\n{headers}\r\n").as_bytes()).await
+    exchange(address, format!("GET /metrics HTTP/1.1\r\nHost: node\r\n{headers}\r\n").as_bytes())
+        .await
 }
 
 type Labels = BTreeMap<String, String>;
@@ -140,7 +142,7 @@ impl Scrape {
                 assert_eq!(help.0, name, "help comes before the type");
                 scrape.families.push((format!("{name}{suffix}"), help.1.to_owned()));
             } else if !line.starts_with('#') {
-                scrape.samples.push(sample(line));
+                scrape.samples.push(parse_sample(line));
             }
         }
         scrape
@@ -173,7 +175,7 @@ impl Scrape {
 }
 
 /// Parses a sample: `name{key="value",…} number`.
-fn sample(line: &str) -> (String, Labels, f64) {
+fn parse_sample(line: &str) -> (String, Labels, f64) {
     let (named, number) = line.rsplit_once(' ').unwrap();
     let (name, labels) = match named.split_once('{') {
         None => (named, ""),
@@ -191,8 +193,8 @@ fn sample(line: &str) -> (String, Labels, f64) {
 // -- The document -------------------------------------------------------------------------------------
 
 /// Markers around the generated table in the page.
-const TABLE_BEGINS: &str = "<!-- The table is made from a scrape. -->\n";
-const TABLE_ENDS: &str = "<!-- End of the table. -->\n";
+const TABLE_START: &str = "<!-- The table is made from a scrape. -->\n";
+const TABLE_END: &str = "<!-- End of the table. -->\n";
 
 fn path() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/metrics.md")
@@ -201,8 +203,8 @@ fn path() -> PathBuf {
 /// Splits the page into the text before the table, the table, and the text after it.
 fn document() -> [String; 3] {
     let page = fs::read_to_string(path()).unwrap();
-    let (before, rest) = page.split_once(TABLE_BEGINS).unwrap();
-    let (table, after) = rest.split_once(TABLE_ENDS).unwrap();
+    let (before, rest) = page.split_once(TABLE_START).unwrap();
+    let (table, after) = rest.split_once(TABLE_END).unwrap();
     [before, table, after].map(str::to_owned)
 }
 
@@ -238,7 +240,7 @@ async fn documented_table_matches_scrape() {
     if env::var_os("UPDATE_DOCS").is_some() {
         let [before, _, after] = document();
         let table = table(&scrapes[0]);
-        let page = format!("{before}{TABLE_BEGINS}{table}{TABLE_ENDS}{after}");
+        let page = format!("{before}{TABLE_START}{table}{TABLE_END}{after}");
         fs::write(path(), page).unwrap();
     }
     let [_, documented, _] = document();
@@ -291,8 +293,8 @@ async fn metrics_reflect_cluster_and_node_state() {
         })
         .await;
     for (number, scrape) in (1..).zip(&scrapes) {
-        let expires_s = cluster.founded.nodes[number - 1].1.expires_s().unwrap();
-        let site = CITIES[number - 1];
+        let expires_s = cluster.bootstrapped.nodes[number - 1].1.expires_s().unwrap();
+        let site = SITES[number - 1];
         // Raft.
         assert!(scrape.get("quorumcall_raft_applied_index") > 0.0);
         assert!(scrape.get("quorumcall_raft_term") >= 1.0);
@@ -302,7 +304,7 @@ async fn metrics_reflect_cluster_and_node_state() {
         );
         assert_eq!(scrape.get("quorumcall_raft_voter"), 1.0);
         assert!(scrape.get("quorumcall_raft_leader_changes_total") >= 1.0);
-        assert!(scrape.get("quorumcall_raft_heard_seconds") < PATIENCE.as_secs_f64());
+        assert!(scrape.get("quorumcall_raft_heard_seconds") < TEST_TIMEOUT.as_secs_f64());
         // Contact centre.
         assert_eq!(scrape.value("quorumcall_contacts", &[("stage", "queued")]), 1.0);
         assert_eq!(scrape.value("quorumcall_contacts", &[("stage", "wrap-up")]), 0.0);
@@ -366,9 +368,9 @@ async fn commands_are_counted_at_receiving_node_and_leader() {
     for number in 1..=3 {
         let hang_up = ContactCommand::HangUp { contact: ContactId::new("nobody").unwrap() };
         let hang_up = submission("edge", hang_up);
-        answered("it is refused", async || {
+        wait_for("it is refused", async || {
             let answer = cluster.node(number).call(&hang_up).await;
-            matches!(answer, Answer::Refused { .. }).then_some(())
+            matches!(answer, Answer::Rejected { .. }).then_some(())
         })
         .await;
     }
@@ -395,31 +397,31 @@ async fn commands_are_counted_at_receiving_node_and_leader() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn bad_requests_are_rejected_harmlessly() {
-    let cluster = served(&["kyiv"]).await;
+    let cluster = cluster_with_metrics(&["kyiv"]).await;
     let address = cluster.metrics_address(1);
-    let ask = |line: &str, more: &str| {
+    let send_request = |line: &str, more: &str| {
         let request = format!("{line} HTTP/1.1\r\nHost: node\r\n{more}\r\n");
-        async move { talk(address, request.as_bytes()).await }
+        async move { exchange(address, request.as_bytes()).await }
     };
-    let answer = ask("GET /", "").await;
+    let answer = send_request("GET /", "").await;
     assert!(answer.starts_with("HTTP/1.1 404 "), "{answer}");
-    let answer = ask("GET /metrics/", "").await;
+    let answer = send_request("GET /metrics/", "").await;
     assert!(answer.starts_with("HTTP/1.1 404 "), "{answer}");
     for method in ["POST", "PUT", "DELETE", "HEAD", "OPTIONS", "BREW"] {
-        let answer = ask(&format!("{method} /metrics"), "").await;
+        let answer = send_request(&format!("{method} /metrics"), "").await;
         assert!(answer.starts_with("HTTP/1.1 405 "), "{answer}");
         assert!(answer.to_ascii_lowercase().contains("\r\nallow: get\r\n"), "{answer}");
     }
-    let answer = ask("GET /metrics", &format!("X: {}\r\n", "x".repeat(1 << 20))).await;
+    let answer = send_request("GET /metrics", &format!("X: {}\r\n", "x".repeat(1 << 20))).await;
     assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 431 "), "{answer}");
-    let answer = ask("GET /metrics", &"X: y\r\n".repeat(1_000)).await;
+    let answer = send_request("GET /metrics", &"X: y\r\n".repeat(1_000)).await;
     assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 431 "), "{answer}");
-    let answer = ask(&format!("GET /{}", "x".repeat(1 << 20)), "").await;
+    let answer = send_request(&format!("GET /{}", "x".repeat(1 << 20)), "").await;
     assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 4"), "{answer}");
     let garbage: Vec<u8> =
         (0..100_000_u32).map(|n| (n.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
     for garbage in [&garbage[..], &[0; 10], b"\x16\x03\x01", b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"] {
-        let answer = talk(address, garbage).await;
+        let answer = exchange(address, garbage).await;
         assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 4"), "{answer}");
     }
 
@@ -437,11 +439,11 @@ async fn bad_requests_are_rejected_harmlessly() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn idle_connections_are_limited_and_time_out() {
-    let cluster = served(&["kyiv"]).await;
+    let cluster = cluster_with_metrics(&["kyiv"]).await;
     let address = cluster.metrics_address(1);
-    let mut silent = Vec::new();
+    let mut idle_connections = Vec::new();
     for _ in 0..16 {
-        silent.push(TcpStream::connect(address).await.unwrap());
+        idle_connections.push(TcpStream::connect(address).await.unwrap());
     }
     // Connections are accepted in order, so this one exceeds the limit, unless the machine stalled
     // until an idle connection timed out.
@@ -449,13 +451,13 @@ async fn idle_connections_are_limited_and_time_out() {
     let is_open = |stream: &TcpStream| {
         stream.try_read(&mut [0]).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
     };
-    if silent.iter().all(is_open) {
+    if idle_connections.iter().all(is_open) {
         assert_eq!(answer, "", "the connection limit is reached");
     }
-    for stream in silent {
-        let answer = heard(stream).await;
+    for stream in idle_connections {
+        let answer = read_response(stream).await;
         assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 408 "), "{answer}");
     }
     let is_served = async || !get(address, OPENMETRICS).await.is_empty();
-    answered("there is a place again", async || is_served().await.then_some(())).await;
+    wait_for("there is a place again", async || is_served().await.then_some(())).await;
 }

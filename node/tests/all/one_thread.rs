@@ -10,21 +10,21 @@ use node::TokioRuntime;
 use node::api::{ReadsService, Viewer};
 use node::config::Profile;
 use node::daemon::Daemon;
-use node::founding::{NewCluster, Plan, PlannedNode, Terms};
+use node::environment::{RealDisk, SystemClock, TcpAcceptor, WallClock};
+use node::founding::{CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
 use node::identity::Validity;
-use node::seams::{RealDisk, SystemClock, TcpAcceptor, WallClock};
-use node::setup::Setup;
+use node::setup::NodeSetup;
 use node::storage::records::{MemoryIndex, RecordStore};
 use openraft_rt::AsyncRuntime;
 
 /// Timeout for detecting a hung test.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TEST_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Runs on one thread, like a node on a small machine. The query finishes only after a linearizable
 /// read, which requires the nodes to respond to each other.
 #[tokio::test]
 async fn long_query_does_not_block_single_threaded_nodes() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let (mut nodes, mut acceptors) = (Vec::new(), Vec::new());
     for site in ["kyiv", "lviv", "dnipro"] {
         let acceptor = TcpAcceptor::bind("127.0.0.1:0").await.unwrap();
@@ -33,7 +33,7 @@ async fn long_query_does_not_block_single_threaded_nodes() {
         nodes.push(PlannedNode { site, address: address.clone(), listen: address });
         acceptors.push(acceptor);
     }
-    let plan = Plan {
+    let plan = ClusterPlan {
         cluster: Label::new("Test").unwrap(),
         admin: PrincipalId::new("olena").unwrap(),
         profile: Profile::Wan,
@@ -41,26 +41,29 @@ async fn long_query_does_not_block_single_threaded_nodes() {
         nodes,
     };
     let now_ms = SystemClock.now_ms();
-    let terms = Terms { nodes: Validity::of_node(now_ms), others: Validity::lasting(now_ms) };
-    let founded = NewCluster::from_plan(&plan, terms, &mut TokioRuntime::thread_rng()).unwrap();
-    let all = folder.path().join("all");
-    founded.write(&all).unwrap();
+    let terms = CertificateValidities {
+        nodes: Validity::of_node(now_ms),
+        long_lived: Validity::long_lived(now_ms),
+    };
+    let new_cluster = NewCluster::from_plan(&plan, terms, &mut TokioRuntime::thread_rng()).unwrap();
+    let all = dir.path().join("all");
+    new_cluster.write(&all).unwrap();
     let mut daemons = Vec::new();
     for (number, acceptor) in (1..).zip(acceptors) {
-        let setup = Setup::load(&all.join(format!("node-{number}")), now_ms).unwrap();
+        let setup = NodeSetup::load(&all.join(format!("node-{number}")), now_ms).unwrap();
         daemons.push(Daemon::start(setup, acceptor).await.unwrap());
     }
     let node = daemons[0].node();
-    let disk = Arc::new(RealDisk::new(folder.path().join("records")));
+    let disk = Arc::new(RealDisk::new(dir.path().join("records")));
     let records = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     let reads = ReadsService::<TokioRuntime>::new(node.clone(), Arc::new(records));
 
     let (go_on, may_end) = mpsc::channel();
-    let answer = reads.look(
+    let answer = reads.scan(
         Viewer::Unscoped,
         false,
         |_, _| Ok(()),
-        move |_, _, ()| may_end.recv_timeout(PATIENCE).is_ok(),
+        move |_, _, ()| may_end.recv_timeout(TEST_TIMEOUT).is_ok(),
     );
     let others = async {
         // Fails until there is a leader.

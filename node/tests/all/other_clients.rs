@@ -9,23 +9,27 @@ use proto::api::v1::GetClusterResponse;
 
 /// Queries a node's cluster status with a script from `tests/clients`. `variable` names the
 /// language's library search path. Skips the test if `library` is not installed.
-async fn call(program: &str, script: &str, variable: &str, library: &str) {
-    let library = test_support::cache().join("clients").join(library);
+async fn run_client(program: &str, script: &str, variable: &str, library: &str) {
+    let library = test_support::cache_dir().join("clients").join(library);
     if !library.exists() {
         let library = library.display();
         return test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
     }
-    let cluster = Cluster::found_as(How { sites: &["kyiv"], ..How::default() }).await;
+    let cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        sites: &["kyiv"],
+        ..ClusterOptions::default()
+    })
+    .await;
     let output = Command::new(program)
         .arg(format!("{}/tests/clients/{script}", env!("CARGO_MANIFEST_DIR")))
         .arg(cluster.setup(1).config.address)
-        .arg(format!("nodes.{}.quorumcall.internal", cluster.founded.founding.cluster))
-        .arg(cluster.folder.path().join("all/operator.identity"))
+        .arg(format!("nodes.{}.quorumcall.internal", cluster.bootstrapped.bootstrap.cluster))
+        .arg(cluster.dir.path().join("all/operator.identity"))
         .env(variable, library.parent().unwrap())
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{stderr}");
     let answer = str::from_utf8(&output.stdout).unwrap();
     let answer = HEXLOWER.decode(answer.trim().as_bytes()).unwrap();
     let answer = GetClusterResponse::decode(&*answer).unwrap();
@@ -35,11 +39,11 @@ async fn call(program: &str, script: &str, variable: &str, library: &str) {
 /// This client shares its BoringSSL-based core with gRPC for C++, Ruby and PHP.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn grpc_for_python_connects() {
-    call("python3", "call.py", "PYTHONPATH", "python/grpc").await;
+    run_client("python3", "call.py", "PYTHONPATH", "python/grpc").await;
 }
 
 /// This client uses OpenSSL 3.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn grpc_for_node_js_connects() {
-    call("node", "call.js", "NODE_PATH", "node_modules/@grpc").await;
+    run_client("node", "call.js", "NODE_PATH", "node_modules/@grpc").await;
 }

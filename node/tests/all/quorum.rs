@@ -11,8 +11,8 @@ use crate::common::*;
 async fn status(cluster: &Cluster, node: u64) -> (api::Freshness, Vec<String>) {
     let channel = cluster.channel(node, &cluster.identity(ADMIN));
     let reads = ReadsClient::with_origin(channel, origin());
-    let ask = async || reads.clone().get_cluster(api::GetClusterRequest::default()).await.ok();
-    let answer = answered("the node reports its status", ask).await.into_inner();
+    let request = async || reads.clone().get_cluster(api::GetClusterRequest::default()).await.ok();
+    let answer = wait_for("the node reports its status", request).await.into_inner();
     let alarms = answer.cluster.unwrap().alarms.into_iter().map(|alarm| alarm.id);
     (answer.freshness.unwrap(), alarms.collect())
 }
@@ -20,11 +20,15 @@ async fn status(cluster: &Cluster, node: u64) -> (api::Freshness, Vec<String>) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn follower_of_a_leader_without_quorum_is_unhealthy() {
     let sites = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
-    let mut cluster = Cluster::found_as(How { sites: &sites, ..How::default() }).await;
+    let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        sites: &sites,
+        ..ClusterOptions::default()
+    })
+    .await;
     for node in 1..=5 {
-        cluster.serving(node).await;
+        cluster.wait_serving(node).await;
     }
-    let leader = answered("a node leads", async || cluster.node(1).freshness().leader).await;
+    let leader = wait_for("a node leads", async || cluster.node(1).freshness().leader).await;
     let others: Vec<_> = (1..=5).filter(|node| *node != leader).collect();
     let (follower, stopped) = (others[0], &others[1..]);
     let channel = cluster.channel(follower, &cluster.identity(ADMIN));
@@ -32,7 +36,7 @@ async fn follower_of_a_leader_without_quorum_is_unhealthy() {
     let mut watch = health.watch(HealthCheckRequest::default()).await.unwrap().into_inner();
     let mut reaches = async |wanted: ServingStatus| {
         let reached = async { while watch.message().await.unwrap().unwrap().status() != wanted {} };
-        tokio::time::timeout(PATIENCE, reached).await.expect("the health changes");
+        tokio::time::timeout(TEST_TIMEOUT, reached).await.expect("the health changes");
     };
     reaches(ServingStatus::Serving).await;
 
@@ -41,7 +45,7 @@ async fn follower_of_a_leader_without_quorum_is_unhealthy() {
     }
     reaches(ServingStatus::NotServing).await;
     for node in [leader, follower] {
-        until("the quorum is lost", || !cluster.node(node).has_quorum()).await;
+        wait_until("the quorum is lost", || !cluster.node(node).has_quorum()).await;
         let (first, alarms) = status(&cluster, node).await;
         assert_eq!(alarms.first(), Some(&format!("no-quorum:{node}")));
         // Web pages take any advance of this time as a sign of life.
@@ -60,5 +64,5 @@ async fn follower_of_a_leader_without_quorum_is_unhealthy() {
         let (_, alarms) = status(&cluster, follower).await;
         alarms.iter().all(|alarm| !alarm.starts_with("no-quorum")).then_some(())
     };
-    answered("the alarm clears", is_cleared).await;
+    wait_for("the alarm clears", is_cleared).await;
 }

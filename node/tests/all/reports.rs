@@ -6,21 +6,22 @@ use proto::api::v1::reads_client::ReadsClient;
 use proto::stored::v1::{OutgoingCounters, QueueCounters};
 
 use crate::common::*;
-use crate::month::{Plan, play, requests};
+use crate::month::{SimulationPlan, requests, simulate};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reports_match_statistics_computed_from_events() {
-    let how = How { sites: &["kyiv"], profile: Profile::City, ..How::default() };
-    let mut cluster = Cluster::found_as(how).await;
+    let how =
+        ClusterOptions { sites: &["kyiv"], profile: Profile::City, ..ClusterOptions::default() };
+    let mut cluster = Cluster::bootstrap_with_options(how).await;
     cluster.stop(1).await;
     let data = cluster.setup(1).config.data;
-    let plan = Plan { admin: principal(ADMIN), contacts: 3_000, days: 3, seed: 1 };
-    let played = play(&data, &plan).await;
+    let plan = SimulationPlan { admin: principal(ADMIN), contacts: 3_000, days: 3, seed: 1 };
+    let played = simulate(&data, &plan).await;
     cluster.start(1).await;
-    until("it serves", || cluster.node(1).serves()).await;
+    wait_until("it serves", || cluster.node(1).is_serving()).await;
 
     let reads = ReadsClient::with_origin(cluster.channel(1, &cluster.identity(ADMIN)), origin());
-    let (mut told, mut called) = (QueueCounters::default(), OutgoingCounters::default());
+    let (mut reported, mut called) = (QueueCounters::default(), OutgoingCounters::default());
     let (mut repeats, mut resolved) = (0, 0);
     for request in requests(played.from) {
         let answer = reads.clone().get_report(request).await.unwrap().into_inner();
@@ -28,14 +29,14 @@ async fn reports_match_statistics_computed_from_events() {
             panic!("{request:?}: {difference}");
         }
         for contacts in answer.rows.iter().filter_map(|row| row.contacts.as_ref()) {
-            told.answered_in_target += contacts.answered_in_target;
-            told.abandoned += contacts.abandoned;
-            told.overflowed += contacts.overflowed;
-            told.transferred += contacts.transferred;
-            told.declined += contacts.declined;
-            told.rona += contacts.rona;
-            told.hold_ms += contacts.hold_ms;
-            told.wrap_up_ms += contacts.wrap_up_ms;
+            reported.answered_in_target += contacts.answered_in_target;
+            reported.abandoned += contacts.abandoned;
+            reported.overflowed += contacts.overflowed;
+            reported.transferred += contacts.transferred;
+            reported.declined += contacts.declined;
+            reported.rona += contacts.rona;
+            reported.hold_ms += contacts.hold_ms;
+            reported.wrap_up_ms += contacts.wrap_up_ms;
         }
         for again in answer.rows.iter().filter_map(|row| row.repeats.as_ref()) {
             repeats += again.repeats;
@@ -49,15 +50,15 @@ async fn reports_match_statistics_computed_from_events() {
     }
     // Guard against a vacuous comparison.
     let counts = [
-        told.answered_in_target,
-        told.abandoned,
-        told.overflowed,
-        told.transferred,
-        told.declined,
-        told.rona,
+        reported.answered_in_target,
+        reported.abandoned,
+        reported.overflowed,
+        reported.transferred,
+        reported.declined,
+        reported.rona,
     ];
-    assert!(counts.iter().all(|count| *count > 0), "{told:?}");
-    assert!(told.hold_ms > 0 && told.wrap_up_ms > 0, "{told:?}");
+    assert!(counts.iter().all(|count| *count > 0), "{reported:?}");
+    assert!(reported.hold_ms > 0 && reported.wrap_up_ms > 0, "{reported:?}");
     assert!(
         repeats > 0 && resolved > 0,
         "{repeats} repeat contacts, {resolved} resolved on first contact"
@@ -86,19 +87,19 @@ async fn reports_match_statistics_computed_from_events() {
                     page_size: 1_000,
                     ..Default::default()
                 };
-                let mut behind = 0;
+                let mut listed = 0;
                 loop {
                     let page = reads.clone().list_records(request.clone()).await.unwrap();
                     let page = page.into_inner();
-                    behind += page.contacts.len();
+                    listed += page.contacts.len();
                     request.after = page.next;
                     if request.after.is_none() {
                         break;
                     }
                 }
                 // Some contacts are declined or transferred twice.
-                let is_right = behind <= count as usize && (behind > 0) == (count > 0);
-                assert!(is_right, "{} {number:?}: {count}, and {behind} contacts", row.id);
+                let is_right = listed <= count as usize && (listed > 0) == (count > 0);
+                assert!(is_right, "{} {number:?}: {count}, and {listed} contacts", row.id);
             }
         }
     }

@@ -2,7 +2,7 @@
 
 mod agents;
 mod calls;
-mod front_ends;
+mod ingresses;
 mod islands;
 mod unserved;
 
@@ -42,8 +42,8 @@ const QUEUE: &str = "sales";
 
 /// Sets up a centre with a voice queue, the given agents, the ingress `edge` and the gateway
 /// `desk`.
-async fn centre(agents: &[&str]) -> Cluster {
-    let cluster = Cluster::found("").await;
+async fn setup_centre(agents: &[&str]) -> Cluster {
+    let cluster = Cluster::bootstrap("").await;
     let queue = QueueId::new(QUEUE).unwrap();
     let config = QueueConfig {
         wrap_up: Millis::minutes(5),
@@ -67,7 +67,7 @@ async fn centre(agents: &[&str]) -> Cluster {
     });
     join_all(put).await;
     // Wait until all nodes have applied the roles needed to open streams.
-    cluster.agree().await;
+    cluster.assert_converged().await;
     cluster
 }
 
@@ -92,7 +92,7 @@ fn stage_of(cluster: &Cluster, number: u64, contact: &str) -> Option<&'static st
 
 /// Returns `Some` if the command was committed, or `None` if there is no leader yet. Retrying is
 /// idempotent.
-fn is_done(answer: &Answer) -> Option<()> {
+fn committed_or_retry(answer: &Answer) -> Option<()> {
     match answer {
         Answer::Committed { .. } => Some(()),
         Answer::Unavailable { .. } | Answer::Unknown { .. } => None,
@@ -101,25 +101,25 @@ fn is_done(answer: &Answer) -> Option<()> {
 }
 
 /// A bidirectional stream, with a buffer of received messages.
-struct Line<Q, M> {
+struct TestStream<Q, M> {
     to: mpsc::Sender<Q>,
     from: Streaming<M>,
-    seen: VecDeque<M>,
+    received: VecDeque<M>,
     tag: u64,
 }
 
-impl<Q, M> Line<Q, M> {
+impl<Q, M> TestStream<Q, M> {
     async fn next(&mut self) -> Result<Option<M>, Status> {
-        tokio::time::timeout(PATIENCE, self.from.message())
+        tokio::time::timeout(TEST_TIMEOUT, self.from.message())
             .await
             .expect("a message arrives before the timeout")
     }
 
     /// Returns the next matching message, leaving other messages in the buffer.
     async fn find<T>(&mut self, what: &str, mut is: impl FnMut(&M) -> Option<T>) -> T {
-        let known = self.seen.iter().enumerate().find_map(|(at, m)| Some((at, is(m)?)));
-        if let Some((at, found)) = known {
-            self.seen.remove(at);
+        let buffered = self.received.iter().enumerate().find_map(|(at, m)| Some((at, is(m)?)));
+        if let Some((at, found)) = buffered {
+            self.received.remove(at);
             return found;
         }
         loop {
@@ -127,7 +127,7 @@ impl<Q, M> Line<Q, M> {
             let message = message.unwrap_or_else(|| panic!("{what}: the stream ended"));
             match is(&message) {
                 Some(found) => return found,
-                None => self.seen.push_back(message),
+                None => self.received.push_back(message),
             }
         }
     }
@@ -159,18 +159,22 @@ fn requests<Q: Send + 'static>(
     (to, requests)
 }
 
-type Desktop = Line<DesktopRequest, DesktopEvent>;
+type Desktop = TestStream<DesktopRequest, DesktopEvent>;
 
 /// Opens a desktop stream and sends the first message.
-async fn talk(channel: Channel<TokioRuntime>, first: Ask) -> Result<Desktop, Status> {
-    talk_to(origin(), channel, first).await
+async fn open_desktop(channel: Channel<TokioRuntime>, first: Ask) -> Result<Desktop, Status> {
+    open_desktop_at(origin(), channel, first).await
 }
 
-async fn talk_to(side: Uri, channel: Channel<TokioRuntime>, first: Ask) -> Result<Desktop, Status> {
+async fn open_desktop_at(
+    side: Uri,
+    channel: Channel<TokioRuntime>,
+    first: Ask,
+) -> Result<Desktop, Status> {
     let (to, requests) = requests(DesktopRequest { tag: 0, request: Some(first) });
     let mut client = DesktopClient::with_origin(channel, side);
     let from = client.session(requests).await?.into_inner();
-    Ok(Line { to, from, seen: VecDeque::new(), tag: 0 })
+    Ok(TestStream { to, from, received: VecDeque::new(), tag: 0 })
 }
 
 fn open(agent: &str) -> Ask {
@@ -178,12 +182,12 @@ fn open(agent: &str) -> Ask {
 }
 
 async fn log_in(channel: Channel<TokioRuntime>, agent: &str) -> Desktop {
-    talk(channel, open(agent)).await.unwrap()
+    open_desktop(channel, open(agent)).await.unwrap()
 }
 
 /// Opens a desktop stream with `first` and returns its final status.
 async fn refused(channel: Channel<TokioRuntime>, first: Ask) -> Status {
-    match talk(channel, first).await {
+    match open_desktop(channel, first).await {
         Ok(mut line) => line.end().await,
         Err(status) => status,
     }
@@ -200,14 +204,14 @@ impl Desktop {
         (SessionEpoch(opened.epoch), items.collect())
     }
 
-    async fn ask(&mut self, request: Ask) -> Answer {
+    async fn request(&mut self, request: Ask) -> Answer {
         self.tag += 1;
         let tag = self.tag;
         self.send(DesktopRequest { tag, request: Some(request) }).await;
-        self.answer(tag).await
+        self.wait_answer(tag).await
     }
 
-    async fn answer(&mut self, tag: u64) -> Answer {
+    async fn wait_answer(&mut self, tag: u64) -> Answer {
         self.find("an answer", |message| match &message.event {
             Some(Told::Answered(answered)) if answered.tag == tag => {
                 Some(answer_from_wire(answered.answer.clone()))
@@ -217,12 +221,13 @@ impl Desktop {
         .await
     }
 
-    async fn must(&mut self, request: Ask) {
-        answered("carried out", async || is_done(&self.ask(request.clone()).await)).await;
+    async fn request_ok(&mut self, request: Ask) {
+        wait_for("carried out", async || committed_or_retry(&self.request(request.clone()).await))
+            .await;
     }
 
     /// Waits until a contact reaches `stage` and returns its token.
-    async fn item(&mut self, contact: &str, stage: Stage) -> u64 {
+    async fn wait_item(&mut self, contact: &str, stage: Stage) -> u64 {
         self.find(&format!("{contact} {stage:?}"), |message| match &message.event {
             Some(Told::Changed(item)) if item.contact == contact && item.stage() == stage => {
                 Some(item.token)
@@ -232,7 +237,7 @@ impl Desktop {
         .await
     }
 
-    async fn gone(&mut self, contact: &str) {
+    async fn wait_gone(&mut self, contact: &str) {
         self.find(&format!("{contact} gone"), |message| match &message.event {
             Some(Told::Gone(gone)) if gone.contact == contact => Some(()),
             _ => None,
@@ -240,7 +245,7 @@ impl Desktop {
         .await;
     }
 
-    async fn ended(&mut self) -> Why {
+    async fn wait_ended(&mut self) -> Why {
         let why = self.find("ended", |message| match &message.event {
             Some(Told::Ended(ended)) => Some(ended.why()),
             _ => None,
@@ -259,41 +264,44 @@ fn accept(contact: &str, token: u64) -> Ask {
     work(OfWork::Accept(stored::work_command::Accept { contact: contact.into(), token }))
 }
 
-type FrontEnd = Line<IngressRequest, IngressEvent>;
+type TestIngress = TestStream<IngressRequest, IngressEvent>;
 
-async fn report(channel: Channel<TokioRuntime>, first: Report) -> Result<FrontEnd, Status> {
-    report_to(origin(), channel, first).await
+async fn open_ingress(
+    channel: Channel<TokioRuntime>,
+    first: Report,
+) -> Result<TestIngress, Status> {
+    open_ingress_at(origin(), channel, first).await
 }
 
-async fn report_to(
+async fn open_ingress_at(
     side: Uri,
     channel: Channel<TokioRuntime>,
     first: Report,
-) -> Result<FrontEnd, Status> {
+) -> Result<TestIngress, Status> {
     let (to, requests) = requests(IngressRequest { tag: 0, request: Some(first), age_ms: 0 });
     let mut client = IngressClient::with_origin(channel, side);
     let from = client.attach(requests).await?.into_inner();
-    Ok(Line { to, from, seen: VecDeque::new(), tag: 0 })
+    Ok(TestStream { to, from, received: VecDeque::new(), tag: 0 })
 }
 
-fn as_ingress(ingress: &str, held: &[&str]) -> Report {
+fn attach_request(ingress: &str, held: &[&str]) -> Report {
     let held = held.iter().map(|id| stored::HeldContact { contact: (*id).into(), token: None });
     Report::Attach(Attach { ingress: ingress.to_owned(), held: held.collect() })
 }
 
-async fn attach(channel: Channel<TokioRuntime>, ingress: &str, held: &[&str]) -> FrontEnd {
-    report(channel, as_ingress(ingress, held)).await.unwrap()
+async fn attach(channel: Channel<TokioRuntime>, ingress: &str, held: &[&str]) -> TestIngress {
+    open_ingress(channel, attach_request(ingress, held)).await.unwrap()
 }
 
 /// Opens an ingress stream with `first` and returns its final status.
-async fn not_attached(channel: Channel<TokioRuntime>, first: Report) -> Status {
-    match report(channel, first).await {
+async fn attach_error(channel: Channel<TokioRuntime>, first: Report) -> Status {
+    match open_ingress(channel, first).await {
         Ok(mut line) => line.end().await,
         Err(status) => status,
     }
 }
 
-impl FrontEnd {
+impl TestIngress {
     /// Waits for the attach response and returns the verdicts on the claimed contacts.
     async fn attached(&mut self) -> Vec<acd::reply::Verdict> {
         let first = self.next().await.unwrap().unwrap();
@@ -305,7 +313,7 @@ impl FrontEnd {
     }
 
     /// Sends a command and returns the tag that its response will carry.
-    async fn begin(&mut self, command: OfContact) -> u64 {
+    async fn send_command(&mut self, command: OfContact) -> u64 {
         self.tag += 1;
         let command = stored::ContactCommand { command: Some(command) };
         let request = Some(Report::Command(command));
@@ -313,7 +321,7 @@ impl FrontEnd {
         self.tag
     }
 
-    async fn answer(&mut self, tag: u64) -> Answer {
+    async fn wait_outcome(&mut self, tag: u64) -> Answer {
         self.find("an answer", |message| match &message.event {
             Some(Heard::Answered(answered)) if answered.tag == tag => {
                 Some(answer_from_wire(answered.answer.clone()))
@@ -323,29 +331,30 @@ impl FrontEnd {
         .await
     }
 
-    async fn ask(&mut self, command: OfContact) -> Answer {
-        let tag = self.begin(command).await;
-        self.answer(tag).await
+    async fn submit(&mut self, command: OfContact) -> Answer {
+        let tag = self.send_command(command).await;
+        self.wait_outcome(tag).await
     }
 
-    async fn must(&mut self, command: OfContact) {
-        answered("carried out", async || is_done(&self.ask(command.clone()).await)).await;
+    async fn submit_ok(&mut self, command: OfContact) {
+        wait_for("carried out", async || committed_or_retry(&self.submit(command.clone()).await))
+            .await;
     }
 
     /// Submits many commands concurrently and waits until all are committed.
-    async fn must_all(&mut self, commands: impl Iterator<Item = OfContact>) {
-        let mut begun = Vec::new();
+    async fn submit_all_ok(&mut self, commands: impl Iterator<Item = OfContact>) {
+        let mut tags = Vec::new();
         for command in commands {
-            begun.push((self.begin(command.clone()).await, command));
+            tags.push((self.send_command(command.clone()).await, command));
         }
-        for (tag, command) in begun {
-            if is_done(&self.answer(tag).await).is_none() {
-                self.must(command).await;
+        for (tag, command) in tags {
+            if committed_or_retry(&self.wait_outcome(tag).await).is_none() {
+                self.submit_ok(command).await;
             }
         }
     }
 
-    async fn happened<T>(&mut self, contact: &str, is: impl Fn(&Happened) -> Option<T>) -> T {
+    async fn wait_event<T>(&mut self, contact: &str, is: impl Fn(&Happened) -> Option<T>) -> T {
         self.find(contact, |message| match &message.event {
             Some(Heard::Happened(happened)) if happened.contact == contact => {
                 is(happened.event.as_ref()?)
@@ -356,7 +365,7 @@ impl FrontEnd {
     }
 
     async fn call(&mut self, contact: &str) {
-        self.must(enqueue(contact)).await;
+        self.submit_ok(enqueue(contact)).await;
     }
 
     /// Waits until an agent accepts the contact, then reports it as bridged.
@@ -365,9 +374,10 @@ impl FrontEnd {
             Happened::Accepted(accepted) => Some(accepted.token),
             _ => None,
         };
-        let token = self.happened(contact, accepted).await;
+        let token = self.wait_event(contact, accepted).await;
         let contact = contact.to_owned();
-        self.must(OfContact::Bridged(stored::contact_command::Bridged { contact, token })).await;
+        self.submit_ok(OfContact::Bridged(stored::contact_command::Bridged { contact, token }))
+            .await;
     }
 }
 

@@ -16,7 +16,7 @@ use node::replica::Watch;
 
 const EDGE: &str = "edge";
 /// Eight heartbeats, at each of which the leader checks which nodes respond.
-const QUIET: Duration = Duration::from_secs(2);
+const IDLE_PERIOD: Duration = Duration::from_secs(2);
 
 fn agent(id: &str) -> AgentId {
     AgentId::new(id).unwrap()
@@ -44,14 +44,14 @@ impl Cluster {
             self.reply(at, ADMIN, ConfigCommand::PutAgent { config, expected: None }).await;
         }
         self.grant(EDGE, &[Role::Ingress], Some("kyiv")).await;
-        self.serving(at).await;
+        self.wait_serving(at).await;
         let ingress = principal(EDGE);
         self.reply(at, EDGE, ContactCommand::Attach { ingress, node: NodeId(at) }).await;
     }
 
     /// Logs an agent in at a node.
     async fn log_in(&self, name: &str, at: u64) -> SessionEpoch {
-        self.serving(at).await;
+        self.wait_serving(at).await;
         let log_in = AgentCommand::LogIn { agent: agent(name), node: NodeId(at) };
         let Reply::LoggedIn { epoch, .. } = self.reply(at, name, log_in).await else {
             panic!("{name} is not logged in")
@@ -60,27 +60,27 @@ impl Cluster {
     }
 
     /// Logs an agent in and makes them ready.
-    async fn at_work(&self, name: &str, at: u64) {
+    async fn log_in_ready(&self, name: &str, at: u64) {
         let epoch = self.log_in(name, at).await;
         self.reply(at, name, AgentCommand::Ready { agent: agent(name), epoch }).await;
     }
 
-    async fn call_comes(&self, id: &str, at: u64) {
+    async fn enqueue_call(&self, id: &str, at: u64) {
         let enqueue = Enqueue::new(ContactId::new(id).unwrap(), queue(), Channel::Voice);
         self.reply(at, EDGE, ContactCommand::Enqueue(enqueue)).await;
     }
 
     /// Waits until a node's state satisfies `is_so`.
-    async fn sees(&self, at: u64, what: &str, is_so: impl Fn(&Centre) -> bool) {
-        until(what, || is_so(self.node(at).state().view().centre())).await;
+    async fn wait_state(&self, at: u64, what: &str, condition: impl Fn(&Centre) -> bool) {
+        wait_until(what, || condition(self.node(at).state().view().centre())).await;
     }
 
     /// Waits until the log stays almost idle across many of the leader's liveness checks.
-    async fn is_quiet(&self, at: u64) {
+    async fn wait_idle(&self, at: u64) {
         let applied = || self.node(at).state().last_applied();
         let mut before = applied();
-        answered("nothing is written while nothing happens", async || {
-            tokio::time::sleep(QUIET).await;
+        wait_for("nothing is written while nothing happens", async || {
+            tokio::time::sleep(IDLE_PERIOD).await;
             let now = applied();
             (now - std::mem::replace(&mut before, now) < 5).then_some(())
         })
@@ -88,12 +88,12 @@ impl Cluster {
     }
 
     /// Returns the events that a watch has received so far.
-    async fn seen(&self, at: u64, watch: &mut Watch) -> Vec<Event> {
+    async fn received_events(&self, at: u64, watch: &mut Watch) -> Vec<Event> {
         self.reply(at, ADMIN, put_skill("the-end")).await;
         let is_end = |event: &Event| matches!(event, Event::Config { id, .. } if id == "the-end");
         let mut seen = Vec::new();
         while !seen.iter().any(is_end) {
-            let entry = tokio::time::timeout(PATIENCE, watch.next()).await.unwrap().unwrap();
+            let entry = tokio::time::timeout(TEST_TIMEOUT, watch.next()).await.unwrap().unwrap();
             seen.extend(entry.events.iter().cloned());
         }
         seen
@@ -117,37 +117,43 @@ fn state(centre: &Centre, id: &str) -> Option<SiteState> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn offers_move_elsewhere_while_leader_site_is_lost() {
-    let mut cluster = Cluster::found("").await;
+    let mut cluster = Cluster::bootstrap("").await;
     let gone = leader(&cluster).await;
-    let here = gone % 3 + 1;
-    let city = CITIES[gone as usize - 1];
+    let survivor = gone % 3 + 1;
+    let city = SITES[gone as usize - 1];
     let mut config = SiteConfig::new(site(city), label(city));
     config.return_mode = ReturnMode::After(Millis(300));
-    cluster.reply(here, ADMIN, SiteCommand::Put { config, expected: None }).await;
-    cluster.staff(here).await;
-    cluster.at_work("anna", gone).await;
-    cluster.call_comes("call-1", here).await;
-    cluster.sees(here, "the call rings there", |c| offered_to(c, "call-1").is_some()).await;
-    cluster.at_work("boris", here).await;
-    let ((), mut watch) = cluster.node(here).state().watch(|_| ());
-    cluster.is_quiet(here).await;
+    cluster.reply(survivor, ADMIN, SiteCommand::Put { config, expected: None }).await;
+    cluster.staff(survivor).await;
+    cluster.log_in_ready("anna", gone).await;
+    cluster.enqueue_call("call-1", survivor).await;
+    cluster
+        .wait_state(survivor, "the call rings there", |c| offered_to(c, "call-1").is_some())
+        .await;
+    cluster.log_in_ready("boris", survivor).await;
+    let ((), mut watch) = cluster.node(survivor).state().watch(|_| ());
+    cluster.wait_idle(survivor).await;
 
     cluster.stop(gone).await;
-    cluster.sees(here, "the city is lost", |c| state(c, city) == Some(SiteState::Lost)).await;
+    cluster
+        .wait_state(survivor, "the city is lost", |c| state(c, city) == Some(SiteState::Lost))
+        .await;
     let is_elsewhere = |c: &Centre| offered_to(c, "call-1").as_deref() == Some("boris");
-    cluster.sees(here, "the call rings elsewhere", is_elsewhere).await;
-    cluster.sees(here, "anna is unreachable", |c| presence(c, "anna") == "unreachable").await;
-    cluster.is_quiet(here).await;
+    cluster.wait_state(survivor, "the call rings elsewhere", is_elsewhere).await;
+    cluster
+        .wait_state(survivor, "anna is unreachable", |c| presence(c, "anna") == "unreachable")
+        .await;
+    cluster.wait_idle(survivor).await;
 
     cluster.start(gone).await;
-    cluster.sees(here, "it is back", |c| state(c, city) == Some(SiteState::Active)).await;
+    cluster.wait_state(survivor, "it is back", |c| state(c, city) == Some(SiteState::Active)).await;
     cluster.log_in("anna", gone).await;
-    cluster.call_comes("call-2", here).await;
-    let is_there = |c: &Centre| offered_to(c, "call-2").as_deref() == Some("anna");
-    cluster.sees(here, "calls ring there again", is_there).await;
-    cluster.is_quiet(here).await;
+    cluster.enqueue_call("call-2", survivor).await;
+    let is_offered = |c: &Centre| offered_to(c, "call-2").as_deref() == Some("anna");
+    cluster.wait_state(survivor, "calls ring there again", is_offered).await;
+    cluster.wait_idle(survivor).await;
 
-    let events = cluster.seen(here, &mut watch).await;
+    let events = cluster.received_events(survivor, &mut watch).await;
     let states = events.iter().filter_map(|event| match event {
         Event::Site { site, state } if site.as_str() == city => Some(state.word()),
         _ => None,
@@ -165,32 +171,35 @@ async fn offers_move_elsewhere_while_leader_site_is_lost() {
         contact.as_str() == "call-1" && is_end
     });
     assert_eq!(ends.count(), 1, "the offer was withdrawn once");
-    cluster.agree().await;
+    cluster.assert_converged().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn losing_one_node_of_site_loses_only_its_sessions() {
-    let mut cluster =
-        Cluster::found_as(How { sites: &["kyiv", "kyiv", "lviv"], ..How::default() }).await;
+    let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        sites: &["kyiv", "kyiv", "lviv"],
+        ..ClusterOptions::default()
+    })
+    .await;
     let leads = leader(&cluster).await;
     let gone = if leads == 1 { 2 } else { 1 };
     let neighbour = 3 - gone;
     cluster.staff(3).await;
-    cluster.at_work("anna", gone).await;
-    cluster.call_comes("call-1", 3).await;
-    cluster.sees(3, "the call rings there", |c| offered_to(c, "call-1").is_some()).await;
-    cluster.at_work("boris", neighbour).await;
+    cluster.log_in_ready("anna", gone).await;
+    cluster.enqueue_call("call-1", 3).await;
+    cluster.wait_state(3, "the call rings there", |c| offered_to(c, "call-1").is_some()).await;
+    cluster.log_in_ready("boris", neighbour).await;
     let ((), mut watch) = cluster.node(3).state().watch(|_| ());
 
     cluster.stop(gone).await;
-    cluster.sees(3, "anna is unreachable", |c| presence(c, "anna") == "unreachable").await;
+    cluster.wait_state(3, "anna is unreachable", |c| presence(c, "anna") == "unreachable").await;
     let is_elsewhere = |c: &Centre| offered_to(c, "call-1").as_deref() == Some("boris");
-    cluster.sees(3, "the call rings at the neighbour's", is_elsewhere).await;
-    cluster.is_quiet(3).await;
+    cluster.wait_state(3, "the call rings at the neighbour's", is_elsewhere).await;
+    cluster.wait_idle(3).await;
     cluster.start(gone).await;
-    cluster.agree().await;
+    cluster.assert_converged().await;
 
-    let events = cluster.seen(3, &mut watch).await;
+    let events = cluster.received_events(3, &mut watch).await;
     let lost: Vec<_> = events.iter().filter(|e| matches!(e, Event::NodeLost { .. })).collect();
     assert_eq!(lost, [&Event::NodeLost { node: NodeId(gone) }]);
     let is_lost = |event: &&Event| matches!(event, Event::Site { state: SiteState::Lost, .. });

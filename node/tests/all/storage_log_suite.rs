@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex};
 
 use futures::{Stream, StreamExt};
 use node::TokioRuntime;
-use node::raft::{Answers, LogId, Payload, SnapshotMeta, StoredMembership, Types};
-use node::seams::RealDisk;
+use node::environment::RealDisk;
+use node::raft::{CommandResults, LogId, Payload, SnapshotMeta, StoredMembership, Types};
 use node::storage::{FileLog, LogSettings};
 use openraft::OptionalSend;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot};
@@ -17,7 +17,7 @@ type Raft = Types<TokioRuntime>;
 
 /// A minimal state machine for the suite, which tracks only its log position.
 #[derive(Clone, Default)]
-struct Counting(Arc<Mutex<State>>);
+struct MinimalStateMachine(Arc<Mutex<State>>);
 
 #[derive(Clone, Default)]
 struct State {
@@ -26,7 +26,7 @@ struct State {
     snapshot: Option<SnapshotMeta>,
 }
 
-impl RaftStateMachine<Raft> for Counting {
+impl RaftStateMachine<Raft> for MinimalStateMachine {
     type SnapshotData = ();
     type SnapshotBuilder = Self;
 
@@ -47,7 +47,7 @@ impl RaftStateMachine<Raft> for Counting {
                 state.membership = StoredMembership::new(Some(entry.log_id), membership);
             }
             if let Some(responder) = responder {
-                responder.send(Answers::default());
+                responder.send(CommandResults::default());
             }
         }
         Ok(())
@@ -72,7 +72,7 @@ impl RaftStateMachine<Raft> for Counting {
     }
 }
 
-impl RaftSnapshotBuilder<Raft> for Counting {
+impl RaftSnapshotBuilder<Raft> for MinimalStateMachine {
     type SnapshotData = ();
 
     async fn build_snapshot(&mut self) -> io::Result<SnapshotOf<Raft, ()>> {
@@ -86,15 +86,17 @@ impl RaftSnapshotBuilder<Raft> for Counting {
 
 struct Builder;
 
-impl StoreBuilder<Raft, FileLog<TokioRuntime>, Counting, tempfile::TempDir> for Builder {
+impl StoreBuilder<Raft, FileLog<TokioRuntime>, MinimalStateMachine, tempfile::TempDir> for Builder {
     async fn build(
         &self,
-    ) -> Result<(tempfile::TempDir, FileLog<TokioRuntime>, Counting), openraft::StorageError<Raft>>
-    {
-        let folder = tempfile::tempdir().unwrap();
+    ) -> Result<
+        (tempfile::TempDir, FileLog<TokioRuntime>, MinimalStateMachine),
+        openraft::StorageError<Raft>,
+    > {
+        let dir = tempfile::tempdir().unwrap();
         let settings = LogSettings { chunk_bytes: 500, append_bytes: 200 };
-        let log = FileLog::open_or_create(&RealDisk::new(folder.path()), settings).unwrap();
-        Ok((folder, log, Counting::default()))
+        let log = FileLog::open_or_create(&RealDisk::new(dir.path()), settings).unwrap();
+        Ok((dir, log, MinimalStateMachine::default()))
     }
 }
 

@@ -29,14 +29,18 @@ fn finalize(to: u32) -> api::FinalizeUpgradeRequest {
 }
 
 impl Cluster {
-    async fn finalize(&self, at: u64, ask: api::FinalizeUpgradeRequest) -> Outcome {
-        let mut operator = self.administration(at, &self.founded.operator);
-        operator.finalize_upgrade(ask).await.unwrap().into_inner().answer.unwrap()
+    async fn finalize(&self, at: u64, upgrade_request: api::FinalizeUpgradeRequest) -> Outcome {
+        let mut operator = self.administration(at, &self.bootstrapped.operator);
+        operator.finalize_upgrade(upgrade_request).await.unwrap().into_inner().answer.unwrap()
     }
 
     /// Retries until the outcome is final; a new leader cannot give one yet.
-    async fn told(&self, at: u64, ask: api::FinalizeUpgradeRequest) -> Outcome {
-        answered("an answer", async || match self.finalize(at, ask.clone()).await {
+    async fn final_outcome(
+        &self,
+        at: u64,
+        upgrade_request: api::FinalizeUpgradeRequest,
+    ) -> Outcome {
+        wait_for("an answer", async || match self.finalize(at, upgrade_request.clone()).await {
             Outcome::Unavailable(_) | Outcome::Unknown(_) => None,
             answer => Some(answer),
         })
@@ -45,8 +49,8 @@ impl Cluster {
 
     /// Waits until the reason why the upgrade is blocked contains `part`, and returns the reason.
     /// Nodes report their versions once a second.
-    async fn waits(&self, at: u64, part: &str) -> String {
-        answered(part, async || match self.told(at, finalize(2)).await {
+    async fn wait_blocked(&self, at: u64, part: &str) -> String {
+        wait_for(part, async || match self.final_outcome(at, finalize(2)).await {
             Outcome::Refused(refused) => {
                 assert_eq!(refused.code, "upgrade-waits", "{}", refused.message);
                 refused.message.contains(part).then_some(refused.message)
@@ -57,7 +61,7 @@ impl Cluster {
     }
 
     /// Cancels a node's retirement through the API.
-    async fn keep(&self, at: u64, node: u64) -> Outcome {
+    async fn cancel_retirement(&self, at: u64, node: u64) -> Outcome {
         let command = SiteCommand::KeepNode { node: NodeId(node), expected: None };
         let submission = submission(ADMIN, command);
         let stored = stored::Submission::decode(&*encode_submission(&submission)).unwrap();
@@ -67,8 +71,8 @@ impl Cluster {
             reason: None,
             command: Some(command),
         };
-        answered("an answer", async || {
-            let mut operator = self.administration(at, &self.founded.operator);
+        wait_for("an answer", async || {
+            let mut operator = self.administration(at, &self.bootstrapped.operator);
             let answer = operator.steer_site(steer.clone()).await.unwrap().into_inner().answer;
             answer.filter(|answer| !matches!(answer, Outcome::Unavailable(_) | Outcome::Unknown(_)))
         })
@@ -76,29 +80,30 @@ impl Cluster {
     }
 
     /// Returns the feature level that each member supports, as known to node `at`.
-    async fn known(&self, at: u64) -> Vec<Option<u32>> {
-        let channel = self.channel(at, &self.founded.operator);
+    async fn supported_levels(&self, at: u64) -> Vec<Option<u32>> {
+        let channel = self.channel(at, &self.bootstrapped.operator);
         let mut reads = ReadsClient::with_origin(channel, origin());
-        let ask = api::GetClusterRequest { linearizable: false };
-        let cluster = reads.get_cluster(ask).await.unwrap().into_inner().cluster.unwrap();
+        let upgrade_request = api::GetClusterRequest { linearizable: false };
+        let cluster =
+            reads.get_cluster(upgrade_request).await.unwrap().into_inner().cluster.unwrap();
         cluster.nodes.iter().map(|node| node.rules_known).collect()
     }
 
-    async fn all_know(&self, at: u64, expected: [Option<u32>; 3]) {
+    async fn wait_supported_levels(&self, at: u64, expected: [Option<u32>; 3]) {
         let what = format!("{expected:?}");
-        answered(&what, async || (self.known(at).await == expected).then_some(())).await;
+        wait_for(&what, async || (self.supported_levels(at).await == expected).then_some(())).await;
     }
 
-    fn version(&self, at: u64) -> u32 {
+    fn feature_level(&self, at: u64) -> u32 {
         self.node(at).state().view().centre().version()
     }
 }
 
 /// Collects audit entries of feature level raises from a watch, up to the first successful one.
-async fn raised(watch: &mut node::replica::Watch) -> Vec<AuditRecord> {
+async fn raise_audit_entries(watch: &mut node::replica::Watch) -> Vec<AuditRecord> {
     let mut seen = Vec::new();
     while seen.last().is_none_or(|record: &AuditRecord| record.refused.is_some()) {
-        let entry = tokio::time::timeout(PATIENCE, watch.next()).await.unwrap().unwrap();
+        let entry = tokio::time::timeout(TEST_TIMEOUT, watch.next()).await.unwrap().unwrap();
         seen.extend(entry.events.iter().filter_map(|event| match event {
             Event::Audit(record) => match record.command {
                 Command::Cluster(ClusterCommand::RaiseVersion { .. }) => Some((**record).clone()),
@@ -112,79 +117,91 @@ async fn raised(watch: &mut node::replica::Watch) -> Vec<AuditRecord> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn feature_level_rises_once_all_nodes_support_it() {
-    let mut cluster = Cluster::found_as(How { rules: 1, ..How::default() }).await;
-    assert_eq!(cluster.version(1), 1);
-    cluster.all_know(1, [Some(1); 3]).await;
-    let words = cluster.waits(2, "no node supports feature level 2").await;
-    assert!(!words.contains("waits for"), "{words}");
+    let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        feature_level: 1,
+        ..ClusterOptions::default()
+    })
+    .await;
+    assert_eq!(cluster.feature_level(1), 1);
+    cluster.wait_supported_levels(1, [Some(1); 3]).await;
+    let reason = cluster.wait_blocked(2, "no node supports feature level 2").await;
+    assert!(!reason.contains("waits for"), "{reason}");
 
     // Two of three nodes run the new software.
     for number in [1, 2] {
         cluster.stop(number).await;
-        cluster.start_knowing(number, 2).await.unwrap();
+        cluster.start_at_level(number, 2).await.unwrap();
         cluster.reply(3, ADMIN, put_skill(&format!("after-{number}"))).await;
     }
     for at in 1..=3 {
-        cluster.all_know(at, [Some(2), Some(2), Some(1)]).await;
+        cluster.wait_supported_levels(at, [Some(2), Some(2), Some(1)]).await;
     }
     for at in 1..=3 {
-        let words = cluster.waits(at, "node 3 (dnipro) runs").await;
-        assert!(words.contains("which knows version 1"), "{words}");
-        assert!(!words.contains("node 1") && !words.contains("node 2"), "{words}");
-        let Outcome::Refused(refused) = cluster.keep(at, 2).await else { panic!("kept") };
+        let reason = cluster.wait_blocked(at, "node 3 (dnipro) runs").await;
+        assert!(reason.contains("which knows version 1"), "{reason}");
+        assert!(!reason.contains("node 1") && !reason.contains("node 2"), "{reason}");
+        let Outcome::Refused(refused) = cluster.cancel_retirement(at, 2).await else {
+            panic!("kept")
+        };
         assert_eq!(refused.code, "needs-upgrade", "{}", refused.message);
     }
-    cluster.agree().await;
+    cluster.assert_converged().await;
 
     // The last node is down, so its version after a restart is unknown.
     cluster.stop(3).await;
-    cluster.waits(1, "node 3 (dnipro) was not heard of").await;
+    cluster.wait_blocked(1, "node 3 (dnipro) was not heard of").await;
     let ((), mut watch) = cluster.node(1).state().watch(|_| ());
-    cluster.start_knowing(3, 2).await.unwrap();
-    cluster.all_know(1, [Some(2); 3]).await;
+    cluster.start_at_level(3, 2).await.unwrap();
+    cluster.wait_supported_levels(1, [Some(2); 3]).await;
     let leads = leader(&cluster).await;
-    cluster.all_know(leads, [Some(2); 3]).await;
-    let far = cluster.told(leads % 3 + 1, finalize(3)).await;
-    let Outcome::Refused(refused) = far else { panic!("{far:?}") };
+    cluster.wait_supported_levels(leads, [Some(2); 3]).await;
+    let too_high = cluster.final_outcome(leads % 3 + 1, finalize(3)).await;
+    let Outcome::Refused(refused) = too_high else { panic!("{too_high:?}") };
     assert_eq!(refused.code, "wrong-version");
-    let ask = finalize(2);
+    let upgrade_request = finalize(2);
     for at in [leads % 3 + 1, leads] {
         // A retry gets the original response.
-        let done = cluster.told(at, ask.clone()).await;
+        let done = cluster.final_outcome(at, upgrade_request.clone()).await;
         assert!(matches!(done, Outcome::Committed(_)), "{done:?}");
     }
-    let records = raised(&mut watch).await;
+    let records = raise_audit_entries(&mut watch).await;
     let record = records.last().unwrap();
     assert_eq!((record.principal.as_str(), records.len()), (ADMIN, 1));
     assert_eq!(record.reason.as_ref().unwrap().as_str(), REASON);
-    until("all go by the new rules", || (1..=3).all(|at| cluster.version(at) == 2)).await;
-    let kept = cluster.keep(leads, 2).await;
-    assert!(matches!(kept, Outcome::Committed(_)), "{kept:?}");
-    cluster.agree().await;
+    wait_until("all go by the new rules", || (1..=3).all(|at| cluster.feature_level(at) == 2))
+        .await;
+    let cancelled = cluster.cancel_retirement(leads, 2).await;
+    assert!(matches!(cancelled, Outcome::Committed(_)), "{cancelled:?}");
+    cluster.assert_converged().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_below_cluster_feature_level_stops_until_upgraded() {
-    let mut cluster = Cluster::found_as(How { rules: 1, ..How::default() }).await;
+    let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        feature_level: 1,
+        ..ClusterOptions::default()
+    })
+    .await;
     for number in 1..=3 {
         cluster.stop(number).await;
-        cluster.start_knowing(number, 2).await.unwrap();
+        cluster.start_at_level(number, 2).await.unwrap();
     }
     // One node is downgraded unnoticed, just before the feature level is raised.
     for at in 1..=3 {
-        cluster.all_know(at, [Some(2); 3]).await;
+        cluster.wait_supported_levels(at, [Some(2); 3]).await;
     }
-    let ask = finalize(2);
-    let done = cluster.told(1, ask).await;
+    let upgrade_request = finalize(2);
+    let done = cluster.final_outcome(1, upgrade_request).await;
     assert!(matches!(done, Outcome::Committed(_)), "{done:?}");
     let older = leader(&cluster).await % 3 + 1;
     cluster.stop(older).await;
-    let why = match cluster.start_knowing(older, 1).await {
+    let why = match cluster.start_at_level(older, 1).await {
         // The node applies entries known to be committed during start-up, and the rest shortly
         // afterwards.
         Err(refused) => refused.to_string(),
         Ok(()) => {
-            let failed = tokio::time::timeout(PATIENCE, cluster.node(older).failed()).await;
+            let failed =
+                tokio::time::timeout(TEST_TIMEOUT, cluster.node(older).wait_for_failure()).await;
             cluster.stop(older).await;
             failed.unwrap()
         }
@@ -196,59 +213,64 @@ async fn node_below_cluster_feature_level_stops_until_upgraded() {
     cluster.reply(others[0], ADMIN, put_skill("without-it")).await;
 
     // The same applies to a snapshot, which the node must not report as corrupt.
-    cluster.start_knowing(older, 2).await.unwrap();
-    cluster.agree().await;
+    cluster.start_at_level(older, 2).await.unwrap();
+    cluster.assert_converged().await;
     cluster.node(older).raft().trigger().snapshot().await.unwrap();
-    let folder = cluster.data(older).join("snapshots");
-    let is_taken = || std::fs::read_dir(&folder).is_ok_and(|mut files| files.next().is_some());
-    until("a snapshot is taken", is_taken).await;
+    let dir = cluster.data(older).join("snapshots");
+    let is_taken = || std::fs::read_dir(&dir).is_ok_and(|mut files| files.next().is_some());
+    wait_until("a snapshot is taken", is_taken).await;
     cluster.stop(older).await;
-    let refused = cluster.start_knowing(older, 1).await.err().unwrap();
-    let unknown = StorageError::RulesUnknown { version: 2, known: 1 };
-    let DaemonError::Storage(StorageError::RulesUnknown { version: 2, known: 1 }) = &refused else {
+    let refused = cluster.start_at_level(older, 1).await.err().unwrap();
+    let unknown = StorageError::UnknownFeatureLevel { version: 2, known: 1 };
+    let DaemonError::Storage(StorageError::UnknownFeatureLevel { version: 2, known: 1 }) = &refused
+    else {
         panic!("{refused:?}, not {unknown:?}")
     };
     assert_eq!(refused.explain().code, "E-RULES-UNKNOWN");
-    cluster.start_knowing(older, 2).await.unwrap();
+    cluster.start_at_level(older, 2).await.unwrap();
     cluster.reply(older, ADMIN, put_skill("with-it")).await;
-    cluster.agree().await;
+    cluster.assert_converged().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn finalising_upgrade_requires_admin_and_request_id() {
-    let cluster = Cluster::found_as(How { sites: &["kyiv"], ..How::default() }).await;
+    let cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        sites: &["kyiv"],
+        ..ClusterOptions::default()
+    })
+    .await;
     cluster.grant("sasha", &[Role::Operator, Role::Supervisor, Role::Viewer], None).await;
     let identity = cluster.identity("sasha");
     let status = cluster.administration(1, &identity).finalize_upgrade(finalize(3)).await;
     assert_eq!(status.unwrap_err().code(), Code::PermissionDenied);
     let missing = api::FinalizeUpgradeRequest { request: None, ..finalize(3) };
-    let Outcome::Refused(refused) = cluster.told(1, missing).await else { panic!() };
+    let Outcome::Refused(refused) = cluster.final_outcome(1, missing).await else { panic!() };
     assert_eq!(refused.code, "request-missing");
     // The cluster started at the latest feature level, so there is nothing to upgrade.
-    assert_eq!(cluster.version(1), acd::limits::CLUSTER_VERSION_MAX);
-    let Outcome::Refused(refused) = cluster.told(1, finalize(2)).await else { panic!() };
+    assert_eq!(cluster.feature_level(1), acd::limits::CLUSTER_VERSION_MAX);
+    let Outcome::Refused(refused) = cluster.final_outcome(1, finalize(2)).await else { panic!() };
     assert_eq!(refused.code, "wrong-version");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_index_is_kept_while_downgrade_is_possible() {
-    let how = How { rules: 2, sites: &["kyiv"], ..How::default() };
-    let mut cluster = Cluster::found_as(how).await;
+    let how = ClusterOptions { feature_level: 2, sites: &["kyiv"], ..ClusterOptions::default() };
+    let mut cluster = Cluster::bootstrap_with_options(how).await;
     cluster.stop(1).await;
     let index = cluster.data(1).join(OLD_INDEX_DIR);
     fs::create_dir(&index).unwrap();
     fs::write(index.join("db"), "keys").unwrap();
     for name in ["new-program", "once-more"] {
-        cluster.start_knowing(1, 3).await.unwrap();
+        cluster.start_at_level(1, 3).await.unwrap();
         cluster.reply(1, ADMIN, put_skill(name)).await;
         cluster.stop(1).await;
         assert_eq!(fs::read(index.join("db")).unwrap(), b"keys");
     }
-    cluster.start_knowing(1, 3).await.unwrap();
-    answered("the new rules", async || match cluster.told(1, finalize(3)).await {
+    cluster.start_at_level(1, 3).await.unwrap();
+    wait_for("the new rules", async || match cluster.final_outcome(1, finalize(3)).await {
         Outcome::Committed(_) => Some(()),
         _ => None,
     })
     .await;
-    until("the old index is gone", || !index.exists()).await;
+    wait_until("the old index is gone", || !index.exists()).await;
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use node::panics;
 use node::program::{LogFormat, RunOptions, run_in_foreground};
-use test_support::unread;
+use test_support::stalled_socket_pair;
 
 /// Runs one test of this binary in a child process.
 fn run(test: &str, errors: impl Into<Stdio>) -> Output {
@@ -49,16 +49,16 @@ fn panics_at_once() {
 #[test]
 fn task_panic_exits_but_index_panic_is_contained() {
     let output = run("panics::panics_in_a_task", Stdio::piped());
-    let said = String::from_utf8(output.stderr).unwrap();
-    assert_eq!(output.status.code(), Some(panics::EXIT_CODE), "{said}");
-    assert!(!said.contains("still there"), "{said}");
-    let places = ["going on", "a fault of the program", "E-FAULT"].map(|words| said.find(words));
-    assert!(places[0].is_some() && places.is_sorted(), "{said}");
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    assert_eq!(output.status.code(), Some(panics::EXIT_CODE), "{stderr}");
+    assert!(!stderr.contains("still there"), "{stderr}");
+    let places = ["going on", "a fault of the program", "E-FAULT"].map(|text| stderr.find(text));
+    assert!(places[0].is_some() && places.is_sorted(), "{stderr}");
 }
 
 #[test]
 fn task_panic_exits_while_stderr_is_blocked() {
-    let (_reader, errors) = unread();
+    let (_reader, errors) = stalled_socket_pair();
     let output = run("panics::panics_at_once", errors);
     assert_eq!(output.status.code(), Some(panics::EXIT_CODE));
 }

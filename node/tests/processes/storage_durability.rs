@@ -8,37 +8,37 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use bytes::Bytes;
+use node::environment::RealDisk;
 use node::raft::{Entry, EntryBytes, LeaderId, LogId, Payload, Types, Vote};
-use node::seams::RealDisk;
 use node::storage::{FileLog, LogSettings};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft_rt_tokio::TokioRuntime;
 
 /// The environment variable that holds the traced process's data directory.
-const FOLDER: &str = "QUORUMCALL_TEST_FOLDER";
+const DIR: &str = "QUORUMCALL_TEST_FOLDER";
 /// The file that receives one line per acknowledgement or failure.
-const TOLD: &str = "told";
+const ACK_FILE: &str = "told";
 const ROUNDS: u64 = 20;
 
 /// The traced process: appends, votes, truncates and purges, and records each acknowledgement.
 #[tokio::test]
 #[ignore = "run under strace by the tests beside it"]
 async fn traced() {
-    let folder = std::env::var(FOLDER).expect("this helper is run by the neighbouring tests");
-    let mut told = OpenOptions::new()
+    let dir = std::env::var(DIR).expect("this helper is run by the neighbouring tests");
+    let mut acks = OpenOptions::new()
         .create(true)
         .append(true)
-        .open(Path::new(&folder).join(TOLD))
+        .open(Path::new(&dir).join(ACK_FILE))
         .expect("a file in the directory");
     let mut note = |result: std::io::Result<()>| {
         // One write per line, since the tracer observes writes.
         let word: &[u8] = if result.is_ok() { b"done\n" } else { b"failed\n" };
-        told.write_all(word).expect("a write");
+        acks.write_all(word).expect("a write");
     };
     let settings = LogSettings { chunk_bytes: 2_000, ..Default::default() };
     let mut log =
-        FileLog::<TokioRuntime>::open_or_create(&RealDisk::new(&folder), settings).expect("a log");
+        FileLog::<TokioRuntime>::open_or_create(&RealDisk::new(&dir), settings).expect("a log");
     for round in 0..ROUNDS {
         let leader_id = LeaderId { term: round + 1, node_id: 1 };
         note(log.save_vote(&Vote { leader_id, committed: true }).await);
@@ -47,10 +47,10 @@ async fn traced() {
             log_id: LogId::new(leader_id, index),
             payload: Payload::Normal(EntryBytes(Bytes::from_static(&[7; 100]))),
         };
-        let (tell, flushed) = Types::<TokioRuntime>::oneshot();
+        let (sender, flushed) = Types::<TokioRuntime>::oneshot();
         let entries = [entry(2 * round), entry(2 * round + 1), entry(2 * round + 2)];
         let last = entries[1].log_id;
-        let appended = log.append(entries, IOFlushed::signal(tell)).await;
+        let appended = log.append(entries, IOFlushed::signal(sender)).await;
         let flushed = flushed.await.expect("the result is always reported");
         note(appended.and(flushed));
         note(log.truncate_after(Some(last)).await);
@@ -63,8 +63,8 @@ async fn traced() {
 
 /// Runs the traced process. Returns the `strace` output and the recorded acknowledgements, or
 /// `None` if tracing is unavailable.
-fn trace(folder: &Path, more: &[&str]) -> Option<(String, Vec<String>)> {
-    let output = folder.join("strace.out");
+fn trace(dir: &Path, more: &[&str]) -> Option<(String, Vec<String>)> {
+    let output = dir.join("strace.out");
     let status = Command::new("strace")
         .args(["-f", "-y", "-o"])
         .arg(&output)
@@ -72,20 +72,20 @@ fn trace(folder: &Path, more: &[&str]) -> Option<(String, Vec<String>)> {
         .args(more)
         .arg(std::env::current_exe().expect("the test binary's path"))
         .args(["--exact", "storage_durability::traced", "--ignored", "--quiet"])
-        .env(FOLDER, folder)
+        .env(DIR, dir)
         .output();
-    let told = fs::read_to_string(folder.join(TOLD)).unwrap_or_default();
+    let acks = fs::read_to_string(dir.join(ACK_FILE)).unwrap_or_default();
     let Ok(output_of) = status else {
         test_support::skip("there is no strace");
         return None;
     };
     let lines = fs::read_to_string(&output).unwrap_or_default();
-    if told.is_empty() || !lines.contains("fdatasync") {
-        let said = String::from_utf8_lossy(&output_of.stderr);
-        test_support::skip(format_args!("strace cannot trace here: {said}"));
+    if acks.is_empty() || !lines.contains("fdatasync") {
+        let stderr = String::from_utf8_lossy(&output_of.stderr);
+        test_support::skip(format_args!("strace cannot trace here: {stderr}"));
         return None;
     }
-    Some((lines, told.lines().map(String::from).collect()))
+    Some((lines, acks.lines().map(String::from).collect()))
 }
 
 /// A system call that matters for durability.
@@ -94,7 +94,7 @@ enum Call {
     WriteLog,
     SyncedLog,
     RemoveLog,
-    Told,
+    Acknowledged,
 }
 
 /// Parses `strace` output, ordering writes by their start and syncs by their completion.
@@ -121,25 +121,25 @@ fn calls(lines: &str) -> Vec<Call> {
         } else if call.starts_with("unlink") && of_log {
             calls.push(Call::RemoveLog);
         } else if call.starts_with("write(") && call.contains("/told>") {
-            calls.push(Call::Told);
+            calls.push(Call::Acknowledged);
         }
     }
     calls
 }
 
-fn folder() -> (tempfile::TempDir, PathBuf) {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    let path = folder.path().to_path_buf();
-    (folder, path)
+fn dir() -> (tempfile::TempDir, PathBuf) {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let path = dir.path().to_path_buf();
+    (dir, path)
 }
 
 #[test]
 fn writes_are_acknowledged_only_after_sync() {
-    let (_folder, path) = folder();
-    let Some((lines, told)) = trace(&path, &[]) else { return };
+    let (_dir, path) = dir();
+    let Some((lines, acks)) = trace(&path, &[]) else { return };
     let calls = calls(&lines);
     let rounds = ROUNDS as usize;
-    assert_eq!(told, vec!["done"; 3 * rounds]);
+    assert_eq!(acks, vec!["done"; 3 * rounds]);
 
     let (mut unsynced, mut syncs, mut tellings, mut removals) = (0, 0, 0, 0);
     for call in &calls {
@@ -151,24 +151,24 @@ fn writes_are_acknowledged_only_after_sync() {
                 removals += 1;
                 assert!(syncs > tellings, "removed before the sync: {calls:?}");
             }
-            Call::Told => {
+            Call::Acknowledged => {
                 tellings += 1;
                 assert_eq!(unsynced, 0, "acknowledged before the sync: {calls:?}");
                 assert!(syncs >= tellings, "acknowledged without a sync: {calls:?}");
             }
         }
     }
-    assert_eq!(tellings, told.len());
+    assert_eq!(tellings, acks.len());
     assert!(removals > 0, "nothing was purged");
 }
 
 #[test]
 fn failed_sync_fails_all_later_operations() {
-    let (_folder, path) = folder();
+    let (_dir, path) = dir();
     let inject = ["-e", "inject=fdatasync:error=EIO:when=20+"];
-    let Some((_, told)) = trace(&path, &inject) else { return };
-    let done = told.iter().take_while(|word| *word == "done").count();
-    assert!(done > 5, "{told:?}");
-    assert!(done < told.len(), "no sync failed: {told:?}");
-    assert!(told[done..].iter().all(|word| word == "failed"), "{told:?}");
+    let Some((_, acks)) = trace(&path, &inject) else { return };
+    let done = acks.iter().take_while(|word| *word == "done").count();
+    assert!(done > 5, "{acks:?}");
+    assert!(done < acks.len(), "no sync failed: {acks:?}");
+    assert!(acks[done..].iter().all(|word| word == "failed"), "{acks:?}");
 }

@@ -5,7 +5,7 @@ use std::io::{Cursor, Read};
 use quorumcall_proto::encrypted::{Encrypter, open};
 
 /// Sizes of the file header, a part and a tag.
-const HEAD_BYTES: usize = 28;
+const FILE_HEADER_BYTES: usize = 28;
 const PART_BYTES: usize = 64 << 10;
 const TAG_BYTES: usize = 16;
 const PASSPHRASE: &[u8] = b"correct horse battery staple";
@@ -44,14 +44,16 @@ fn wrong_passphrase_and_corruption_are_detected() {
     let file = encrypted(&[&text]);
     assert_eq!(read(&file, None), Err("it is encrypted by a passphrase".into()));
     let other = read(&file, Some(b"another one"));
-    let wrong = "it is encrypted by another passphrase, or its beginning is damaged";
-    assert_eq!(other, Err(wrong.into()));
+    let wrong_passphrase = "it is encrypted by another passphrase, or its beginning is damaged";
+    assert_eq!(other, Err(wrong_passphrase.into()));
     let part = PART_BYTES + TAG_BYTES;
-    let (head, parts) = file.split_at(HEAD_BYTES);
+    let (head, parts) = file.split_at(FILE_HEADER_BYTES);
     let swapped = [head, &parts[part..2 * part], &parts[..part], &parts[2 * part..]].concat();
     let mut changed = file.clone();
     *changed.last_mut().unwrap() ^= 1;
-    for damaged in [&file[..file.len() - 1], &file[..HEAD_BYTES + 2 * part], &swapped, &changed] {
+    for damaged in
+        [&file[..file.len() - 1], &file[..FILE_HEADER_BYTES + 2 * part], &swapped, &changed]
+    {
         assert!(read(damaged, Some(PASSPHRASE)).is_err());
     }
 }

@@ -52,8 +52,8 @@ fn candidates_include_the_spellings_of_earlier_releases() {
     for earlier in [DECOMPOSED, &format!("\u{feff}{PAPER}"), &format!("\u{feff}{DECOMPOSED}")] {
         assert!(tried.iter().any(|candidate| candidate == earlier), "{earlier:?}");
     }
-    let odd = "\u{feff} it’s\u{a0}a\rpassphrase";
-    assert!(candidates(odd).iter().any(|candidate| candidate == odd));
+    let unusual = "\u{feff} it’s\u{a0}a\rpassphrase";
+    assert!(candidates(unusual).iter().any(|candidate| candidate == unusual));
 }
 
 #[test]

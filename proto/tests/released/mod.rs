@@ -16,7 +16,7 @@ use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 use quorumcall_proto::older;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
+const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 
 /// The members of each message, enum and service, keyed by kind and full name.
 type Contract = BTreeMap<String, BTreeSet<String>>;
@@ -84,7 +84,7 @@ fn field_text(message: &DescriptorProto, field: &FieldDescriptorProto) -> String
     format!("{} {label}{kind} {}{choice}", field.number(), field.name())
 }
 
-fn today() -> Contract {
+fn current_contract() -> Contract {
     let descriptors = fs::read("src/generated/descriptors.bin").expect("the generated file exists");
     contract(&FileDescriptorSet::decode(&*descriptors).expect("descriptors"))
 }
@@ -93,23 +93,30 @@ fn today() -> Contract {
 fn released(path: &Path) -> Contract {
     let text = fs::read_to_string(path).expect("a text");
     let lines = text.lines().map(|line| {
-        let (name, had) = line.split_once(": ").unwrap_or((line.trim_end_matches(':'), ""));
-        let had = had.split("; ").filter(|part| !part.is_empty()).map(str::to_owned);
-        (name.to_owned(), had.collect())
+        let (name, released_members) =
+            line.split_once(": ").unwrap_or((line.trim_end_matches(':'), ""));
+        let released_members =
+            released_members.split("; ").filter(|part| !part.is_empty()).map(str::to_owned);
+        (name.to_owned(), released_members.collect())
     });
     lines.collect()
 }
 
 /// Collects the field-number paths of all fields in a message, recursively, that a release lacked.
-fn find_later(message: &str, way: &[u32], releases: [&Contract; 2], found: &mut Vec<Vec<u32>>) {
+fn find_newer_fields(
+    message: &str,
+    field_path: &[u32],
+    releases: [&Contract; 2],
+    found: &mut Vec<Vec<u32>>,
+) {
     let [today, release] = releases.map(|contract| contract.get(&format!("message {message}")));
     for field in today.into_iter().flatten() {
         let number = field.split(' ').next().and_then(|number| number.parse().ok());
-        let way = [way, &[number.expect("a field has a number")]].concat();
+        let field_path = [field_path, &[number.expect("a field has a number")]].concat();
         if release.is_none_or(|release| !release.contains(field)) {
-            found.push(way);
+            found.push(field_path);
         } else if let Some(inner) = field.split(' ').find_map(|word| word.strip_prefix('.')) {
-            find_later(inner, &way, releases, found);
+            find_newer_fields(inner, &field_path, releases, found);
         }
     }
 }
@@ -118,9 +125,14 @@ fn find_later(message: &str, way: &[u32], releases: [&Contract; 2], found: &mut 
 #[test]
 fn new_log_fields_are_skipped_below_their_feature_level() {
     for (release, level) in [("5d74c742", 3), ("092e8bd4", 4)] {
-        let contract = released(&Path::new(FOLDER).join(release));
+        let contract = released(&Path::new(DIR).join(release));
         let mut found = Vec::new();
-        find_later("quorumcall.stored.v1.Submission", &[], [&today(), &contract], &mut found);
+        find_newer_fields(
+            "quorumcall.stored.v1.Submission",
+            &[],
+            [&current_contract(), &contract],
+            &mut found,
+        );
         found.sort();
         let later = older::LATER.iter().filter(|(_, since)| *since > level);
         let mut later: Vec<_> = later.map(|(field, _)| field.to_vec()).collect();
@@ -132,42 +144,47 @@ fn new_log_fields_are_skipped_below_their_feature_level() {
 }
 
 /// An older binary rejects a command with an unknown enum value, so the command's row in
-/// `acd/src/command/terms.rs` must require a later feature level for that value. Add a new value
+/// `acd/src/command/metadata.rs` must require a later feature level for that value. Add a new value
 /// here only after doing so.
 #[test]
 fn new_enum_values_require_later_feature_level() {
-    let release = released(&Path::new(FOLDER).join("5d74c742"));
-    let later = today().into_iter().filter_map(|(name, has)| {
-        let had = release.get(&name).filter(|_| name.starts_with("enum quorumcall.stored."))?;
-        Some(has.difference(had).cloned().collect::<Vec<_>>())
+    let release = released(&Path::new(DIR).join("5d74c742"));
+    let later = current_contract().into_iter().filter_map(|(name, current_members)| {
+        let released_members =
+            release.get(&name).filter(|_| name.starts_with("enum quorumcall.stored."))?;
+        Some(current_members.difference(released_members).cloned().collect::<Vec<_>>())
     });
     assert_eq!(later.flatten().collect::<Vec<_>>(), ["10 ROLE_WALLBOARD"]);
 }
 
 #[test]
 fn released_contract_is_still_supported() {
-    let today = today();
+    let today = current_contract();
     if let Some(name) = env::var_os("WRITE_RELEASED") {
-        let line = |(name, has): (&String, &BTreeSet<String>)| {
-            let has: Vec<_> = has.iter().map(String::as_str).collect();
-            format!("{name}: {}", has.join("; ")).trim_end().to_owned() + "\n"
+        let line = |(name, current_members): (&String, &BTreeSet<String>)| {
+            let current_members: Vec<_> = current_members.iter().map(String::as_str).collect();
+            format!("{name}: {}", current_members.join("; ")).trim_end().to_owned() + "\n"
         };
         let text: String = today.iter().map(line).collect();
-        fs::write(Path::new(FOLDER).join(name), text).expect("writable");
+        fs::write(Path::new(DIR).join(name), text).expect("writable");
     }
     let mut lost = Vec::new();
-    for file in fs::read_dir(FOLDER).expect("a folder") {
+    for file in fs::read_dir(DIR).expect("a folder") {
         let path = file.expect("a file").path();
         if path.extension().is_some_and(|extension| extension == "rs") {
             continue;
         }
-        for (name, had) in released(&path) {
-            let has = today.get(&name);
-            if has.is_none() {
+        for (name, released_members) in released(&path) {
+            let current_members = today.get(&name);
+            if current_members.is_none() {
                 lost.push(name.clone());
             }
-            let is_gone = |part: &&String| has.is_some_and(|has| !has.contains(*part));
-            lost.extend(had.iter().filter(is_gone).map(|part| format!("{name}: {part}")));
+            let is_gone = |part: &&String| {
+                current_members.is_some_and(|current_members| !current_members.contains(*part))
+            };
+            lost.extend(
+                released_members.iter().filter(is_gone).map(|part| format!("{name}: {part}")),
+            );
         }
     }
     assert!(lost.is_empty(), "removed or changed:\n{}", lost.join("\n"));

@@ -15,7 +15,7 @@ const COMMANDS: &str = include_str!("../../tests/released/commands");
 const EXAMPLES: &str = include_str!("../../tests/released/examples");
 
 /// Returns the parser of the binary `name`: the operator CLI or the daemon.
-fn program(name: &str) -> Command {
+fn parser_for(name: &str) -> Command {
     let mut program = if name == "quorumcall-node" { Arguments::command() } else { whole() };
     program.build();
     program
@@ -59,12 +59,13 @@ impl<'a> ReleasedArgument<'a> {
 
     /// Returns why the released usage of this argument is no longer accepted, or `None` if it still
     /// is.
-    fn trouble(&self, arg: &Arg) -> Option<&'static str> {
+    fn incompatibility(&self, arg: &Arg) -> Option<&'static str> {
         let takes_value = arg.get_action().takes_values();
         let may_be_bare = arg.get_num_args().is_some_and(|values| values.min_values() == 0);
         let values = arg.get_possible_values();
-        let has =
-            |value: &str| values.is_empty() || values.iter().any(|has| has.matches(value, false));
+        let accepted = |value: &str| {
+            values.is_empty() || values.iter().any(|accepted| accepted.matches(value, false))
+        };
         match self.value {
             _ if arg.is_required_set() && !self.is_required => Some("has to be given now"),
             _ if self.is_list && !matches!(arg.get_action(), ArgAction::Append) => {
@@ -73,43 +74,43 @@ impl<'a> ReleasedArgument<'a> {
             None if takes_value && !may_be_bare => Some("needs a value now"),
             Some(_) if !takes_value => Some("takes no value any more"),
             Some(value) if value.starts_with('[') && !may_be_bare => Some("needs a value now"),
-            Some(value) if !value.split('|').all(has) => Some("does not know all its values"),
+            Some(value) if !value.split('|').all(accepted) => Some("does not know all its values"),
             _ => None,
         }
     }
 }
 
 /// Returns the ways in which `command` is incompatible with its released arguments.
-fn lost(command: &Command, released: &[ReleasedArgument]) -> Vec<String> {
+fn incompatibilities(command: &Command, released: &[ReleasedArgument]) -> Vec<String> {
     let mut lost = Vec::new();
-    let mut known = Vec::new();
+    let mut matched = Vec::new();
     let mut places = command.get_positionals();
     for argument in released {
         let found = match argument.names.is_empty() {
             true => places.next(),
             false => command.get_arguments().find(|arg| argument.is_named(arg)),
         };
-        match found.map(|arg| (arg, argument.trouble(arg))) {
+        match found.map(|arg| (arg, argument.incompatibility(arg))) {
             None => lost.push(format!("{argument:?} is gone")),
-            Some((_, Some(trouble))) => lost.push(format!("{argument:?} {trouble}")),
-            Some((arg, None)) => known.push(arg.get_id()),
+            Some((_, Some(problem))) => lost.push(format!("{argument:?} {problem}")),
+            Some((arg, None)) => matched.push(arg.get_id()),
         }
     }
-    let is_new = |arg: &&Arg| arg.is_required_set() && !known.contains(&arg.get_id());
+    let is_new = |arg: &&Arg| arg.is_required_set() && !matched.contains(&arg.get_id());
     lost.extend(command.get_arguments().filter(is_new).map(|arg| format!("{arg} is needed now")));
     lost
 }
 
 #[test]
 fn released_commands_and_options_still_exist() {
-    let programs = ["quorumcall", "quorumcall-node"].map(|name| (name, program(name)));
+    let parsers = ["quorumcall", "quorumcall-node"].map(|name| (name, parser_for(name)));
     let mut all = Vec::new();
     for line in COMMANDS.lines() {
         let (path, arguments) = line.split_once("  ").unwrap_or((line, ""));
         let mut words = path.split(' ');
         let name = words.next().expect("a program");
         let (_, program) =
-            programs.iter().find(|(program, _)| *program == name).expect("one of two");
+            parsers.iter().find(|(program, _)| *program == name).expect("one of two");
         let Some(command) = words.try_fold(program, |command, word| command.find_subcommand(word))
         else {
             all.push(format!("{path} is gone"));
@@ -117,7 +118,9 @@ fn released_commands_and_options_still_exist() {
         };
         let arguments = arguments.split("  ").filter(|text| !text.is_empty());
         let released: Vec<_> = arguments.map(ReleasedArgument::read).collect();
-        all.extend(lost(command, &released).into_iter().map(|lost| format!("{path}: {lost}")));
+        all.extend(
+            incompatibilities(command, &released).into_iter().map(|lost| format!("{path}: {lost}")),
+        );
     }
     assert!(all.is_empty(), "{}", all.join("\n"));
 }
@@ -149,10 +152,10 @@ fn incompatible_changes_are_detected() {
         .arg(Arg::new("yes").long("yes").short('y').action(ArgAction::SetTrue));
     let lost = |released: &[&str]| {
         let released: Vec<_> = released.iter().map(|text| ReleasedArgument::read(text)).collect();
-        lost(&today, &released)
+        incompatibilities(&today, &released)
     };
     assert_eq!(lost(&["SITE", "[--towards kyiv]", "[-y|--yes]"]), Vec::<String>::new());
-    for (released, trouble) in [
+    for (released, problem) in [
         ("[--wait]", "is gone"),
         ("[--to kyiv|odesa]", "does not know all its values"),
         ("[--to kyiv]…", "can be given only once"),
@@ -160,7 +163,7 @@ fn incompatible_changes_are_detected() {
         ("[--yes WORD]", "takes no value any more"),
     ] {
         let lost = lost(&["SITE", released]);
-        assert!(matches!(&lost[..], [one] if one.ends_with(trouble)), "{released}: {lost:?}");
+        assert!(matches!(&lost[..], [one] if one.ends_with(problem)), "{released}: {lost:?}");
     }
     assert!(lost(&["[SITE]"])[0].ends_with("has to be given now"));
     assert_eq!(lost(&[]), ["<site> is needed now"]);

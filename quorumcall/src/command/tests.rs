@@ -17,20 +17,20 @@ fn the_command_line_is_consistent() {
 
 #[test]
 fn console_knows_shell_only_commands() {
-    let asked = Cli::command();
+    let cli = Cli::command();
     let mut others = Vec::new();
     for noun in whole().get_subcommands().filter(|noun| !noun.is_hide_set()) {
         let name = noun.get_name();
-        let Some(known) = asked.find_subcommand(name) else {
+        let Some(cli_command) = cli.find_subcommand(name) else {
             others.push(name.to_owned());
             continue;
         };
         let verbs = noun.get_subcommands().map(clap::Command::get_name);
-        let verbs = verbs.filter(|verb| known.find_subcommand(verb).is_none());
+        let verbs = verbs.filter(|verb| cli_command.find_subcommand(verb).is_none());
         others.extend(verbs.map(|verb| format!("{name} {verb}")));
     }
     others.sort();
-    assert_eq!(others, console::PROGRAMS);
+    assert_eq!(others, console::SHELL_COMMANDS);
 }
 
 #[test]

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
 use serde_json::Value;
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::released::check_keys;
-use crate::world::{address, until_listens};
+use crate::world::{address, wait_for_listener};
 
 fn bench(args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
@@ -47,15 +47,15 @@ fn check_all(result: &Value) {
 
 const SMALL: [&str; 6] = ["--contacts", "60", "--in-flight", "4", "--agents", "9"];
 /// A timing profile that keeps the leader stable on a busy machine.
-const PATIENT: [&str; 2] = ["--profile", "wan"];
+const STABLE_PROFILE: [&str; 2] = ["--profile", "wan"];
 
 fn small<'a>(more: &[&'a str]) -> Vec<&'a str> {
-    [&SMALL[..], &PATIENT, &["--warm-up", "0s"], more].concat()
+    [&SMALL[..], &STABLE_PROFILE, &["--warm-up", "0s"], more].concat()
 }
 
 #[test]
 fn routed_contact_takes_three_commands_on_every_path() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let three = result(&small(&[]));
     check(&three, 60);
     assert_eq!((&three["nodes"], &three["agents"]), (&3.into(), &9.into()));
@@ -74,18 +74,22 @@ fn routed_contact_takes_three_commands_on_every_path() {
 
 #[test]
 fn agents_fail_over_when_their_node_dies() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let lost = result(&small(&["--path", "sessions", "--lose-node"]));
     check(&lost, 60);
     assert!(lost["sessions"]["back_s"].as_f64().is_some_and(|seconds| seconds > 0.0), "{lost}");
-    let alone = bench(&["--path", "sessions", "--lose-node", "--nodes", "1"]);
-    assert_eq!(alone.status.code(), Some(2), "{}", text(&alone.stderr));
-    assert!(text(&alone.stderr).starts_with("error E-BAD-SCHEDULE: "), "{}", text(&alone.stderr));
+    let single_node = bench(&["--path", "sessions", "--lose-node", "--nodes", "1"]);
+    assert_eq!(single_node.status.code(), Some(2), "{}", text(&single_node.stderr));
+    assert!(
+        text(&single_node.stderr).starts_with("error E-BAD-SCHEDULE: "),
+        "{}",
+        text(&single_node.stderr)
+    );
 }
 
 #[test]
 fn command_mode_takes_two_commands_per_contact() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let commands = ["--mode", "commands", "--nodes", "1"];
     // A unit with no contact to hang up enqueues another. Responses arrive in any order, so up to
     // four contacts (the in-flight limit) remain at the end: 120 = 2 × contacts − remaining.
@@ -105,38 +109,38 @@ fn command_mode_takes_two_commands_per_contact() {
 }
 
 /// A node restarted from the directory left by a run. It exits with this process.
-struct Left {
+struct RestartedNode {
     node: Child,
-    folder: PathBuf,
+    dir: PathBuf,
 }
 
-impl Left {
-    fn start(folder: &Path) -> Self {
+impl RestartedNode {
+    fn start(dir: &Path) -> Self {
         let mut run = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-        run.args(["node", "run", "--data"]).arg(folder.join("cluster/node-1"));
+        run.args(["node", "run", "--data"]).arg(dir.join("cluster/node-1"));
         run.arg("--stop-at-end-of-input").stdin(Stdio::piped()).stderr(Stdio::null());
         let node = run.spawn().expect("the binary starts");
-        Self { node, folder: folder.to_owned() }
+        Self { node, dir: dir.to_owned() }
     }
 }
 
-impl Drop for Left {
+impl Drop for RestartedNode {
     fn drop(&mut self) {
         // The node may have exited already.
         let _ = self.node.kill();
         let _ = self.node.wait();
-        let _ = std::fs::remove_dir_all(&self.folder);
+        let _ = std::fs::remove_dir_all(&self.dir);
     }
 }
 
 #[test]
 fn existing_cluster_accepts_bench_but_not_replay() {
-    let _turn = Turn::quiet();
-    let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "bench-left");
-    let named = folder.display().to_string();
+    let _turn = ClusterPermit::quiet();
+    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "bench-left");
+    let named = dir.display().to_string();
     check(&result(&small(&["--nodes", "1", "--folder", &named])), 60);
-    let _left = Left::start(&folder);
-    let identity = folder.join("cluster/operator.identity").display().to_string();
+    let _left = RestartedNode::start(&dir);
+    let identity = dir.join("cluster/operator.identity").display().to_string();
     check(&result(&[&SMALL[..], &["--warm-up", "0s", "--identity", &identity]].concat()), 60);
 
     let header = "vru+line\tcall_id\tcustomer_id\tpriority\ttype\tdate\tvru_entry\tvru_exit\t\
@@ -155,25 +159,25 @@ fn existing_cluster_accepts_bench_but_not_replay() {
 
 #[test]
 fn etcd_is_measured_with_same_client() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let etcd = Path::new("/usr/bin/etcd");
     if !etcd.exists() {
         return test_support::skip(format_args!("there is no {}", etcd.display()));
     }
     let [client, peer] = [address(), address()];
-    let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "etcd").join("data");
+    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "etcd").join("data");
     let mut command = Command::new(etcd);
-    command.arg("--data-dir").arg(&folder);
+    command.arg("--data-dir").arg(&dir);
     command.arg("--listen-client-urls").arg(format!("http://{client}"));
     command.arg("--advertise-client-urls").arg(format!("http://{client}"));
     command.arg("--listen-peer-urls").arg(format!("http://{peer}"));
     command.arg("--initial-advertise-peer-urls").arg(format!("http://{peer}"));
     command.arg("--initial-cluster").arg(format!("default=http://{peer}"));
     let process = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("etcd starts");
-    let _etcd = Left { node: process, folder };
+    let _etcd = RestartedNode { node: process, dir };
     let against = format!("etcd={client}");
     let more = ["--nodes", "1", "--mode", "commands", "--against", &against];
-    until_listens(&client);
+    wait_for_listener(&client);
     let result = result(&small(&more));
     let other = &result["against"];
     assert_eq!(other["system"], "etcd");

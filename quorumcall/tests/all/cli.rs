@@ -6,7 +6,7 @@ use std::process::{Command, Output, Stdio};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use acd::ids::PrincipalId;
-use node::identity::{Authority, ClusterId, Validity};
+use node::identity::{CertificateAuthority, ClusterId, Validity};
 use rustix::process::{Pid, Signal, kill_process};
 
 const LOG: &str = "vru+line\tcall_id\tcustomer_id\tpriority\ttype\tdate\tvru_entry\tvru_exit\t\
@@ -18,7 +18,7 @@ NO_SERVER\r
 AA0101\t3\t0\t2\tNW\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:0";
 
 /// Writes a file private to the calling test.
-fn file(name: &str, content: impl AsRef<[u8]>) -> PathBuf {
+fn temp_file(name: &str, content: impl AsRef<[u8]>) -> PathBuf {
     test_support::file(env!("CARGO_TARGET_TMPDIR"), name, content)
 }
 
@@ -36,7 +36,7 @@ fn text(bytes: &[u8]) -> &str {
 
 #[test]
 fn printed_centre_is_valid_centre_file() {
-    let log = file("printed-centre.tsv", LOG);
+    let log = temp_file("printed-centre.tsv", LOG);
     let output = replay(&log, &["--print-centre", "--cities", "odesa"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
     let centre = admin_tui::centre_file::CentreFile::parse(text(&output.stdout)).expect("readable");
@@ -47,7 +47,7 @@ fn printed_centre_is_valid_centre_file() {
 
 #[test]
 fn replay_result_counts_every_line() {
-    let log = file("result.tsv", LOG);
+    let log = temp_file("result.tsv", LOG);
     let output = replay(&log, &["--local", "-o", "json"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
@@ -66,7 +66,7 @@ fn replay_reads_all_asterisk_queue_log_files() {
     let new = "1792889480|1792889408.1|support|Olena Tkach|COMPLETECALLER|10|60|1\n\
                1792889500|1792889500.3|support|NONE|ENTERQUEUE||0001002|1\n\
                1792889503|1792889500.3|support|NONE|ABANDON|1|1|3\n";
-    let files = [file("queue_log", new), file("queue_log.1", old)];
+    let files = [temp_file("queue_log", new), temp_file("queue_log.1", old)];
     let replay = |args: &[&str]| {
         let mut command = quorumcall();
         command.arg("replay").args(&files).args(args).output().expect("the binary starts")
@@ -87,7 +87,7 @@ fn replay_reads_all_asterisk_queue_log_files() {
 
 #[test]
 fn replay_is_deterministic() {
-    let path = file("alike.tsv", test_support::any_call_log());
+    let path = temp_file("alike.tsv", test_support::any_call_log());
     let output = replay(&path, &["--local", "-o", "json"]);
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let lines = |value: &serde_json::Value| value.as_u64().expect("a number");
@@ -100,8 +100,8 @@ fn replay_is_deterministic() {
     assert_eq!((&replayed["lost"], &replayed["double_offered"]), (&0.into(), &0.into()));
     assert_eq!(replay(&path, &["--local", "-o", "json"]).stdout, output.stdout);
 
-    let asked = replayed["longest_waits"][0]["contact"].as_str().expect("a valid ID");
-    let output = replay(&path, &["--local", "--explain", asked]);
+    let contact = replayed["longest_waits"][0]["contact"].as_str().expect("a valid ID");
+    let output = replay(&path, &["--local", "--explain", contact]);
     assert!(text(&output.stdout).contains("routing reason"), "{}", text(&output.stdout));
 }
 
@@ -110,7 +110,7 @@ fn legacy_encoding_must_be_specified() {
     let mut bytes = LOG.replace('\t', ";").into_bytes();
     let name = LOG.find("DORIT").expect("a name");
     bytes.splice(name..name + 5, *b"\xce\xeb\xe5\xed\xe0");
-    let path = file("windows-1251.csv", bytes);
+    let path = temp_file("windows-1251.csv", bytes);
     let output = replay(&path, &["--local"]);
     let stderr = text(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{stderr}");
@@ -122,12 +122,12 @@ fn legacy_encoding_must_be_specified() {
 
 #[test]
 fn failure_prints_code_reason_and_remedy_on_stderr() {
-    let log = file("failure.tsv", LOG);
+    let log = temp_file("failure.tsv", LOG);
     let header = LOG.split('\n').next().expect("a header");
-    let nothing = file("nothing.tsv", header);
-    let nobody = file("nobody.tsv", LOG.replace("DORIT", "NO_SERVER"));
-    let other = file("other.tsv", "name\tage\nAnna\t30\n");
-    let empty = file("empty.tsv", "");
+    let nothing = temp_file("nothing.tsv", header);
+    let no_agents = temp_file("nobody.tsv", LOG.replace("DORIT", "NO_SERVER"));
+    let other = temp_file("other.tsv", "name\tage\nAnna\t30\n");
+    let empty = temp_file("empty.tsv", "");
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR"));
     let missing = directory.join("missing.tsv");
     let long = "a".repeat(63);
@@ -137,7 +137,7 @@ fn failure_prints_code_reason_and_remedy_on_stderr() {
         (&other, &[], "E-NOT-A-CALL-LOG", 2),
         (&empty, &[], "E-NOT-A-CALL-LOG", 2),
         (&nothing, &[], "E-NO-CALLS", 2),
-        (&nobody, &[], "E-NO-AGENTS", 2),
+        (&no_agents, &[], "E-NO-AGENTS", 2),
         (&log, &["--local", "--explain", "nobody"], "E-NO-SUCH-CALL", 2),
         (&log, &["--cities", "kyiv,kyiv"], "E-BAD-CITIES", 2),
         (&log, &["--cities", &long], "E-BAD-CITIES", 2),
@@ -165,7 +165,7 @@ fn usage_error_exits_2_and_help_exits_0() {
 
 #[test]
 fn broken_pipe_is_not_an_error() {
-    let log = file("pipe.tsv", LOG);
+    let log = temp_file("pipe.tsv", LOG);
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
     let mut command = quorumcall();
@@ -177,25 +177,26 @@ fn broken_pipe_is_not_an_error() {
 
 #[test]
 fn gateway_exits_on_startup_failure_with_unread_stderr() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let dir = tempfile::tempdir().expect("a folder");
     // The identity file does not exist.
     let config = "identity = \"none\"\nsite = \"kyiv\"\n[http]\nlisten = \"127.0.0.1:0\"\n";
-    std::fs::write(folder.path().join("gateway.toml"), config).expect("writable");
-    let (_reader, unread) = test_support::unread();
+    std::fs::write(dir.path().join("gateway.toml"), config).expect("writable");
+    let (_reader, unread) = test_support::stalled_socket_pair();
     let mut command = quorumcall();
-    command.args(["gateway", "run"]).current_dir(folder.path()).stderr(unread);
+    command.args(["gateway", "run"]).current_dir(dir.path()).stderr(unread);
     assert_eq!(command.status().expect("the binary starts").code(), Some(2));
 }
 
 /// Writes an identity into `folder` for a cluster whose only node is not running.
-fn identity(folder: &Path) -> PathBuf {
+fn identity(dir: &Path) -> PathBuf {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_millis() as u64;
     let hour = 3_600_000;
     let validity = || Validity { not_before_ms: now - hour, not_after_ms: now + hour };
-    let authority = Authority::create(ClusterId(7), validity(), &mut rand::rng()).expect("keys");
+    let ca =
+        CertificateAuthority::create(ClusterId(7), validity(), &mut rand::rng()).expect("keys");
     let olena = PrincipalId::new("olena").expect("a slug");
-    let issued = authority.issue_to(&olena, validity(), &mut rand::rng()).expect("keys");
-    let path = folder.join("olena.identity");
+    let issued = ca.issue_to(&olena, validity(), &mut rand::rng()).expect("keys");
+    let path = dir.join("olena.identity");
     issued.save_with_endpoints(&path, &["127.0.0.1:1".to_owned()]).expect("writable");
     path
 }
@@ -213,40 +214,40 @@ fn context_selects_cluster_by_name() {
         command.envs(variable).output().expect("the binary starts")
     };
     let ask = ["queue", "list", "--timeout", "200ms"];
-    let told = |output: &Output, code: &str| {
+    let reported = |output: &Output, code: &str| {
         let stderr = text(&output.stderr).to_owned();
         assert!(stderr.starts_with(&format!("error {code}: ")), "{stderr}");
         stderr
     };
-    told(&run(&ask, None), "E-IDENTITY-MISSING");
+    reported(&run(&ask, None), "E-IDENTITY-MISSING");
     let add = ["context", "add", "there", "--identity", "olena.identity", "-o", "json"];
     let added = run(&add, None);
     let json: serde_json::Value = serde_json::from_slice(&added.stdout).expect("JSON");
     let path = json["identity"].as_str().expect("a path");
     assert!(Path::new(path).is_absolute() && path.ends_with("/olena.identity"), "{path}");
-    told(&run(&add, None), "E-PRECONDITION");
-    told(&run(&ask, None), "E-IDENTITY-MISSING");
-    told(&run(&[&ask[..], &["--context", "there"]].concat(), None), "E-UNAVAILABLE");
-    told(&run(&ask, Some(("QUORUMCALL_CONTEXT", "there"))), "E-UNAVAILABLE");
-    told(&run(&ask, Some(("QUORUMCALL_CONTEXT", "nowhere"))), "E-NOT-FOUND");
+    reported(&run(&add, None), "E-PRECONDITION");
+    reported(&run(&ask, None), "E-IDENTITY-MISSING");
+    reported(&run(&[&ask[..], &["--context", "there"]].concat(), None), "E-UNAVAILABLE");
+    reported(&run(&ask, Some(("QUORUMCALL_CONTEXT", "there"))), "E-UNAVAILABLE");
+    reported(&run(&ask, Some(("QUORUMCALL_CONTEXT", "nowhere"))), "E-NOT-FOUND");
     let used = run(&["context", "use", "there"], Some(("QUORUMCALL_IDENTITY", "other")));
     let stdout = text(&used.stdout);
     assert!(stdout.contains("QUORUMCALL_IDENTITY takes precedence"), "{stdout}");
-    told(&run(&ask, None), "E-UNAVAILABLE");
+    reported(&run(&ask, None), "E-UNAVAILABLE");
     let list = run(&["context", "list"], None);
     assert!(text(&list.stdout).contains("*       there"), "{}", text(&list.stdout));
     assert_eq!(run(&["context", "remove", "there"], None).status.code(), Some(0));
-    told(&run(&ask, None), "E-IDENTITY-MISSING");
+    reported(&run(&ask, None), "E-IDENTITY-MISSING");
 
     std::fs::write(home.path().join(".config/quorumcall/contexts.toml"), "?").expect("writable");
-    told(&run(&ask, None), "E-CONTEXTS");
-    told(&run(&add, None), "E-CONTEXTS");
+    reported(&run(&ask, None), "E-CONTEXTS");
+    reported(&run(&add, None), "E-CONTEXTS");
 }
 
 #[test]
 fn piped_output_defaults_to_english() {
     let home = tempfile::tempdir().expect("a folder");
-    for (args, begins) in [
+    for (args, prefix) in [
         (&["--lang", "uk"][..], "помилка "),
         (&["--lang", "uk", "-o", "json"], "error "),
         (&[], "error "),
@@ -259,13 +260,13 @@ fn piped_output_defaults_to_english() {
         }
         let output = command.output().expect("the binary starts");
         let stderr = text(&output.stderr);
-        assert!(stderr.starts_with(&format!("{begins}E-IDENTITY-MISSING: ")), "{args:?}: {stderr}");
+        assert!(stderr.starts_with(&format!("{prefix}E-IDENTITY-MISSING: ")), "{args:?}: {stderr}");
     }
 }
 
 #[test]
 fn usage_errors_honour_lang_option() {
-    for (line, begins) in [
+    for (line, prefix) in [
         ("queue lits --lang uk", "помилка: невідома команда «lits»\n"),
         ("queue list -o markdown --lang=ru", "ошибка: вывод в Markdown "),
         ("--lang uk node run --data here", "помилка: `node run` "),
@@ -277,29 +278,29 @@ fn usage_errors_honour_lang_option() {
         let output = output.expect("the binary starts");
         assert_eq!(output.status.code(), Some(2), "{line}");
         let stderr = text(&output.stderr);
-        assert!(stderr.starts_with(begins), "{line}: {stderr}");
+        assert!(stderr.starts_with(prefix), "{line}: {stderr}");
     }
 }
 
 #[test]
 fn daemon_output_is_localised_under_both_binary_names() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let alone = folder.path().join("quorumcall-node");
-    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_quorumcall"), &alone).expect("a link");
+    let dir = tempfile::tempdir().expect("a folder");
+    let standalone = dir.path().join("quorumcall-node");
+    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_quorumcall"), &standalone).expect("a link");
     for (data, is_alone) in [("alone", true), ("together", false)] {
         let run = |line: &str| {
-            let mut command = if is_alone { Command::new(&alone) } else { quorumcall() };
+            let mut command = if is_alone { Command::new(&standalone) } else { quorumcall() };
             if !is_alone {
                 command.arg("node");
             }
-            command.args(line.split(' ')).current_dir(folder.path()).env("LC_ALL", "uk_UA.UTF-8");
+            command.args(line.split(' ')).current_dir(dir.path()).env("LC_ALL", "uk_UA.UTF-8");
             command.output().expect("the binary starts")
         };
         let init = "init --cluster Test --site kyiv --listen 127.0.0.1:7400 --lang uk --data";
         let init = run(&format!("{init} {data}"));
         assert!(text(&init.stdout).starts_with("кластер Test ("), "{init:?}");
         // The node has never run: it has no data.
-        for (more, begins, finds) in [
+        for (more, prefix, finds) in [
             (" --lang uk", "каталог  ", "\nмітка: немає marker: "),
             ("", "directory   ", "\nmarker: marker is missing: "),
             (" --lang uk -o json", "{", "\"part\": \"marker\""),
@@ -307,27 +308,27 @@ fn daemon_output_is_localised_under_both_binary_names() {
             let checked = run(&format!("check --data {data}{more}"));
             assert_eq!(checked.status.code(), Some(1), "{checked:?}");
             let table = text(&checked.stdout);
-            assert!(table.starts_with(begins) && table.contains(finds), "{more}: {table}");
+            assert!(table.starts_with(prefix) && table.contains(finds), "{more}: {table}");
         }
         let issue = "issue --authority none --principal anna --out anna.identity";
-        for (more, begins) in [
+        for (more, prefix) in [
             (" --lang=uk", "помилка E-IDENTITY-FILE: не вдалося прочитати none\n  чому: "),
             ("", "error E-IDENTITY-FILE: cannot read none\n  why: "),
         ] {
             let refused = run(&format!("{issue}{more}"));
             assert_eq!(refused.status.code(), Some(3), "{refused:?}");
-            assert!(text(&refused.stderr).starts_with(begins), "{}", text(&refused.stderr));
+            assert!(text(&refused.stderr).starts_with(prefix), "{}", text(&refused.stderr));
         }
-        let wrong = run("check --lang uk");
-        assert_eq!(wrong.status.code(), Some(2), "{wrong:?}");
-        assert!(text(&wrong.stderr).starts_with("помилка: бракує"), "{}", text(&wrong.stderr));
+        let invalid = run("check --lang uk");
+        assert_eq!(invalid.status.code(), Some(2), "{invalid:?}");
+        assert!(text(&invalid.stderr).starts_with("помилка: бракує"), "{}", text(&invalid.stderr));
     }
 }
 
 #[test]
 fn watch_reports_errors_and_exits_on_ctrl_c() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let identity = identity(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let identity = identity(dir.path());
     let mut command = quorumcall();
     command.args(["queue", "list", "--timeout", "100ms", "--identity"]).arg(identity);
     command.arg("--watch=250ms").stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -335,8 +336,9 @@ fn watch_reports_errors_and_exits_on_ctrl_c() {
     let stderr = BufReader::new(watching.stderr.take().expect("piped"));
     let mut errors = stderr.lines().map_while(Result::ok);
     for _ in 0..2 {
-        let told = errors.find(|line| line.contains("error E-")).expect("the operation continues");
-        assert!(told.contains("Z: error E-UNAVAILABLE"), "{told}");
+        let reported =
+            errors.find(|line| line.contains("error E-")).expect("the operation continues");
+        assert!(reported.contains("Z: error E-UNAVAILABLE"), "{reported}");
     }
     let pid = Pid::from_child(&watching);
     kill_process(pid, Signal::INT).expect("the process is running");

@@ -2,11 +2,11 @@
 
 use std::fs;
 
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::credentials::wait_until;
 use crate::http::Gateway;
-use crate::world::{World, address, patiently, text};
+use crate::world::{World, address, text, with_long_timeout};
 
 const CENTRE: &str = r#"
 [settings]
@@ -32,13 +32,13 @@ country = "999"
 
 #[test]
 fn unknown_country_codes_are_accepted_with_a_warning() {
-    let _turn = Turn::quiet();
-    let world = World::found("country-codes");
+    let _permit = ClusterPermit::quiet();
+    let world = World::bootstrap_single("country-codes");
     let [centre, identity] =
         ["centre.toml", "gateway.identity"].map(|name| world.data(name).display().to_string());
     fs::write(&centre, CENTRE).unwrap();
     for args in [&["diff", "-f", &centre][..], &["apply", "-f", &centre, "--yes"]] {
-        let output = world.operator(&patiently(args));
+        let output = world.operator(&with_long_timeout(args));
         let warnings = text(&output.stderr);
         assert!(output.status.success(), "{warnings}");
         assert!(warnings.contains("settings: no country has the calling code 999,"), "{warnings}");

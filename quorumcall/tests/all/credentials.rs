@@ -8,14 +8,14 @@ use std::time::{Duration, Instant};
 
 use acd::ids::NodeId;
 use client::Identity;
-use node::identity::{Authority, Validity};
-use node::seams::{SystemClock, WallClock};
+use node::environment::{SystemClock, WallClock};
+use node::identity::{CertificateAuthority, Validity};
 use rustix::process::{Signal, kill_process};
 use serde_json::Value;
-use test_support::{Turn, principal};
+use test_support::{ClusterPermit, principal};
 
 use crate::http::Gateway;
-use crate::world::{PATIENCE, World, address, json, text};
+use crate::world::{TEST_TIMEOUT, World, address, json, text};
 
 const DAY_MS: u64 = 86_400_000;
 const CENTRE: &str = r#"
@@ -30,22 +30,22 @@ roles = ["viewer"]
 pub fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
     let started = Instant::now();
     while !condition() {
-        assert!(started.elapsed() < PATIENCE, "timed out: {what}");
+        assert!(started.elapsed() < TEST_TIMEOUT, "timed out: {what}");
         thread::sleep(Duration::from_millis(100));
     }
 }
 
 fn path(world: &World, name: &str) -> String {
-    world.data(name).display().to_string()
+    world.data_path(name).display().to_string()
 }
 
 /// Starts a cluster whose gateway certificate expires tomorrow.
 fn cluster(name: &str) -> World {
-    let world = World::found(name);
-    fs::write(world.data("centre.toml"), CENTRE).unwrap();
-    world.must(&["apply", "-f", &path(&world, "centre.toml"), "--yes"]);
+    let world = World::bootstrap_single(name);
+    fs::write(world.data_path("centre.toml"), CENTRE).unwrap();
+    world.must_run(&["apply", "-f", &path(&world, "centre.toml"), "--yes"]);
     let identity = path(&world, "gateway.identity");
-    world.must(&["identity", "issue", "web", "--days", "1", "--out", &identity]);
+    world.must_run(&["identity", "issue", "web", "--days", "1", "--out", &identity]);
     world
 }
 
@@ -55,7 +55,7 @@ fn alarm_text<'a>(status: &'a Value, id: &str) -> Option<&'a str> {
 }
 
 fn alarms(world: &World) -> Value {
-    json(text(&world.operator(&["alarm", "list", "-o", "json"]).stdout))
+    json(text(&world.run_as_operator(&["alarm", "list", "-o", "json"]).stdout))
 }
 
 /// Writes an HTTPS certificate that expired on 2020-03-01, and returns its settings for `[http]`.
@@ -63,68 +63,69 @@ fn expired_https_certificate(world: &World) -> &'static str {
     let key = rcgen::KeyPair::generate().unwrap();
     let mut https = rcgen::CertificateParams::new(["desk.example".to_owned()]).unwrap();
     https.not_after = rcgen::date_time_ymd(2020, 3, 1);
-    fs::write(world.data("https.pem"), https.self_signed(&key).unwrap().pem()).unwrap();
-    fs::write(world.data("https.key"), key.serialize_pem()).unwrap();
+    fs::write(world.data_path("https.pem"), https.self_signed(&key).unwrap().pem()).unwrap();
+    fs::write(world.data_path("https.key"), key.serialize_pem()).unwrap();
     "certificate = \"https.pem\"\nkey = \"https.key\"\n"
 }
 
 #[test]
 fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_identity() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let mut world = cluster("renewal");
-    let (file, operator) = (world.data("gateway.identity"), world.identity.clone());
+    let (file, operator) = (world.data_path("gateway.identity"), world.identity.clone());
     let original = fs::read_to_string(&file).unwrap();
-    let key = world.must(&["identity", "key", "add", "crm", "--name", "crm"]);
+    let key = world.must_run(&["identity", "key", "add", "crm", "--name", "crm"]);
     wait_until("the alarm", || alarm_text(&alarms(&world), "certificate-expires:web").is_some());
 
     let gateway = Gateway::serve(&world, "kyiv", &address(), "");
-    let renewal = world.data("gateway.identity.renewed");
+    let renewal = world.data_path("gateway.identity.renewed");
     wait_until("the renewal", || renewal.exists());
     wait_until("no alarm", || alarm_text(&alarms(&world), "certificate-expires:web").is_none());
     let identity = Identity::load(&file).unwrap();
     identity.load_renewal();
     assert!(identity.expires_ms() > Some(SystemClock.now_ms() + 360 * DAY_MS));
-    assert!(world.must(&["audit", "list"]).contains("identity renew"));
+    assert!(world.must_run(&["audit", "list"]).contains("identity renew"));
 
     // A copy of the identity with the renewed certificate in place of the original one.
     let (start, end) = ("-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----\n");
     let (head, tail) = (original.split_once(start).unwrap().0, original.split_once(end).unwrap().1);
-    let copy = world.data("copy.identity");
+    let copy = world.data_path("copy.identity");
     fs::copy(&file, &copy).unwrap();
     fs::write(&copy, format!("{head}{}{tail}", fs::read_to_string(&renewal).unwrap())).unwrap();
     world.identity.clone_from(&copy);
-    world.must(&["queue", "list"]);
+    world.must_run(&["queue", "list"]);
     world.identity = operator;
 
     let out = path(&world, "gateway.identity");
-    world.must(&["identity", "issue", "web", "--out", &out, "--replace"]);
+    world.must_run(&["identity", "issue", "web", "--out", &out, "--replace"]);
     kill_process(gateway.id(), Signal::HUP).unwrap();
-    let log = world.data(&format!("gateway-{}.err", gateway.address.replace(':', "-")));
+    let log = world.data_path(&format!("gateway-{}.err", gateway.address.replace(':', "-")));
     wait_until("the reload", || {
         fs::read_to_string(&log).unwrap().contains("certificates reloaded")
     });
     let serial = format!("{:032x}", identity.serial.unwrap());
-    world.must(&["identity", "revoke", "web", "--serial", &serial, "--yes", "--reason", "lost"]);
+    world
+        .must_run(&["identity", "revoke", "web", "--serial", &serial, "--yes", "--reason", "lost"]);
     let operator = std::mem::replace(&mut world.identity, copy);
-    let rejected = world.operator(&["queue", "list"]);
+    let rejected = world.run_as_operator(&["queue", "list"]);
     assert!(text(&rejected.stderr).contains("revoked"), "{rejected:?}");
     world.identity = operator;
 
     // The revocation has closed the gateway's connections. Its existing channels reconnect with the new identity.
     wait_until("the gateway uses its new identity", || {
-        gateway.ask(key.trim(), "GET /v1/queues", "", "").status == 200
+        gateway.request(key.trim(), "GET /v1/queues", "", "").status == 200
     });
 }
 
 #[test]
 fn alarms_cover_every_credential_and_give_the_offline_command() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let mut world = cluster("expiry-alarms");
-    world.must(&["identity", "key", "add", "crm", "--name", "crm", "--days", "1"]);
+    world.must_run(&["identity", "key", "add", "crm", "--name", "crm", "--days", "1"]);
     world.kill("kyiv");
-    fs::rename(world.data("kyiv/authority.pem"), world.data("ca.pem")).unwrap();
+    fs::rename(world.data_path("kyiv/authority.pem"), world.data_path("ca.pem")).unwrap();
     world.start(&["run"], "kyiv");
-    world.until("a leader", |status| status["leader"] == 1);
+    world.wait_for_status("a leader", |status| status["leader"] == 1);
 
     let _gateway = Gateway::serve(&world, "kyiv", &address(), expired_https_certificate(&world));
 
@@ -135,16 +136,16 @@ fn alarms_cover_every_credential_and_give_the_offline_command() {
     ] {
         wait_until(id, || alarm_text(&alarms(&world), id).is_some_and(|t| t.contains(expected)));
     }
-    assert!(!world.data("gateway.identity.renewed").exists());
+    assert!(!world.data_path("gateway.identity.renewed").exists());
 }
 
 #[test]
 fn https_certificate_of_a_viewer_only_gateway_raises_an_alarm() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let world = cluster("viewer-https");
     let identity = path(&world, "gateway.identity");
     fs::remove_file(&identity).unwrap();
-    world.must(&["identity", "issue", "crm", "--out", &identity]);
+    world.must_run(&["identity", "issue", "crm", "--out", &identity]);
     let _gateway = Gateway::serve(&world, "kyiv", &address(), expired_https_certificate(&world));
     wait_until("the alarm", || {
         alarm_text(&alarms(&world), "https-certificate-expires:crm")
@@ -154,20 +155,20 @@ fn https_certificate_of_a_viewer_only_gateway_raises_an_alarm() {
 
 #[test]
 fn expired_identity_is_reported_as_expired() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let (rng, cluster) = (&mut rand::rng(), node::identity::ClusterId(7));
-    let ca = Authority::create(cluster, Validity::lasting(0), rng).unwrap();
+    let ca = CertificateAuthority::create(cluster, Validity::long_lived(0), rng).unwrap();
     let validity = Validity { not_before_ms: 0, not_after_ms: 31 * DAY_MS };
     let identity = ca.issue_to(&principal("web"), validity, rng).unwrap();
-    identity.save_with_endpoints(&folder.path().join("web.identity"), &[address()]).unwrap();
+    identity.save_with_endpoints(&dir.path().join("web.identity"), &[address()]).unwrap();
     let config = format!(
         "identity = \"web.identity\"\nsite = \"kyiv\"\n[http]\nlisten = \"{}\"\n",
         address()
     );
-    fs::write(folder.path().join("gateway.toml"), config).unwrap();
+    fs::write(dir.path().join("gateway.toml"), config).unwrap();
     for args in [&["--identity", "web.identity", "queue", "list"][..], &["gateway", "run"]] {
         let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-        let output = command.args(args).current_dir(folder.path()).output().unwrap();
+        let output = command.args(args).current_dir(dir.path()).output().unwrap();
         let error = text(&output.stderr);
         assert!(error.contains("E-CERTIFICATE-DATE") && error.contains("1970-02-01"), "{error}");
     }
@@ -175,22 +176,22 @@ fn expired_identity_is_reported_as_expired() {
 
 #[test]
 fn sighup_reloads_the_node_certificate_and_reopens_its_log() {
-    let _turn = Turn::quiet();
-    let world = World::found("sighup");
-    let (identity, log) = (world.data("kyiv/node.identity"), world.data("kyiv.err"));
+    let _turn = ClusterPermit::quiet();
+    let world = World::bootstrap_single("sighup");
+    let (identity, log) = (world.data_path("kyiv/node.identity"), world.data_path("kyiv.err"));
     let logged = |log: &Path, line| fs::read_to_string(log).is_ok_and(|log| log.contains(line));
     fs::write(&identity, "damaged").unwrap();
     world.signal("kyiv", Signal::HUP);
     wait_until("the failure is logged", || logged(&log, "certificate reload failed"));
 
-    let ca = Authority::load(&world.data("kyiv/authority.pem")).unwrap();
-    let validity = Validity::lasting(SystemClock.now_ms() / 1_000 * 1_000);
+    let ca = CertificateAuthority::load(&world.data_path("kyiv/authority.pem")).unwrap();
+    let validity = Validity::long_lived(SystemClock.now_ms() / 1_000 * 1_000);
     ca.issue_to_node(NodeId(1), validity, &mut rand::rng()).unwrap().save(&identity).unwrap();
     let p256 = ca.issue_p256_to_node(NodeId(1), validity, &mut rand::rng()).unwrap();
-    p256.save(&world.data("kyiv/node-p256.identity")).unwrap();
-    fs::rename(&log, world.data("kyiv.err.1")).unwrap();
+    p256.save(&world.data_path("kyiv/node-p256.identity")).unwrap();
+    fs::rename(&log, world.data_path("kyiv.err.1")).unwrap();
     world.signal("kyiv", Signal::HUP);
-    world.until("the new certificate is in use", |status| {
+    world.wait_for_status("the new certificate is in use", |status| {
         status["nodes"][0]["certificate_until_ms"] == validity.not_after_ms
     });
     if cfg!(target_os = "linux") {

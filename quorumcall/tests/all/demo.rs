@@ -16,17 +16,17 @@ use proto::stored::v1::contact_event::Event as OfContact;
 use proto::stored::v1::event::Event;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::cities::Operator;
 use crate::console::pane::Pane;
 use crate::http::send;
-use crate::pages;
 use crate::released::check_keys;
-use crate::world::PATIENCE;
+use crate::web_app;
+use crate::world::TEST_TIMEOUT;
 
 /// Options that minimise load. With this profile, a busy machine does not trigger elections.
-const FEW: [&str; 4] = ["--profile", "wan", "--agents", "20"];
+const LIGHT_LOAD: [&str; 4] = ["--profile", "wan", "--agents", "20"];
 
 fn demo(args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
@@ -38,12 +38,12 @@ fn text(bytes: &[u8]) -> &str {
 }
 
 /// Counts the node processes that use `folder`.
-fn nodes_in(folder: &Path) -> usize {
-    node_processes(folder).len()
+fn node_count(dir: &Path) -> usize {
+    node_processes(dir).len()
 }
 
-fn node_processes(folder: &Path) -> Vec<Pid> {
-    let folder = folder.to_str().expect("UTF-8");
+fn node_processes(dir: &Path) -> Vec<Pid> {
+    let dir = dir.to_str().expect("UTF-8");
     let processes = std::fs::read_dir("/proc").expect("a system with /proc");
     let lines = processes.filter_map(|entry| {
         // Processes that exit in the meantime are unreadable.
@@ -51,11 +51,11 @@ fn node_processes(folder: &Path) -> Vec<Pid> {
         let pid = Pid::from_raw(entry.file_name().to_str()?.parse().ok()?)?;
         Some((pid, std::fs::read_to_string(entry.path().join("cmdline")).ok()?))
     });
-    let nodes = lines.filter(|(_, line)| line.contains("\0node\0run\0") && line.contains(folder));
+    let nodes = lines.filter(|(_, line)| line.contains("\0node\0run\0") && line.contains(dir));
     nodes.map(|(pid, _)| pid).collect()
 }
 
-fn folder(name: &str) -> PathBuf {
+fn dir(name: &str) -> PathBuf {
     test_support::folder(env!("CARGO_TARGET_TMPDIR"), name)
 }
 
@@ -73,13 +73,15 @@ fn take_a_call(address: &str) {
     assert_eq!(send(host, "GET /wall/v1/queues", &headers, "").status, 200);
 
     // Ignore rejections: the action was too late, and the next state reflects that.
-    let act = |act: Value| drop(send(host, "POST /seat/acts", &headers, &act.to_string()));
+    let send_action = |send_action: Value| {
+        drop(send(host, "POST /seat/acts", &headers, &send_action.to_string()))
+    };
     let mut page = send(host, "GET /seat/events", &headers, "");
-    let begun = Instant::now();
+    let start = Instant::now();
     loop {
         let mut line = String::new();
         assert_ne!(page.body.read_line(&mut line).expect("events"), 0, "the stream ended");
-        assert!(begun.elapsed() < PATIENCE, "no call arrived");
+        assert!(start.elapsed() < TEST_TIMEOUT, "no call arrived");
         let Some(data) = line.strip_prefix("data: ") else { continue };
         let state: Value = serde_json::from_str(data).expect("JSON");
         let offer = &state["contacts"][0];
@@ -88,9 +90,9 @@ fn take_a_call(address: &str) {
             (_, Some("offered")) => {
                 assert!(offer["attributes"]["from"].is_string(), "{offer}");
                 let (contact, token) = (&offer["contact"], &offer["token"]);
-                act(json!({ "do": "accept", "contact": contact, "token": token }));
+                send_action(json!({ "do": "accept", "contact": contact, "token": token }));
             }
-            (Some("not-ready"), None) => act(json!({ "do": "ready" })),
+            (Some("not-ready"), None) => send_action(json!({ "do": "ready" })),
             _ => {}
         }
     }
@@ -98,29 +100,39 @@ fn take_a_call(address: &str) {
 
 #[test]
 fn site_failover_neither_loses_nor_duplicates_offers() {
-    let _turn = Turn::loaded();
-    let folder = folder("demo-headless");
+    let _turn = ClusterPermit::loaded();
+    let folder = dir("demo-headless");
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     command.args(["demo", "--headless", "--seed", "7", "-o", "json", "--data"]).arg(&folder);
-    command.args(FEW).args(["--kill", "leader@3s", "--restore", "leader@9s", "--duration", "5m"]);
+    command.args(LIGHT_LOAD).args([
+        "--kill",
+        "leader@3s",
+        "--restore",
+        "leader@9s",
+        "--duration",
+        "5m",
+    ]);
     let demo = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut demo = demo.expect("the binary starts");
     let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
     // Send Ctrl-C once failover and return are complete, rather than waiting out the duration.
-    let mut said = String::new();
-    while !["routing resumed after", "is in service"].iter().all(|words| said.contains(words)) {
-        let read = stderr.read_line(&mut said).expect("UTF-8");
-        assert!(read > 0, "the process exited unexpectedly: {said}");
+    let mut printed = String::new();
+    while !["routing resumed after", "is in service"]
+        .iter()
+        .all(|expected| printed.contains(expected))
+    {
+        let read = stderr.read_line(&mut printed).expect("UTF-8");
+        assert!(read > 0, "the process exited unexpectedly: {printed}");
     }
     kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
-    stderr.read_to_string(&mut said).expect("UTF-8");
+    stderr.read_to_string(&mut printed).expect("UTF-8");
     let output = demo.wait_with_output().expect("the stream ends");
-    assert_eq!(output.status.code(), Some(0), "{said}");
+    assert_eq!(output.status.code(), Some(0), "{printed}");
     let pages = ["\nTake calls in a browser", "\nWallboard"];
     let pages = pages.map(|page| format!("{page}: http://127.0.0.1:"));
     let logs = format!("{}; the logs are node-1.log", folder.display());
-    for words in pages.iter().chain([&logs]) {
-        assert!(said.contains(words), "{words}: {said}");
+    for expected in pages.iter().chain([&logs]) {
+        assert!(printed.contains(expected), "{expected}: {printed}");
     }
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     check_keys("demo", &report);
@@ -148,29 +160,29 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
     let level = &report["service_level"];
     assert_eq!((&level["target_s"], &level["target_pct"]), (&5.0.into(), &80.into()));
 
-    assert_eq!(nodes_in(&folder), 0, "all processes have stopped");
+    assert_eq!(node_count(&folder), 0, "all processes have stopped");
     assert!(folder.join("node-1.log").exists() && folder.join("cluster/node-1").exists());
     std::fs::remove_dir_all(folder).expect("ours");
 }
 
 #[test]
 fn manually_killed_node_fails_over_and_the_demo_continues() {
-    let _turn = Turn::loaded();
-    let folder = folder("demo-manual-kill");
+    let _turn = ClusterPermit::loaded();
+    let folder = dir("demo-manual-kill");
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     command.args(["demo", "--headless", "--duration", "5m", "-o", "json", "--data"]).arg(&folder);
-    let demo = command.args(FEW).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
+    let demo = command.args(LIGHT_LOAD).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut demo = demo.expect("the binary starts");
     let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
     let mut log = String::new();
-    let mut wait_for = |words: &str| {
-        while !log.contains(words) {
+    let mut wait_for = |expected: &str| {
+        while !log.contains(expected) {
             assert!(stderr.read_line(&mut log).expect("UTF-8") > 0, "the demo ended: {log}");
         }
     };
     wait_for("Wallboard: http://");
     let operator = Operator::at(folder.join("cluster/operator.identity"));
-    let status = operator.until(&["cluster", "status"], |json| json["leader"].is_u64());
+    let status = operator.watch_until(&["cluster", "status"], |json| json["leader"].is_u64());
     let leader = node_processes(&folder.join(format!("cluster/node-{}", status["leader"])));
     kill_process(leader[0], Signal::KILL).expect("the process is running");
     wait_for("was stopped externally");
@@ -187,7 +199,7 @@ fn manually_killed_node_fails_over_and_the_demo_continues() {
 }
 
 /// Runs `work` while other threads saturate every CPU, as a build would.
-fn beside_a_build<T>(work: impl FnOnce() -> T) -> T {
+fn under_cpu_load<T>(work: impl FnOnce() -> T) -> T {
     let is_built = AtomicBool::new(false);
     let builds = || {
         while !is_built.load(Ordering::Relaxed) {
@@ -206,18 +218,18 @@ fn beside_a_build<T>(work: impl FnOnce() -> T) -> T {
 #[test]
 #[ignore = "it takes every processor for half a minute: `chaos-tests/before-release` has them"]
 fn beside_a_build_the_story_is_told_as_well() {
-    let _turn = Turn::loaded();
+    let _turn = ClusterPermit::loaded();
     let strikes = ["--headless", "--quiet", "--kill", "leader@10s", "--restore", "leader@20s"];
-    let output = beside_a_build(|| demo(&strikes));
-    let told = text(&output.stdout);
-    assert_eq!(output.status.code(), Some(0), "{told}{}", text(&output.stderr));
-    assert!(told.contains("waiting: all positions kept."), "{told}");
-    assert!(told.contains("continue. 0 lost."), "{told}");
+    let output = under_cpu_load(|| demo(&strikes));
+    let printed = text(&output.stdout);
+    assert_eq!(output.status.code(), Some(0), "{printed}{}", text(&output.stderr));
+    assert!(printed.contains("waiting: all positions kept."), "{printed}");
+    assert!(printed.contains("continue. 0 lost."), "{printed}");
 }
 
 /// Parses the number immediately before `words`.
-fn number_before(text: &str, words: &str) -> Option<usize> {
-    text.split(words).next()?.split_whitespace().next_back()?.parse().ok()
+fn number_before(text: &str, expected: &str) -> Option<usize> {
+    text.split(expected).next()?.split_whitespace().next_back()?.parse().ok()
 }
 
 /// Returns all contact and leadership events, oldest first.
@@ -234,7 +246,7 @@ fn events(identity: &Path) -> Vec<api::PastEvent> {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     let mut events = runtime.block_on(async {
         let identity = Identity::load(identity).expect("an identity");
-        let client = Client::new(&identity, &[], PATIENCE).expect("a way");
+        let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("a way");
         let mut events = Vec::new();
         loop {
             let page = client.events(&request).await.expect("nodes retain events");
@@ -250,14 +262,14 @@ fn events(identity: &Path) -> Vec<api::PastEvent> {
 }
 
 /// Returns the (waiting, talking) counts after each log entry in the seconds before a leader loss.
-fn callers_before_a_loss(events: &[api::PastEvent]) -> BTreeSet<(usize, usize)> {
-    const SECONDS_MS: u64 = 10_000;
+fn callers_before_loss(events: &[api::PastEvent]) -> BTreeSet<(usize, usize)> {
+    const WINDOW_MS: u64 = 10_000;
     let mut stages: BTreeMap<&str, &str> = BTreeMap::new();
     let (mut entries, mut found) = (Vec::new(), BTreeSet::new());
     for (at, past) in events.iter().enumerate() {
         match past.event.as_ref().and_then(|event| event.event.as_ref()) {
             Some(Event::TermStarted(term)) => {
-                let from_ms = past.at_ms.saturating_sub(term.gap_ms + SECONDS_MS);
+                let from_ms = past.at_ms.saturating_sub(term.gap_ms + WINDOW_MS);
                 found
                     .extend(entries.iter().filter(|(ms, _)| *ms >= from_ms).map(|(_, both)| *both));
             }
@@ -284,15 +296,15 @@ fn callers_before_a_loss(events: &[api::PastEvent]) -> BTreeSet<(usize, usize)> 
 /// The first screen advertises a call and two keys, and the demo reports their effects accurately.
 #[test]
 fn interactive_demo_covers_call_site_loss_and_partition() {
-    let _turn = Turn::loaded();
-    let folder = folder("demo-terminal");
-    let words = [&["demo"][..], &FEW, &["--data"]].concat();
-    let words: Vec<_> = words.into_iter().map(Path::new).chain([&*folder]).collect();
-    let mut pane = Pane::run(&words);
+    let _turn = ClusterPermit::loaded();
+    let folder = dir("demo-terminal");
+    let expected = [&["demo"][..], &LIGHT_LOAD, &["--data"]].concat();
+    let expected: Vec<_> = expected.into_iter().map(Path::new).chain([&*folder]).collect();
+    let mut pane = Pane::run(&expected);
     let hints = ["New here?", "K: kill a site", "Wallboard: http://"];
-    let screen = pane.until(&hints);
-    pane.until(&["read-only", "service level"]);
-    pane.until_so("a line of customers", |text| {
+    let screen = pane.wait_for_text(&hints);
+    pane.wait_for_text(&["read-only", "service level"]);
+    pane.wait_until("a line of customers", |text| {
         let after = text.split_once(" waiting ").map_or("", |(_, after)| after);
         let count = after.split_whitespace().next().and_then(|count| count.parse::<usize>().ok());
         count >= Some(10)
@@ -300,37 +312,38 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     let (_, address) =
         screen.split_once("Take calls in a browser: http://").expect("a valid address");
     let address = address.split_whitespace().next().expect("a valid address");
-    pages::demo::take_a_call(&folder, address);
+    web_app::demo::take_a_call(&folder, address);
     // An HTTP client does the same, or continues that call.
     take_a_call(address);
     pane.press("2");
-    pane.until(&["kyiv", "lviv", "dnipro", "leader"]);
+    pane.wait_for_text(&["kyiv", "lviv", "dnipro", "leader"]);
 
     pane.press("K");
-    let told = pane.until(&["loss of ", "waiting: all positions kept.", "continue. 0 lost."]);
-    let waited = number_before(&told, " waiting: all").expect("a number");
-    let talked = number_before(&told, " conversations continue").expect("a number");
+    let printed =
+        pane.wait_for_text(&["loss of ", "waiting: all positions kept.", "continue. 0 lost."]);
+    let waited = number_before(&printed, " waiting: all").expect("a number");
+    let talked = number_before(&printed, " conversations continue").expect("a number");
     let identity = folder.join("cluster/operator.identity");
-    let begun = Instant::now();
+    let start = Instant::now();
     loop {
         // The responding node may not have all events yet.
-        let known = callers_before_a_loss(&events(&identity));
-        if known.contains(&(waited, talked)) {
+        let counts = callers_before_loss(&events(&identity));
+        if counts.contains(&(waited, talked)) {
             break;
         }
-        assert!(begun.elapsed() < PATIENCE, "{waited} and {talked} are not among {known:?}");
-        test_support::back_off(begun);
+        assert!(start.elapsed() < TEST_TIMEOUT, "{waited} and {talked} are not among {counts:?}");
+        test_support::back_off(start);
     }
 
     // The site returns automatically. Until then, no other site can be partitioned.
-    let begun = Instant::now();
+    let start = Instant::now();
     while !pane.text().contains(" entered island mode after ") {
-        assert!(begun.elapsed() < PATIENCE, "{}", pane.text());
+        assert!(start.elapsed() < TEST_TIMEOUT, "{}", pane.text());
         pane.press("C");
-        test_support::back_off(begun);
+        test_support::back_off(start);
     }
     let operator = Operator::at(identity);
-    operator.until(&["cluster", "status"], |json| {
+    operator.watch_until(&["cluster", "status"], |json| {
         let island = &json["islands"][0];
         // Some calls have completed on the island.
         island["to_give_back"].as_u64() > island["contacts"].as_u64()
@@ -338,19 +351,19 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
 
     pane.press("\u{3}");
     let logs = format!("{}; the logs are node-1.log", folder.display());
-    let told = pane.until(&["all nodes have the same state: ", &logs]);
-    assert!(number_before(&told, " ms, and later merged ") > Some(0), "{told}");
-    assert!(number_before(&told, " finished and ") > Some(0), "{told}");
-    assert!(pane.ended(), "something was lost or offered twice, or the nodes differ");
-    assert_eq!(nodes_in(&folder), 0, "all processes have stopped");
+    let printed = pane.wait_for_text(&["all nodes have the same state: ", &logs]);
+    assert!(number_before(&printed, " ms, and later merged ") > Some(0), "{printed}");
+    assert!(number_before(&printed, " finished and ") > Some(0), "{printed}");
+    assert!(pane.wait_for_exit(), "something was lost or offered twice, or the nodes differ");
+    assert_eq!(node_count(&folder), 0, "all processes have stopped");
     std::fs::remove_dir_all(folder).expect("ours");
 }
 
 #[test]
 fn invalid_options_are_rejected_before_startup() {
-    let taken = folder("demo-taken");
+    let taken = dir("demo-taken");
     std::fs::write(taken.join("something"), "").expect("writable");
-    for (args, code, words) in [
+    for (args, code, expected) in [
         (&["--kill", "odesa@1s"][..], 2, "E-BAD-SCHEDULE"),
         (&["--kill", "kyiv@1s", "--cut-off", "lviv@2s"], 2, "E-BAD-SCHEDULE"),
         (&["--headless", "--kill", "lviv@40s"], 2, "E-BAD-SCHEDULE"),
@@ -359,9 +372,9 @@ fn invalid_options_are_rejected_before_startup() {
         (&["--data", taken.to_str().expect("UTF-8")], 3, "the directory is not empty"),
     ] {
         let output = demo(args);
-        let said = text(&output.stderr);
-        assert_eq!(output.status.code(), Some(code), "{args:?}: {said}");
-        assert!(said.contains(words), "{args:?}: {said}");
+        let printed = text(&output.stderr);
+        assert_eq!(output.status.code(), Some(code), "{args:?}: {printed}");
+        assert!(printed.contains(expected), "{args:?}: {printed}");
         assert!(output.stdout.is_empty());
     }
     std::fs::remove_dir_all(taken).expect("ours");

@@ -58,18 +58,18 @@ fn asterisk_calls_and_transfers_use_same_queues() {
         let (mark, line) = line.strip_prefix('#').map_or(("", line), |line| (";", line));
         let (number, queue) = line.split_once(" = ").unwrap();
         let queue = queue.trim_matches('"');
-        assert!(centre.queues.iter().any(|known| known.id.0.as_str() == queue), "{queue}");
+        assert!(centre.queues.iter().any(|candidate| candidate.id.0.as_str() == queue), "{queue}");
         let line =
             format!("{mark}exten => {number},1,Gosub(quorumcall-queue,${{EXTEN}},1({queue}))");
-        assert!(dial_plan.lines().any(|known| known == line), "{line}");
+        assert!(dial_plan.lines().any(|candidate| candidate == line), "{line}");
     }
 }
 
 #[test]
 fn first_file_of_each_guide_is_valid() {
-    let (calls, programs) =
+    let (calls, http_guide) =
         (include_str!("../../../docs/asterisk.md"), include_str!("../../../docs/http.md"));
-    for page in [calls, programs] {
+    for page in [calls, http_guide] {
         let (_, file) = page.split_once("cat >first.toml <<'END'\n").unwrap();
         let (file, _) = file.split_once("\nEND\n").unwrap();
         CentreFile::parse(file).unwrap().to_commands(NOW).unwrap();

@@ -6,10 +6,10 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use serde_json::{Value, json};
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::http::Gateway;
-use crate::world::{PATIENCE, World, address, json, text, until_listens};
+use crate::world::{TEST_TIMEOUT, World, address, json, text, wait_for_listener};
 
 /// Encrypted by release 092e8bd4, with a passphrase file that began with a byte-order mark.
 const RELEASED_BACKUP: &str =
@@ -25,22 +25,22 @@ place='--site kyiv --listen 127.0.0.1:7800 --profile city'
 fn shell(world: &World, script: &str) {
     let output = Command::new("bash")
         .args(["-c", &format!("{PRELUDE}{script}")])
-        .current_dir(world.data(""))
+        .current_dir(world.data_path(""))
         .env("PROGRAM", env!("CARGO_BIN_EXE_quorumcall"))
         .env("QUORUMCALL_IDENTITY", &world.identity)
         .env("RELEASED_BACKUP", RELEASED_BACKUP)
         .stdin(Stdio::null())
         .output()
         .expect("bash starts");
-    let error = std::fs::read_to_string(world.data("error")).unwrap_or_default();
+    let error = std::fs::read_to_string(world.data_path("error")).unwrap_or_default();
     assert!(output.status.success(), "{}\nlast expected error: {error}", text(&output.stderr));
 }
 
 #[test]
 fn backups_follow_unix_file_conventions() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     shell(
-        &World::found("files-backups"),
+        &World::bootstrap_single("files-backups"),
         r#"
         echo 'correct horse battery' >p
         for target in - /dev/stdout; do
@@ -75,9 +75,9 @@ fn backups_follow_unix_file_conventions() {
 
 #[test]
 fn other_commands_follow_unix_file_conventions() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     shell(
-        &World::found("files-others"),
+        &World::bootstrap_single("files-others"),
         r#"
         umask 077
         q identity issue operator --out - | cat >issued
@@ -108,9 +108,9 @@ fn other_commands_follow_unix_file_conventions() {
 
 #[test]
 fn encrypted_backup_needs_no_ca_key() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     shell(
-        &World::found("files-offline-key"),
+        &World::bootstrap_single("files-offline-key"),
         r#"
         echo 'correct horse battery' >p
         mv kyiv/authority.pem offline.pem
@@ -128,9 +128,9 @@ fn encrypted_backup_needs_no_ca_key() {
 
 #[test]
 fn passphrase_on_paper_opens_new_and_released_backups() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     shell(
-        &World::found("files-passphrase"),
+        &World::bootstrap_single("files-passphrase"),
         r#"
         echo 'correct horse battery staple' >paper
         q snapshot restore "$RELEASED_BACKUP" $place --data a --passphrase-file paper
@@ -145,7 +145,7 @@ fn passphrase_on_paper_opens_new_and_released_backups() {
 
 /// The value of `quorumcall_backup_last_timestamp_seconds`.
 fn last_backup_s(metrics: &str) -> u64 {
-    until_listens(metrics);
+    wait_for_listener(metrics);
     let mut stream = TcpStream::connect(metrics).expect("a listen address");
     let request = b"GET /metrics HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n";
     stream.write_all(request).expect("a request");
@@ -158,22 +158,22 @@ fn last_backup_s(metrics: &str) -> u64 {
 
 #[test]
 fn time_of_the_last_backup_is_a_metric_that_survives_a_restart() {
-    let _turn = Turn::quiet();
-    let (mut world, metrics) = (World::found("files-metric"), address());
+    let _turn = ClusterPermit::quiet();
+    let (mut world, metrics) = (World::bootstrap_single("files-metric"), address());
     let restart = |world: &mut World| {
         world.kill("kyiv");
         world.start(&["run"], "kyiv");
-        world.until("it leads again", |status| status["leader"] == 1);
+        world.wait_for_status("it leads again", |status| status["leader"] == 1);
     };
     shell(&world, &format!("printf '\\n[metrics]\\nlisten = \"{metrics}\"\\n' >>kyiv/node.toml"));
     restart(&mut world);
     assert_eq!(last_backup_s(&metrics), 0);
     let save = ["snapshot", "save", "/dev/null", "--without-authority", "-o", "json"];
-    let taken_s = json(&world.must(&save))["taken_ms"].as_u64().expect("a time") / 1_000;
-    let begun = Instant::now();
+    let taken_s = json(&world.must_run(&save))["taken_ms"].as_u64().expect("a time") / 1_000;
+    let start = Instant::now();
     while last_backup_s(&metrics) != taken_s {
-        assert!(begun.elapsed() < PATIENCE, "the metric never showed the backup");
-        test_support::back_off(begun);
+        assert!(start.elapsed() < TEST_TIMEOUT, "the metric never showed the backup");
+        test_support::back_off(start);
     }
     restart(&mut world);
     assert_eq!(last_backup_s(&metrics), taken_s);
@@ -204,48 +204,52 @@ roles = ["wallboard"]
 "#;
 
 /// The audit entries that match, once there are `count` of them.
-fn entries(world: &World, count: usize, is_wanted: impl Fn(&Value) -> bool) -> Vec<Value> {
-    let begun = Instant::now();
+fn wait_for_audit_entries(
+    world: &World,
+    count: usize,
+    is_wanted: impl Fn(&Value) -> bool,
+) -> Vec<Value> {
+    let start = Instant::now();
     loop {
-        let log = json(&world.must(&["audit", "list", "-o", "json"]));
+        let log = json(&world.must_run(&["audit", "list", "-o", "json"]));
         let all = log["acts"].as_array().expect("entries").iter();
         let wanted: Vec<_> = all.filter(|entry| is_wanted(entry)).cloned().collect();
         if wanted.len() >= count {
             return wanted;
         }
-        assert!(begun.elapsed() < PATIENCE, "{wanted:#?}");
-        test_support::back_off(begun);
+        assert!(start.elapsed() < TEST_TIMEOUT, "{wanted:#?}");
+        test_support::back_off(start);
     }
 }
 
 #[test]
 fn reads_of_customer_data_are_audited_without_search_terms() {
     const CUSTOMER: &str = "+380441234567";
-    let _turn = Turn::quiet();
-    let world = World::found("files-audit");
-    std::fs::write(world.data("centre.toml"), CENTRE).expect("a file");
+    let _turn = ClusterPermit::quiet();
+    let world = World::bootstrap_single("files-audit");
+    std::fs::write(world.data_path("centre.toml"), CENTRE).expect("a file");
     shell(
         &world,
         "q apply -f centre.toml --yes --reason setup; q identity issue web --out gateway.identity",
     );
     let gateway = Gateway::serve(&world, "kyiv", &address(), "");
-    let key = |owner| world.must(&["identity", "key", "add", owner, "--name", "test"]);
+    let key = |owner| world.must_run(&["identity", "key", "add", owner, "--name", "test"]);
     let (crm, lobby) = (key("crm"), key("lobby"));
     let mail = json!({"queue": "billing", "channel": "email", "attributes": {"from": CUSTOMER}})
         .to_string();
-    assert_eq!(gateway.ask(crm.trim(), "PUT /v1/contacts/c-1", "", &mail).status, 200);
-    assert_eq!(gateway.ask(crm.trim(), "DELETE /v1/contacts/c-1", "", "").status, 204);
+    assert_eq!(gateway.request(crm.trim(), "PUT /v1/contacts/c-1", "", &mail).status, 200);
+    assert_eq!(gateway.request(crm.trim(), "DELETE /v1/contacts/c-1", "", "").status, 204);
 
     // Any spelling gives the same hash.
-    world.must(&["customer", "show", "+380 (44) 123-45-67", "--linearizable", "-o", "json"]);
-    world.must(&["contact", "show", "c-1"]);
-    world.must(&["customer", "export", CUSTOMER]);
-    world.must(&["report", "contacts", "--queue", "billing", "--file", "-"]);
+    world.must_run(&["customer", "show", "+380 (44) 123-45-67", "--linearizable", "-o", "json"]);
+    world.must_run(&["contact", "show", "c-1"]);
+    world.must_run(&["customer", "export", CUSTOMER]);
+    world.must_run(&["report", "contacts", "--queue", "billing", "--file", "-"]);
     for query in ["text=1234567", "text=1234567", "text=refund", "export=true"] {
         let request = format!("GET /v1/reports/contacts?{query}");
-        assert_eq!(gateway.ask(crm.trim(), &request, "", "").status, 200);
+        assert_eq!(gateway.request(crm.trim(), &request, "", "").status, 200);
     }
-    let reads = entries(&world, 8, |entry| entry["count"].is_u64());
+    let reads = wait_for_audit_entries(&world, 8, |entry| entry["count"].is_u64());
     let found: Vec<_> = reads.iter().map(|read| json!([read["command"], read["count"]])).collect();
     let expected = json!([
         ["customer show", 1],
@@ -262,12 +266,12 @@ fn reads_of_customer_data_are_audited_without_search_terms() {
 
     // An administrator can recompute a hash with the key on the list of erased customers.
     let list: proto::erased::ErasedList =
-        world.must(&["customer", "erased"]).parse().expect("a list");
+        world.must_run(&["customer", "erased"]).parse().expect("a list");
     let hash = proto::erased::hashed(list.key.expect("the first search set the key"), CUSTOMER);
     assert_eq!(reads[0]["filter"], json!([format!("customer={hash:032x}")]));
 
-    gateway.ask(lobby.trim(), "GET /v1/queues", "", "");
-    let wallboard = entries(&world, 1, |entry| entry["principal"] == "lobby");
+    gateway.request(lobby.trim(), "GET /v1/queues", "", "");
+    let wallboard = wait_for_audit_entries(&world, 1, |entry| entry["principal"] == "lobby");
     assert_eq!(
         (&wallboard[0]["command"], &wallboard[0]["refused"]),
         (&json!("sign in"), &Value::Null)

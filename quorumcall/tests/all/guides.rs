@@ -11,27 +11,27 @@ use std::time::Instant;
 
 use rustix::process::{Pid, Signal, geteuid, kill_process_group};
 use serde_json::{Value, json};
-use test_support::Turn;
+use test_support::ClusterPermit;
 
-use crate::pages::browser::Browser;
 use crate::receiver::receiver;
-use crate::world::{PATIENCE, address, json as parsed, until_listens};
+use crate::web_app::browser::Browser;
+use crate::world::{TEST_TIMEOUT, address, json as parsed, wait_for_listener};
 
-const PROGRAMS: &str = include_str!("../../../docs/http.md");
-const PAGES: &str = include_str!("../../../docs/pages.md");
+const HTTP_GUIDE: &str = include_str!("../../../docs/http.md");
+const WEB_APP_GUIDE: &str = include_str!("../../../docs/pages.md");
 /// Prefixes that identify shell blocks. Other blocks are file contents or responses.
-const COMMANDS: [&str; 8] =
+const COMMAND_PREFIXES: [&str; 8] =
     ["cat >", "chown ", "chromium ", "curl ", "key=", "quorumcall ", "systemctl ", "umask "];
 /// Marker printed after each command's output.
-const END: &str = "that was all";
+const END_MARKER: &str = "that was all";
 /// Marker printed last by a shell in which a command failed. Its background processes may keep
 /// running.
-const FAILED: &str = "that did not work";
+const FAILURE_MARKER: &str = "that did not work";
 /// Headless browser command, with background networking disabled.
 const CHROMIUM: &str = "chromium-headless-shell --disable-gpu --disable-background-networking \
     --user-data-dir=browser --dump-dom";
 /// Additional agents and principals that the guides mention.
-const OTHERS: &str = r#"
+const EXTRA_CONFIG: &str = r#"
 [[agent]]
 id = "anna"
 name = "Anna"
@@ -51,7 +51,7 @@ roles = ["gateway"]
 /// A shell whose remaining processes are killed on drop.
 struct Shell {
     bash: Child,
-    says: BufReader<ChildStdout>,
+    stdout: BufReader<ChildStdout>,
     errors: PathBuf,
 }
 
@@ -64,14 +64,14 @@ impl Drop for Shell {
 }
 
 impl Shell {
-    fn open(folder: &Path) -> Self {
+    fn open(dir: &Path) -> Self {
         let program = Path::new(env!("CARGO_BIN_EXE_quorumcall"));
         let programs = program.parent().expect("a folder").display();
         let path = format!("{programs}:{}", env::var("PATH").expect("PATH is set"));
-        let errors = folder.join("errors");
+        let errors = dir.join("errors");
         let mut bash = Command::new("bash")
             .args(["-euo", "pipefail"])
-            .current_dir(folder)
+            .current_dir(dir)
             .env("PATH", path)
             .env_remove("QUORUMCALL_IDENTITY")
             .env("no_proxy", "*")
@@ -81,9 +81,9 @@ impl Shell {
             .process_group(0)
             .spawn()
             .expect("bash");
-        let says = BufReader::new(bash.stdout.take().expect("the stream is piped"));
-        let mut shell = Self { bash, says, errors };
-        shell.run(&format!("trap \"echo; echo '{FAILED}'\" EXIT"));
+        let stdout = BufReader::new(bash.stdout.take().expect("the stream is piped"));
+        let mut shell = Self { bash, stdout, errors };
+        shell.run(&format!("trap \"echo; echo '{FAILURE_MARKER}'\" EXIT"));
         shell
     }
 
@@ -91,19 +91,19 @@ impl Shell {
     fn run(&mut self, commands: &str) -> String {
         let mut typed = self.bash.stdin.as_ref().expect("the stream is piped");
         // Redirect stdin so that the commands cannot consume later input.
-        writeln!(typed, "{{\n{commands}\n}} </dev/null\necho\necho '{END}'")
+        writeln!(typed, "{{\n{commands}\n}} </dev/null\necho\necho '{END_MARKER}'")
             .expect("the peer is reading");
-        let mut said = String::new();
+        let mut printed = String::new();
         loop {
             let mut line = String::new();
-            let bytes = self.says.read_line(&mut line).expect("UTF-8");
+            let bytes = self.stdout.read_line(&mut line).expect("UTF-8");
             match line.trim_end() {
-                END => return said,
-                last if last == FAILED || bytes == 0 => {
+                END_MARKER => return printed,
+                last if last == FAILURE_MARKER || bytes == 0 => {
                     let errors = fs::read_to_string(&self.errors).unwrap_or_default();
-                    panic!("{commands}\n{FAILED}: {said}{errors}");
+                    panic!("{commands}\n{FAILURE_MARKER}: {printed}{errors}");
                 }
-                _ => said += &line,
+                _ => printed += &line,
             }
         }
     }
@@ -120,7 +120,8 @@ impl Guide {
     fn of(page: &'static str) -> Self {
         let parts = || page.split("```");
         let blocks = parts().skip(1).step_by(2).filter_map(|block| block.strip_prefix('\n'));
-        let is_typed = |text: &&str| COMMANDS.iter().any(|command| text.starts_with(command));
+        let is_typed =
+            |text: &&str| COMMAND_PREFIXES.iter().any(|command| text.starts_with(command));
         let codes = parts().step_by(2).flat_map(|text| text.split('`').skip(1).step_by(2));
         let lines = codes.filter(|code| {
             ["curl ", "curl\n", "echo "].iter().any(|command| code.starts_with(command))
@@ -132,24 +133,24 @@ impl Guide {
     }
 
     /// Removes and returns the block that starts with `beginning`.
-    fn block(&mut self, beginning: &str) -> &'static str {
+    fn take_block(&mut self, beginning: &str) -> &'static str {
         let at = self.blocks.iter().position(|block| block.starts_with(beginning));
         self.blocks.remove(at.unwrap_or_else(|| panic!("no block begins with {beginning:?}")))
     }
 
     /// Removes and returns the inline command that starts with `beginning`.
-    fn line(&mut self, beginning: &str) -> String {
+    fn take_line(&mut self, beginning: &str) -> String {
         let at = self.lines.iter().position(|line| line.starts_with(beginning));
         self.lines.remove(at.unwrap_or_else(|| panic!("no line begins with {beginning:?}")))
     }
 }
 
 /// Polls until `is_so` returns `true`.
-fn until(what: &str, mut is_so: impl FnMut() -> bool) {
-    let begun = Instant::now();
-    while !is_so() {
-        assert!(begun.elapsed() < PATIENCE, "timed out: {what}");
-        test_support::back_off(begun);
+fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
+    let start = Instant::now();
+    while !condition() {
+        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {what}");
+        test_support::back_off(start);
     }
 }
 
@@ -160,8 +161,8 @@ fn http_and_web_app_guides_work_as_documented() {
             return test_support::skip(format_args!("{program} is not on this machine"));
         }
     }
-    let _turn = Turn::quiet();
-    let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "guides");
+    let _turn = ClusterPermit::quiet();
+    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "guides");
     let (node, gateway, pages) = (address(), address(), address());
     let (hook, deliveries) = receiver();
     let put_in = |commands: &str| {
@@ -179,42 +180,42 @@ fn http_and_web_app_guides_work_as_documented() {
                 &format!(r#""url": "{hook}", "addresses": ["127.0.0.1"]"#),
             )
     };
-    let (mut programs, mut shell) = (Guide::of(PROGRAMS), Shell::open(&folder));
+    let (mut programs, mut shell) = (Guide::of(HTTP_GUIDE), Shell::open(&dir));
 
     // The five-minute quick start.
-    shell.run(&put_in(programs.block("quorumcall node init")));
-    until("the node leads", || {
+    shell.run(&put_in(programs.take_block("quorumcall node init")));
+    wait_until("the node leads", || {
         let status = shell.run("quorumcall cluster status -o json || echo null");
         serde_json::from_str::<Value>(&status).is_ok_and(|it| it["leader"] == 1)
     });
-    shell.run(programs.block("cat >first.toml"));
-    shell.run(&put_in(programs.block("quorumcall identity issue web-kyiv")));
-    until_listens(&gateway);
-    shell.run(programs.block("key="));
-    let mut put = put_in(programs.block("curl -X PUT http://127.0.0.1:8080/v1/contacts"));
-    let said = shell.run(&put);
-    assert!(said.contains(r#""state":"queued""#), "{said}");
-    let events = put_in(&programs.line("curl -N"));
+    shell.run(programs.take_block("cat >first.toml"));
+    shell.run(&put_in(programs.take_block("quorumcall identity issue web-kyiv")));
+    wait_for_listener(&gateway);
+    shell.run(programs.take_block("key="));
+    let mut put = put_in(programs.take_block("curl -X PUT http://127.0.0.1:8080/v1/contacts"));
+    let printed = shell.run(&put);
+    assert!(printed.contains(r#""state":"queued""#), "{printed}");
+    let events = put_in(&programs.take_line("curl -N"));
     shell.run(&format!("{events} >events &"));
     // The subscription races with the contact, so keep enqueuing.
-    until("the next contact is told", || {
+    wait_until("the next contact is told", || {
         put = put.replace("ticket-", "ticket-1");
         shell.run(&put);
-        fs::read_to_string(folder.join("events")).is_ok_and(|told| told.contains("ticket-1"))
+        fs::read_to_string(dir.join("events")).is_ok_and(|told| told.contains("ticket-1"))
     });
-    let page = shell.run(&put_in(&programs.line("curl http://127.0.0.1:8080/v1/errors")));
+    let page = shell.run(&put_in(&programs.take_line("curl http://127.0.0.1:8080/v1/errors")));
     assert!(page.contains("contact"), "{page}");
-    let secret = shell.run(&programs.line("echo "));
+    let secret = shell.run(&programs.take_line("echo "));
     assert!(secret.starts_with("whsec_"), "{secret}");
-    let report = shell.run(&put_in(programs.block("curl \"http://127.0.0.1:8080/v1/reports")));
+    let report = shell.run(&put_in(programs.take_block("curl \"http://127.0.0.1:8080/v1/reports")));
     assert!(report.contains(r#""rows":["#), "{report}");
 
     // A gateway that may deliver webhooks and serves the web app.
-    let lobby = PAGES.split("```\n").find(|block| block.contains("id = \"lobby\""));
+    let lobby = WEB_APP_GUIDE.split("```\n").find(|block| block.contains("id = \"lobby\""));
     // A centre file may refer only to objects that it defines.
-    let first = fs::read_to_string(folder.join("first.toml")).expect("the centre's file");
-    let others = format!("{first}\n{OTHERS}\n{}", lobby.expect("a principal"));
-    fs::write(folder.join("others.toml"), others).expect("writable");
+    let first = fs::read_to_string(dir.join("first.toml")).expect("the centre's file");
+    let others = format!("{first}\n{EXTRA_CONFIG}\n{}", lobby.expect("a principal"));
+    fs::write(dir.join("others.toml"), others).expect("writable");
     shell.run(&format!(
         "quorumcall apply -f others.toml --yes --reason test
         quorumcall identity issue hooks --out hooks.identity
@@ -223,27 +224,28 @@ fn http_and_web_app_guides_work_as_documented() {
         quorumcall gateway run --config hooks.toml &
         admin_key=$(quorumcall identity key add setup --name test)"
     ));
-    until_listens(&pages);
+    wait_for_listener(&pages);
 
-    let said = shell.run(&put_in(programs.block("umask 077")));
-    assert!(said.contains("crm accepted the test event"), "{said}");
-    let delivery = deliveries.recv_timeout(PATIENCE).expect("the send succeeds");
-    fs::write(folder.join("headers"), json!(delivery.headers).to_string()).expect("writable");
-    fs::write(folder.join("body"), &delivery.body).expect("writable");
-    let (_, code) = PROGRAMS.split_once("```python\n").expect("a program");
+    let printed = shell.run(&put_in(programs.take_block("umask 077")));
+    assert!(printed.contains("crm accepted the test event"), "{printed}");
+    let delivery = deliveries.recv_timeout(TEST_TIMEOUT).expect("the send succeeds");
+    fs::write(dir.join("headers"), json!(delivery.headers).to_string()).expect("writable");
+    fs::write(dir.join("body"), &delivery.body).expect("writable");
+    let (_, code) = HTTP_GUIDE.split_once("```python\n").expect("a program");
     let (code, _) = code.split_once("```").expect("the block is terminated");
     let is_genuine =
         "print(is_genuine(open('webhook.secret').read(), json.load(open('headers')), body))";
-    let said = shell.run(&format!(
+    let printed = shell.run(&format!(
         "python3 - <<'END'\n{code}\nimport json\nbody = open('body', 'rb').read()\n{is_genuine}\nEND"
     ));
-    assert_eq!(said.trim(), "True");
+    assert_eq!(printed.trim(), "True");
 
     shell.run("quorumcall webhook remove crm --yes --reason test");
-    let said = shell.run(&put_in(programs.block("curl -X PUT http://127.0.0.1:8080/v1/webhooks")));
-    assert!(said.contains(r#""secret":"whsec_"#), "{said}");
+    let printed =
+        shell.run(&put_in(programs.take_block("curl -X PUT http://127.0.0.1:8080/v1/webhooks")));
+    assert!(printed.contains(r#""secret":"whsec_"#), "{printed}");
 
-    let keys = programs.block("quorumcall identity key add crm --name \"import at night\"");
+    let keys = programs.take_block("quorumcall identity key add crm --name \"import at night\"");
     let (add, revoke) =
         keys.split_once("quorumcall identity key revoke").expect("the guide revokes the key");
     assert!(shell.run(add).contains("import at night"), "the item is listed");
@@ -258,12 +260,12 @@ fn http_and_web_app_guides_work_as_documented() {
         "all examples were run"
     );
 
-    let mut guide = Guide::of(PAGES);
-    let link = shell.run(guide.block("quorumcall identity invite anna"));
+    let mut guide = Guide::of(WEB_APP_GUIDE);
+    let link = shell.run(guide.take_block("quorumcall identity invite anna"));
     assert!(link.contains("/#welcome=qi_"), "{link}");
-    let key = shell.run(guide.block("quorumcall identity key add lobby"));
+    let key = shell.run(guide.take_block("quorumcall identity key add lobby"));
     assert!(key.starts_with("qc_"), "{key}");
-    let wall = guide.block("chromium --kiosk");
+    let wall = guide.take_block("chromium --kiosk");
     let wall = wall.replace("https://kyiv.desk.example:8443", &format!("http://{pages}"));
     if Browser::is_installed() {
         // Chromium does not start as root with the sandbox enabled.
@@ -272,7 +274,7 @@ fn http_and_web_app_guides_work_as_documented() {
         assert!(page.contains("<title>Quorumcall</title>"), "{page}");
     }
     for systemd in ["quorumcall identity issue web-kyiv", "chown quorumcall-gateway"] {
-        guide.block(systemd);
+        guide.take_block(systemd);
     }
     assert_eq!((guide.blocks, guide.lines), (Vec::new(), Vec::new()), "all examples were run");
 }

@@ -12,16 +12,16 @@ use acd::roles::Role;
 use gateway::http::{ROUTES, Route};
 use rustix::process::Pid;
 use serde_json::{Value, json};
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::receiver::receiver;
-use crate::world::{PATIENCE, World, address, json as parsed, until_listens};
+use crate::world::{TEST_TIMEOUT, World, address, json as parsed, wait_for_listener};
 
 const GUIDE: &str = include_str!("../../../docs/http.md");
 
 /// Expected authorisation per route: any one of the listed roles suffices. Routes without roles are
 /// for signed-in users.
-const MEANT: &str = "
+const EXPECTED_ROLES: &str = "
     GET    /v1/contacts                    viewer supervisor operator admin gateway
     POST   /v1/contacts                    ingress gateway
     PUT    /v1/contacts/{contact}          ingress gateway
@@ -61,7 +61,7 @@ const MEANT: &str = "
 ///
 /// These names date from release 5d74c742 and clients depend on them. New fields have the same name
 /// in both, so the lists must never grow.
-const APART: [(&str, &str, &str); 4] = [
+const DIFFERING_FIELDS: [(&str, &str, &str); 4] = [
     (
         "queue",
         "support",
@@ -95,7 +95,7 @@ pub struct Gateway {
     process: Child,
     pub address: String,
     /// URL of the web app.
-    pub pages: String,
+    pub web_app_url: String,
 }
 
 impl Drop for Gateway {
@@ -107,16 +107,16 @@ impl Drop for Gateway {
 }
 
 /// An HTTP response whose body has not been read yet.
-pub struct Answer {
+pub struct HttpResponse {
     pub status: u16,
     pub headers: BTreeMap<String, String>,
     pub body: BufReader<TcpStream>,
 }
 
 /// Sends a request and reads the response head.
-pub fn send(address: &str, request: &str, headers: &str, body: &str) -> Answer {
+pub fn send(address: &str, request: &str, headers: &str, body: &str) -> HttpResponse {
     let mut stream = TcpStream::connect(address).expect("a listen address");
-    stream.set_read_timeout(Some(PATIENCE)).expect("a time");
+    stream.set_read_timeout(Some(TEST_TIMEOUT)).expect("a time");
     let length = body.len();
     let head = format!(
         "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Length: {length}\r\n{headers}\r\n"
@@ -139,10 +139,10 @@ pub fn send(address: &str, request: &str, headers: &str, body: &str) -> Answer {
         let all = headers.entry(name.to_lowercase()).or_default();
         *all = if all.is_empty() { value.to_owned() } else { format!("{all}\n{value}") };
     }
-    Answer { status, headers, body }
+    HttpResponse { status, headers, body }
 }
 
-impl Answer {
+impl HttpResponse {
     pub fn json(mut self) -> Value {
         let length = self.headers.get("content-length").map_or(0, |n| n.parse().expect("a number"));
         let mut body = vec![0; length];
@@ -151,7 +151,7 @@ impl Answer {
     }
 
     /// Returns the next event for `contact` and its resume ID, or `None` at the end of the stream.
-    fn event(&mut self, contact: &str) -> Option<(Value, String)> {
+    fn next_contact_event(&mut self, contact: &str) -> Option<(Value, String)> {
         let mut id = String::new();
         loop {
             let mut line = String::new();
@@ -177,24 +177,29 @@ impl Gateway {
     }
 
     fn start(world: &World) -> Self {
-        let identity = world.data("gateway.identity").display().to_string();
-        world.must(&["identity", "issue", "web-kyiv", "--out", &identity]);
+        let identity = world.data_path("gateway.identity").display().to_string();
+        world.must_run(&["identity", "issue", "web-kyiv", "--out", &identity]);
         Self::serve(world, "kyiv", &address(), "")
     }
 
     /// Starts a gateway for a site, using `gateway.identity` and the extra settings in `more`.
-    pub fn serve(world: &World, city: &str, address: &str, more: &str) -> Self {
-        Self::run(Path::new(env!("CARGO_BIN_EXE_quorumcall")), &world.data(""), city, address, more)
+    pub fn serve(world: &World, site: &str, address: &str, more: &str) -> Self {
+        Self::run(
+            Path::new(env!("CARGO_BIN_EXE_quorumcall")),
+            &world.data_path(""),
+            site,
+            address,
+            more,
+        )
     }
 
     /// Like `serve`, with the given binary and directory.
-    pub fn run(program: &Path, folder: &Path, city: &str, address: &str, more: &str) -> Self {
+    pub fn run(program: &Path, dir: &Path, site: &str, address: &str, more: &str) -> Self {
         // Several gateways may share a directory.
-        let file =
-            |kind: &str| folder.join(format!("gateway-{}.{kind}", address.replace(':', "-")));
+        let file = |kind: &str| dir.join(format!("gateway-{}.{kind}", address.replace(':', "-")));
         let config = file("toml");
         let text = format!(
-            "identity = \"gateway.identity\"\nsite = \"{city}\"\n[http]\nlisten = \"{address}\"\n{more}"
+            "identity = \"gateway.identity\"\nsite = \"{site}\"\n[http]\nlisten = \"{address}\"\n{more}"
         );
         fs::write(&config, text).expect("writable");
         let log = fs::File::create(file("err")).expect("writable");
@@ -206,41 +211,42 @@ impl Gateway {
             .stderr(log)
             .spawn()
             .expect("the process starts");
-        until_listens(address);
-        Self { process, address: address.to_owned(), pages: format!("http://{address}") }
+        wait_for_listener(address);
+        Self { process, address: address.to_owned(), web_app_url: format!("http://{address}") }
     }
 
-    pub fn ask(&self, key: &str, request: &str, headers: &str, body: &str) -> Answer {
+    pub fn request(&self, key: &str, request: &str, headers: &str, body: &str) -> HttpResponse {
         let headers = format!("Authorization: Bearer {key}\r\n{headers}");
         send(&self.address, request, &headers, body)
     }
 }
 
 /// Bootstraps a cluster with the guide's centre file plus `more`.
-fn found(name: &str, more: &str) -> World {
-    let world = World::found(name);
+fn bootstrap_for_http(name: &str, more: &str) -> World {
+    let world = World::bootstrap_single(name);
     let (_, centre) =
         GUIDE.split_once("cat >first.toml <<'END'\n").expect("the guide contains the example");
     let (centre, _) = centre.split_once("\nEND\n").expect("the guide contains the example");
-    let file = world.data("first.toml");
+    let file = world.data_path("first.toml");
     fs::write(&file, format!("{centre}\n{more}")).expect("writable");
     let file = file.display().to_string();
-    world.must(&["apply", "-f", &file, "--yes", "--reason", "first contact"]);
+    world.must_run(&["apply", "-f", &file, "--yes", "--reason", "first contact"]);
     world
 }
 
-fn key(world: &World, principal: &str, name: &str) -> String {
-    world.must(&["identity", "key", "add", principal, "--name", name]).trim().to_owned()
+fn create_api_key(world: &World, principal: &str, name: &str) -> String {
+    world.must_run(&["identity", "key", "add", principal, "--name", name]).trim().to_owned()
 }
 
-/// Checks that the CLI and HTTP report the same fields, except for those in `APART`.
+/// Checks that the CLI and HTTP report the same fields, except for those in `DIFFERING_FIELDS`.
 fn check_names(world: &World, gateway: &Gateway, key: &str) {
-    for (thing, id, apart) in APART {
-        let listed = parsed(&world.must(&[thing, "list", "-o", "json"]));
-        let shown = gateway.ask(key, &format!("GET /v1/{thing}s/{id}"), "", "").json();
-        let names = |told: &Value| -> BTreeSet<String> {
-            let told = told.as_object().unwrap_or_else(|| panic!("no {thing}: {listed} {shown}"));
-            told.keys().filter(|name| *name != "as_of").cloned().collect()
+    for (thing, id, apart) in DIFFERING_FIELDS {
+        let listed = parsed(&world.must_run(&[thing, "list", "-o", "json"]));
+        let shown = gateway.request(key, &format!("GET /v1/{thing}s/{id}"), "", "").json();
+        let names = |object: &Value| -> BTreeSet<String> {
+            let object =
+                object.as_object().unwrap_or_else(|| panic!("no {thing}: {listed} {shown}"));
+            object.keys().filter(|name| *name != "as_of").cloned().collect()
         };
         let (listed, shown) = (names(&listed[format!("{thing}s")][0]), names(&shown));
         let differ: Vec<_> = listed.symmetric_difference(&shown).map(String::as_str).collect();
@@ -250,16 +256,16 @@ fn check_names(world: &World, gateway: &Gateway, key: &str) {
 
 #[test]
 fn gateway_rejects_unknown_site() {
-    let _turn = Turn::quiet();
-    let world = found("unknown-site", "");
+    let _turn = ClusterPermit::quiet();
+    let world = bootstrap_for_http("unknown-site", "");
     // Windows PowerShell writes UTF-16 with a byte-order mark.
     let save = |path: &Path, text: &str| {
         let units =
             format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
         fs::write(path, units).expect("writable");
     };
-    let (identity, config) = (world.data("gateway.identity"), world.data("gateway.toml"));
-    world.must(&["identity", "issue", "web-kyiv", "--out", &identity.display().to_string()]);
+    let (identity, config) = (world.data_path("gateway.identity"), world.data_path("gateway.toml"));
+    world.must_run(&["identity", "issue", "web-kyiv", "--out", &identity.display().to_string()]);
     save(&identity, &fs::read_to_string(&identity).expect("an identity"));
     let listen = address();
     save(
@@ -272,117 +278,123 @@ fn gateway_rejects_unknown_site() {
         .arg(config)
         .output()
         .expect("the process starts");
-    let said = String::from_utf8_lossy(&ended.stderr);
-    assert_eq!(ended.status.code(), Some(2), "{said}");
-    assert!(said.contains("site kiev does not exist") && said.contains("kyiv"), "{said}");
+    let stderr = String::from_utf8_lossy(&ended.stderr);
+    assert_eq!(ended.status.code(), Some(2), "{stderr}");
+    assert!(stderr.contains("site kiev does not exist") && stderr.contains("kyiv"), "{stderr}");
 }
 
 #[test]
 fn client_enqueues_and_follows_contact_until_key_is_revoked() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let anna = "[[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\nqueues = { support = 1 }\n";
-    let world = found("http", anna);
+    let world = bootstrap_for_http("http", anna);
     let gateway = Gateway::start(&world);
-    let key = key(&world, "crm", "import");
+    let key = create_api_key(&world, "crm", "import");
     let mail =
         json!({ "queue": "support", "channel": "email", "attributes": { "from": "\"<b>\r\n" } });
     let mail = mail.to_string();
 
-    let put = gateway.ask(&key, "PUT /v1/contacts/t-1", "", &mail);
+    let put = gateway.request(&key, "PUT /v1/contacts/t-1", "", &mail);
     assert_eq!(put.status, 200);
     let first = put.json();
     assert_eq!(first["state"], "queued");
-    let again = gateway.ask(&key, "PUT /v1/contacts/t-1", "", &mail);
+    let again = gateway.request(&key, "PUT /v1/contacts/t-1", "", &mail);
     assert_eq!((again.status, again.json()), (200, first), "a retry gets the same response");
-    let other = gateway.ask(&key, "PUT /v1/contacts/t-1", "", &mail.replace("<b>", "<i>"));
+    let other = gateway.request(&key, "PUT /v1/contacts/t-1", "", &mail.replace("<b>", "<i>"));
     assert_eq!((other.status, &other.json()["code"]), (409, &json!("contact-id-reused")));
-    let contact = gateway.ask(&key, "GET /v1/contacts/t-1", "", "").json();
+    let contact = gateway.request(&key, "GET /v1/contacts/t-1", "", "").json();
     assert_eq!(contact["attributes"]["from"], "\"<b>\r\n", "text is preserved verbatim");
     check_names(&world, &gateway, &key);
 
     // Events are streamed, including those that occurred while no client was connected.
-    let mut events = gateway.ask(&key, "GET /v1/events?about=contact", "", "");
+    let mut events = gateway.request(&key, "GET /v1/events?about=contact", "", "");
     assert_eq!(events.headers["content-type"], "text/event-stream");
     let once = "Idempotency-Key: \"mail-2\"\r\n";
-    let added = gateway.ask(&key, "POST /v1/contacts", once, &mail);
+    let added = gateway.request(&key, "POST /v1/contacts", once, &mail);
     assert_eq!(added.status, 201);
     let id = added.headers["location"].trim_start_matches("/v1/contacts/").to_owned();
-    let (event, place) = events.event(&id).expect("the event is delivered");
+    let (event, place) = events.next_contact_event(&id).expect("the event is delivered");
     assert_eq!(event["type"], "quorumcall.contact.enqueued");
     drop(events);
-    let repeat = gateway.ask(&key, "POST /v1/contacts", once, &mail);
+    let repeat = gateway.request(&key, "POST /v1/contacts", once, &mail);
     assert_eq!(repeat.headers["location"], format!("/v1/contacts/{id}"));
-    assert_eq!(gateway.ask(&key, "DELETE /v1/contacts/t-1", "", "").status, 204);
+    assert_eq!(gateway.request(&key, "DELETE /v1/contacts/t-1", "", "").status, 204);
     let delete = format!("DELETE /v1/contacts/{id}");
-    assert_eq!(gateway.ask(&key, &delete, "", "").status, 204);
+    assert_eq!(gateway.request(&key, &delete, "", "").status, 204);
     for (request, once, status) in
         [("PUT /v1/contacts/t-1", "", 200), ("POST /v1/contacts", once, 201)]
     {
-        let over = gateway.ask(&key, request, once, &mail);
+        let over = gateway.request(&key, request, once, &mail);
         assert_eq!(over.status, status, "{request}");
         let body = over.json();
         assert_eq!((&body["over"], &body["state"]), (&json!(true), &json!("closed")), "{request}");
     }
     let last = format!("Last-Event-ID: {place}\r\n");
-    let mut events = gateway.ask(&key, "GET /v1/events", &last, "");
-    let (event, _) = events.event("t-1").expect("the missed event is delivered");
+    let mut events = gateway.request(&key, "GET /v1/events", &last, "");
+    let (event, _) = events.next_contact_event("t-1").expect("the missed event is delivered");
     assert_eq!(event["type"], "quorumcall.contact.closed");
 
-    let trail = world.must(&["audit", "list"]);
-    assert!(trail.contains("key import"), "{trail}");
-    assert!(!trail.contains(&key), "the secret is not logged");
-    let listed = parsed(&world.must(&["identity", "key", "list", "-o", "json"]));
-    world.must(&[
+    let audit_log = world.must_run(&["audit", "list"]);
+    assert!(audit_log.contains("key import"), "{audit_log}");
+    assert!(!audit_log.contains(&key), "the secret is not logged");
+    let listed = parsed(&world.must_run(&["identity", "key", "list", "-o", "json"]));
+    world.must_run(&[
         "identity",
         "key",
         "revoke",
         listed["keys"][0]["id"].as_str().expect("a valid ID"),
     ]);
-    let refused = gateway.ask(&key, "GET /v1/queues", "", "");
+    let refused = gateway.request(&key, "GET /v1/queues", "", "");
     assert_eq!((refused.status, &refused.json()["code"]), (401, &json!("key-not-good")));
-    assert!(events.event("nobody").is_none(), "the stream ends when the key is revoked");
+    assert!(
+        events.next_contact_event("nobody").is_none(),
+        "the stream ends when the key is revoked"
+    );
 }
 
 #[test]
 fn webhook_receives_events_from_before_sender_started() {
-    let _turn = Turn::quiet();
-    let world = found("http-webhooks", "[[principal]]\nid = \"hooks\"\nroles = [\"gateway\"]\n");
+    let _turn = ClusterPermit::quiet();
+    let world = bootstrap_for_http(
+        "http-webhooks",
+        "[[principal]]\nid = \"hooks\"\nroles = [\"gateway\"]\n",
+    );
     // This gateway is read-only.
     let gateway = Gateway::start(&world);
-    let key = key(&world, "crm", "import");
+    let key = create_api_key(&world, "crm", "import");
     let (at, events) = receiver();
     let url = format!("http://{at}/hook");
     let add = ["webhook", "add", "crm", "--url", &url, "--event", "contact", "--yes"];
-    let secret = world.must(&[&add[..], &["--allow-address", "127.0.0.1"]].concat());
+    let secret = world.must_run(&[&add[..], &["--allow-address", "127.0.0.1"]].concat());
     assert!(secret.starts_with("whsec_"), "{secret}");
     let mail = json!({ "queue": "support", "channel": "email" }).to_string();
-    assert_eq!(gateway.ask(&key, "PUT /v1/contacts/t-1", "", &mail).status, 200);
-    assert_eq!(gateway.ask(&key, "DELETE /v1/contacts/t-1", "", "").status, 204);
+    assert_eq!(gateway.request(&key, "PUT /v1/contacts/t-1", "", &mail).status, 200);
+    assert_eq!(gateway.request(&key, "DELETE /v1/contacts/t-1", "", "").status, 204);
 
-    let identity = world.data("gateway.identity").display().to_string();
-    world.must(&["identity", "issue", "hooks", "--replace", "--out", &identity]);
+    let identity = world.data_path("gateway.identity").display().to_string();
+    world.must_run(&["identity", "issue", "hooks", "--replace", "--out", &identity]);
     let _sends = Gateway::serve(&world, "kyiv", &address(), "");
     let mut kinds: Vec<String> = Vec::new();
     while kinds.last().is_none_or(|kind| kind != "quorumcall.contact.closed") {
-        let event = events.recv_timeout(PATIENCE).expect("the send succeeds").event();
+        let event = events.recv_timeout(TEST_TIMEOUT).expect("the send succeeds").event();
         if event["subject"] == "t-1" {
             kinds.push(event["type"].as_str().expect("a text").to_owned());
         }
     }
     assert_eq!(kinds[0], "quorumcall.contact.enqueued");
-    assert_eq!(world.must(&["webhook", "test", "crm"]), "crm accepted the test event\n");
+    assert_eq!(world.must_run(&["webhook", "test", "crm"]), "crm accepted the test event\n");
 }
 
 #[test]
 fn admin_client_registers_webhook_and_reads_delivery_progress() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     let more = "[[principal]]\nid = \"setup\"\nroles = [\"admin\"]\n\
                 [[principal]]\nid = \"hooks\"\nroles = [\"gateway\"]\n";
-    let world = found("http-register", more);
-    let identity = world.data("gateway.identity").display().to_string();
-    world.must(&["identity", "issue", "hooks", "--out", &identity]);
+    let world = bootstrap_for_http("http-register", more);
+    let identity = world.data_path("gateway.identity").display().to_string();
+    world.must_run(&["identity", "issue", "hooks", "--out", &identity]);
     let gateway = Gateway::serve(&world, "kyiv", &address(), "");
-    let key = key(&world, "setup", "set-up");
+    let key = create_api_key(&world, "setup", "set-up");
     let (at, events) = receiver();
     let hook = json!({
         "url": format!("http://{at}/hook"),
@@ -391,7 +403,7 @@ fn admin_client_registers_webhook_and_reads_delivery_progress() {
         "reason": "a new CRM",
     });
     let once = "Idempotency-Key: one\r\n";
-    let put = |hook: &Value| gateway.ask(&key, "PUT /v1/webhooks/crm", once, &hook.to_string());
+    let put = |hook: &Value| gateway.request(&key, "PUT /v1/webhooks/crm", once, &hook.to_string());
     let added = put(&hook);
     assert_eq!(added.status, 201);
     let added = added.json();
@@ -403,55 +415,55 @@ fn admin_client_registers_webhook_and_reads_delivery_progress() {
         "nothing has changed"
     );
 
-    let test = events.recv_timeout(PATIENCE).expect("a test event is delivered").event();
+    let test = events.recv_timeout(TEST_TIMEOUT).expect("a test event is delivered").event();
     assert_eq!(test["type"], "quorumcall.webhook.test");
-    let begun = Instant::now();
-    let known = loop {
-        let known = gateway.ask(&key, "GET /v1/webhooks/crm", "", "").json();
-        if known["tested"] == true {
-            break known;
+    let start = Instant::now();
+    let webhook = loop {
+        let webhook = gateway.request(&key, "GET /v1/webhooks/crm", "", "").json();
+        if webhook["tested"] == true {
+            break webhook;
         }
-        assert!(begun.elapsed() < PATIENCE, "{known}");
+        assert!(start.elapsed() < TEST_TIMEOUT, "{webhook}");
         std::thread::sleep(Duration::from_millis(50));
     };
-    assert_eq!((&known["test_failure"], &known["failure"]), (&Value::Null, &Value::Null));
-    assert!(known["cursor"].as_str().is_some_and(|cursor| cursor.contains('-')), "{known}");
-    let listed = gateway.ask(&key, "GET /v1/webhooks", "", "").json();
+    assert_eq!((&webhook["test_failure"], &webhook["failure"]), (&Value::Null, &Value::Null));
+    assert!(webhook["cursor"].as_str().is_some_and(|cursor| cursor.contains('-')), "{webhook}");
+    let listed = gateway.request(&key, "GET /v1/webhooks", "", "").json();
     assert_eq!(listed["webhooks"][0]["url"], hook["url"]);
-    assert!(!format!("{known}{listed}").contains(&secret), "the secret is not shown again");
+    assert!(!format!("{webhook}{listed}").contains(&secret), "the secret is not shown again");
 
-    let nowhere = json!({ "url": "http://127.0.0.1:9/hook", "queues": ["nowhere"] });
-    let refused = put(&nowhere);
+    let unreachable_hook = json!({ "url": "http://127.0.0.1:9/hook", "queues": ["nowhere"] });
+    let refused = put(&unreachable_hook);
     assert_eq!((refused.status, &refused.json()["code"]), (422, &json!("unknown")));
     let delete = |name: &str| {
         let request = format!("DELETE /v1/webhooks/{name}?reason=an+old+CRM");
-        gateway.ask(&key, &request, "", "").status
+        gateway.request(&key, &request, "", "").status
     };
     assert_eq!((delete("crm"), delete("crm")), (204, 404));
-    let trail = world.must(&["audit", "list"]);
-    assert!(trail.contains("a new CRM") && trail.contains("an old CRM"), "{trail}");
-    assert!(trail.contains("key set-up from 127.0.0.1 by hooks from 127.0.0.1"), "{trail}");
-    assert!(!trail.contains(&secret), "{trail}");
+    let audit_log = world.must_run(&["audit", "list"]);
+    assert!(audit_log.contains("a new CRM") && audit_log.contains("an old CRM"), "{audit_log}");
+    assert!(audit_log.contains("key set-up from 127.0.0.1 by hooks from 127.0.0.1"), "{audit_log}");
+    assert!(!audit_log.contains(&secret), "{audit_log}");
 }
 
 #[test]
 fn reports_add_up_and_drill_down_to_contacts() {
     const IDS: [&str; 3] = ["r-1", "r-2", "r-3"];
 
-    let _turn = Turn::quiet();
-    let world = found("http-reports", "");
+    let _turn = ClusterPermit::quiet();
+    let world = bootstrap_for_http("http-reports", "");
     let gateway = Gateway::start(&world);
-    let key = key(&world, "crm", "reports");
+    let key = create_api_key(&world, "crm", "reports");
     let mail = json!({ "queue": "support", "channel": "email" }).to_string();
     let arrived = IDS.map(|id| {
-        let put = gateway.ask(&key, &format!("PUT /v1/contacts/{id}"), "", &mail).json();
+        let put = gateway.request(&key, &format!("PUT /v1/contacts/{id}"), "", &mail).json();
         put["arrived_at"].as_str().expect("a time").to_owned()
     });
     for id in IDS {
-        let withdrawn = gateway.ask(&key, &format!("DELETE /v1/contacts/{id}"), "", "");
+        let withdrawn = gateway.request(&key, &format!("DELETE /v1/contacts/{id}"), "", "");
         assert_eq!(withdrawn.status, 204);
     }
-    let get = |what: &str| gateway.ask(&key, &format!("GET /v1/reports/{what}"), "", "");
+    let get = |what: &str| gateway.request(&key, &format!("GET /v1/reports/{what}"), "", "");
 
     let from = &arrived[0];
     for (what, id) in [("queues", "support"), ("sites", "kyiv")] {
@@ -483,7 +495,7 @@ fn reports_add_up_and_drill_down_to_contacts() {
     let handled = get(&format!("contacts?from={from}&outcome=handled")).json();
     assert_eq!(handled["contacts"], json!([]));
 
-    for (wrong, parameter) in [
+    for (invalid, parameter) in [
         ("queues?from=yesterday", "from"),
         ("agents?to=2026-13-01", "to"),
         ("sites?by=20m", "by"),
@@ -495,41 +507,43 @@ fn reports_add_up_and_drill_down_to_contacts() {
         ("contacts?after=here", "after"),
         ("contacts?limit=1001", "limit"),
     ] {
-        let refused = get(wrong);
-        assert_eq!(refused.status, 400, "{wrong}");
+        let refused = get(invalid);
+        assert_eq!(refused.status, 400, "{invalid}");
         let problem = refused.json();
         let detail = problem["detail"].as_str().expect("words");
-        assert!(detail.contains(&format!("{parameter:?}")), "{wrong}: {detail}");
+        assert!(detail.contains(&format!("{parameter:?}")), "{invalid}: {detail}");
     }
 }
 
 #[test]
 fn every_route_admits_only_its_intended_roles() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     // The agent role comes from the roster, and the node role from membership.
     let roles = Role::ALL.iter().filter(|role| !matches!(role, Role::Agent | Role::Node));
     let roles: Vec<_> = roles.map(|role| role.word()).collect();
     let principals = roles.iter().map(|role| {
         format!("[[principal]]\nid = \"only-{role}\"\nroles = [\"{role}\"]\nsite = \"kyiv\"\n")
     });
-    let world = found("http-roles", &principals.collect::<String>());
+    let world = bootstrap_for_http("http-roles", &principals.collect::<String>());
     let gateway = Gateway::start(&world);
-    let keys: Vec<_> =
-        roles.iter().map(|role| (*role, key(&world, &format!("only-{role}"), "test"))).collect();
-    let meant: BTreeMap<_, Vec<_>> = MEANT
+    let keys: Vec<_> = roles
+        .iter()
+        .map(|role| (*role, create_api_key(&world, &format!("only-{role}"), "test")))
+        .collect();
+    let expected: BTreeMap<_, Vec<_>> = EXPECTED_ROLES
         .lines()
         .filter_map(|line| {
             let mut words = line.split_whitespace();
             Some(((words.next()?, words.next()?), words.collect()))
         })
         .collect();
-    let mut asked = 0;
-    for Route { method, path, calls, .. } in ROUTES {
-        if calls.is_none() {
+    let mut request_count = 0;
+    for Route { method, path, node_method, .. } in ROUTES {
+        if node_method.is_none() {
             continue;
         }
-        asked += 1;
-        let needed = meant.get(&(*method, *path));
+        request_count += 1;
+        let needed = expected.get(&(*method, *path));
         let needed = needed.unwrap_or_else(|| panic!("{method} {path} has no permitted role"));
         for (role, key) in &keys {
             let path = path.replace('{', "").replace('}', &format!("-{role}"));
@@ -540,10 +554,10 @@ fn every_route_admits_only_its_intended_roles() {
                 "PUT" | "POST" => r#"{"queue":"support","channel":"email"}"#,
                 _ => "",
             };
-            let answer = gateway.ask(key, &format!("{method} {path}"), &once, body);
+            let answer = gateway.request(key, &format!("{method} {path}"), &once, body);
             assert_ne!(answer.status, 401, "{method} {path}");
             assert_eq!(answer.status != 403, needed.contains(role), "{method} {path} for {role}");
         }
     }
-    assert_eq!(asked, meant.len(), "a rule matches no route");
+    assert_eq!(request_count, expected.len(), "a rule matches no route");
 }

@@ -6,10 +6,10 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
-use test_support::Turn;
+use test_support::ClusterPermit;
 
-use crate::http::{Answer, Gateway, send};
-use crate::world::{PATIENCE, World, address, json as parsed};
+use crate::http::{Gateway, HttpResponse, send};
+use crate::world::{TEST_TIMEOUT, World, address, json as parsed};
 
 const CENTRE: &str = r#"
 [[site]]
@@ -41,47 +41,49 @@ roles = ["gateway"]
 const PASSWORD: &str = "four words nobody combines";
 
 /// A signed-in user and their browser state.
-struct Person<'a> {
+struct WebUser<'a> {
     gateway: &'a Gateway,
     cookie: String,
     /// Number of the agent's last session, or 0 if the page has had none.
     session: u64,
 }
 
-impl<'a> Person<'a> {
-    fn enter(gateway: &'a Gateway, way: &str, typed: &Value) -> Self {
-        let answer = ask(gateway, way, "", &typed.to_string());
-        assert_eq!(answer.status, 200, "{way}");
+impl<'a> WebUser<'a> {
+    fn sign_in(gateway: &'a Gateway, route: &str, typed: &Value) -> Self {
+        let answer = send_request(gateway, route, "", &typed.to_string());
+        assert_eq!(answer.status, 200, "{route}");
         let cookies = answer.headers["set-cookie"].split(['\n', ';']);
         let cookie = cookies.map(str::trim).find(|cookie| cookie.starts_with("qc_session="));
         Self { gateway, cookie: cookie.expect("a session").to_owned(), session: 0 }
     }
 
     /// Accepts an invitation and sets a password.
-    fn welcome(world: &World, gateway: &'a Gateway, name: &str) -> Self {
-        let link = world.must(&["identity", "invite", name, "--address", &gateway.pages]);
+    fn accept_invitation(world: &World, gateway: &'a Gateway, name: &str) -> Self {
+        let link = world.must_run(&["identity", "invite", name, "--address", &gateway.web_app_url]);
         let (_, invitation) = link.trim().split_once("#welcome=").expect("an invitation");
         let typed = json!({ "invitation": invitation, "password": PASSWORD });
-        Self::enter(gateway, "POST /seat/welcome", &typed)
+        Self::sign_in(gateway, "POST /seat/welcome", &typed)
     }
 
-    fn ask(&self, request: &str, body: &str) -> Answer {
-        ask(self.gateway, request, &format!("Cookie: {}\r\n", self.cookie), body)
+    fn request(&self, request: &str, body: &str) -> HttpResponse {
+        send_request(self.gateway, request, &format!("Cookie: {}\r\n", self.cookie), body)
     }
 
     /// Follows the agent's session, as the web app does, until its island (or lack of one) matches
     /// `island`. Returns the state at that point.
-    fn until_on(&mut self, island: &Value) -> Value {
-        let begun = Instant::now();
-        while begun.elapsed() < PATIENCE {
-            let mut page = self.ask(&format!("GET /seat/events?session={}", self.session), "");
+    fn wait_for_island(&mut self, island: &Value) -> Value {
+        let start = Instant::now();
+        while start.elapsed() < TEST_TIMEOUT {
+            let mut page = self.request(&format!("GET /seat/events?session={}", self.session), "");
             assert_ne!(page.status, 401, "no user has to sign in again");
-            while let Some((name, told)) = event(&mut page).filter(|_| begun.elapsed() < PATIENCE) {
-                assert_ne!(name, "over", "{told}");
+            while let Some((name, payload)) =
+                next_event(&mut page).filter(|_| start.elapsed() < TEST_TIMEOUT)
+            {
+                assert_ne!(name, "over", "{payload}");
                 if name == "state" {
-                    self.session = told["session"].as_u64().expect("a number");
-                    if told["island"] == *island {
-                        return told;
+                    self.session = payload["session"].as_u64().expect("a number");
+                    if payload["island"] == *island {
+                        return payload;
                     }
                 }
             }
@@ -91,13 +93,13 @@ impl<'a> Person<'a> {
     }
 }
 
-fn ask(gateway: &Gateway, request: &str, headers: &str, body: &str) -> Answer {
-    let page = format!("Origin: {}\r\nContent-Type: application/json\r\n", gateway.pages);
+fn send_request(gateway: &Gateway, request: &str, headers: &str, body: &str) -> HttpResponse {
+    let page = format!("Origin: {}\r\nContent-Type: application/json\r\n", gateway.web_app_url);
     send(&gateway.address, request, &format!("{page}{headers}"), body)
 }
 
 /// Returns the page's next event, or `None` at the end of the stream.
-fn event(page: &mut Answer) -> Option<(String, Value)> {
+fn next_event(page: &mut HttpResponse) -> Option<(String, Value)> {
     let mut name = String::new();
     loop {
         let mut line = String::new();
@@ -114,43 +116,43 @@ fn event(page: &mut Answer) -> Option<(String, Value)> {
 
 #[test]
 fn partitioned_agents_keep_working_without_signing_in_again() {
-    let _turn = Turn::loaded();
-    let mut world = World::found("island");
-    let file = world.data("centre.toml").display().to_string();
+    let _turn = ClusterPermit::loaded();
+    let mut world = World::bootstrap_single("island");
+    let file = world.data_path("centre.toml").display().to_string();
     fs::write(&file, CENTRE).expect("writable");
-    world.must(&["apply", "-f", &file, "--yes", "--reason", "test"]);
+    world.must_run(&["apply", "-f", &file, "--yes", "--reason", "test"]);
     world.grow_to_three();
-    let identity = world.data("gateway.identity").display().to_string();
-    world.must(&["identity", "issue", "web", "--out", &identity]);
-    let here = address();
-    let pages = format!("[pages]\naddress = \"http://{here}\"\n");
-    let gateway = Gateway::serve(&world, "kyiv", &here, &pages);
-    let mut anna = Person::welcome(&world, &gateway, "anna");
-    Person::welcome(&world, &gateway, "borys");
-    anna.until_on(&Value::Null);
-    assert_eq!(anna.ask("POST /seat/acts", r#"{"do":"ready"}"#).status, 200);
+    let identity = world.data_path("gateway.identity").display().to_string();
+    world.must_run(&["identity", "issue", "web", "--out", &identity]);
+    let gateway_address = address();
+    let pages = format!("[pages]\naddress = \"http://{gateway_address}\"\n");
+    let gateway = Gateway::serve(&world, "kyiv", &gateway_address, &pages);
+    let mut anna = WebUser::accept_invitation(&world, &gateway, "anna");
+    WebUser::accept_invitation(&world, &gateway, "borys");
+    anna.wait_for_island(&Value::Null);
+    assert_eq!(anna.request("POST /seat/acts", r#"{"do":"ready"}"#).status, 200);
 
     // There is no PBX in this test, so an operator starts the island.
-    for city in ["lviv", "dnipro"] {
-        world.kill(city);
+    for site in ["lviv", "dnipro"] {
+        world.kill(site);
     }
     let begin = ["node", "island", "begin", "--yes", "--reason", "test"];
     let killed = Instant::now();
-    while !world.operator(&begin).status.success() {
-        assert!(killed.elapsed() < PATIENCE, "{:?}", world.operator(&begin));
+    while !world.run_as_operator(&begin).status.success() {
+        assert!(killed.elapsed() < TEST_TIMEOUT, "{:?}", world.run_as_operator(&begin));
         test_support::back_off(killed);
     }
-    assert_eq!(anna.until_on(&json!("kyiv"))["presence"]["state"], "ready");
+    assert_eq!(anna.wait_for_island(&json!("kyiv"))["presence"]["state"], "ready");
     let typed = json!({ "name": "borys", "password": PASSWORD });
-    let mut borys = Person::enter(&gateway, "POST /seat/sign-in", &typed);
-    borys.until_on(&json!("kyiv"));
+    let mut borys = WebUser::sign_in(&gateway, "POST /seat/sign-in", &typed);
+    borys.wait_for_island(&json!("kyiv"));
 
-    for city in ["lviv", "dnipro"] {
-        world.start(&["run"], city);
+    for site in ["lviv", "dnipro"] {
+        world.start(&["run"], site);
     }
-    assert_eq!(anna.until_on(&Value::Null)["presence"]["state"], "ready");
-    borys.until_on(&Value::Null);
+    assert_eq!(anna.wait_for_island(&Value::Null)["presence"]["state"], "ready");
+    borys.wait_for_island(&Value::Null);
     for person in [&anna, &borys] {
-        assert_eq!(person.ask("GET /seat/me", "").status, 200, "the cluster knows the session");
+        assert_eq!(person.request("GET /seat/me", "").status, 200, "the cluster knows the session");
     }
 }

@@ -7,8 +7,7 @@
 //! the end of the run.
 
 mod bench;
-#[cfg(target_os = "linux")]
-mod by_ssh;
+mod bootstrap;
 mod cities;
 mod cli;
 mod console;
@@ -19,17 +18,18 @@ mod deploy;
 mod drain;
 mod drill;
 mod files;
-mod from_nothing;
 mod guides;
 mod http;
 mod island;
-mod pages;
 mod receiver;
 mod recovery;
 mod released;
 mod replay_cluster;
 mod restore;
 mod roles;
-mod slow_line;
+mod slow_link;
+#[cfg(target_os = "linux")]
+mod ssh_login;
 mod terminal;
+mod web_app;
 mod world;

@@ -22,7 +22,7 @@ impl Delivery {
 
 /// Reads one delivery. Fails if the gateway was killed mid-request, in which case another gateway
 /// redelivers the event.
-fn take(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
+fn read_delivery(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
     let mut headers = BTreeMap::new();
     loop {
         let mut line = String::new();
@@ -44,14 +44,14 @@ fn take(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
 pub fn receiver() -> (String, mpsc::Receiver<Delivery>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("bound").to_string();
-    let (tell, events) = mpsc::channel();
+    let (sender, events) = mpsc::channel();
     std::thread::spawn(move || {
         for stream in listener.incoming() {
-            let Ok(delivery) = take(BufReader::new(stream.expect("a connection"))) else {
+            let Ok(delivery) = read_delivery(BufReader::new(stream.expect("a connection"))) else {
                 continue;
             };
             // The test may already have finished.
-            let _ = tell.send(delivery);
+            let _ = sender.send(delivery);
         }
     });
     (address, events)

@@ -7,10 +7,10 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use proto::erased::ErasedList;
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::http::Gateway;
-use crate::world::{PATIENCE, World, address, json, ok, patiently, text, voters};
+use crate::world::{TEST_TIMEOUT, World, address, json, ok, text, voters, with_long_timeout};
 
 const SECRET: &str = "correct horse battery staple";
 /// Configuration that enables island mode.
@@ -47,76 +47,78 @@ site = "kyiv"
 
 /// Bootstraps the first site with a configured centre, and keeps the operator's identity outside
 /// the node directories.
-fn found(name: &str) -> World {
-    let mut world = World::found(name);
-    let kept = world.data("operator.identity");
-    std::fs::copy(&world.identity, &kept).expect("a copy is saved elsewhere");
-    world.identity = kept;
+fn bootstrap(name: &str) -> World {
+    let mut world = World::bootstrap_single(name);
+    let identity = world.data_path("operator.identity");
+    std::fs::copy(&world.identity, &identity).expect("a copy is saved elsewhere");
+    world.identity = identity;
     apply(&world, CENTRE);
     world
 }
 
 fn apply(world: &World, centre: &str) {
-    let file = world.data("centre.toml");
+    let file = world.data_path("centre.toml");
     std::fs::write(&file, centre).expect("written");
     let file = file.to_str().expect("UTF-8").to_owned();
-    world.must(&["apply", "-f", &file, "--yes", "--reason", "begin"]);
+    world.must_run(&["apply", "-f", &file, "--yes", "--reason", "begin"]);
 }
 
 /// Polls until `is_so` returns `true`.
-fn until(what: &str, is_so: impl Fn() -> bool) {
-    let begun = Instant::now();
-    while !is_so() {
-        assert!(begun.elapsed() < PATIENCE, "timed out: {what}");
-        test_support::back_off(begun);
+fn wait_until(what: &str, condition: impl Fn() -> bool) {
+    let started = Instant::now();
+    while !condition() {
+        assert!(started.elapsed() < TEST_TIMEOUT, "timed out: {what}");
+        test_support::back_off(started);
     }
 }
 
 /// Starts island mode at the site that the operator is connected to.
-fn serve_alone(world: &World) {
+fn start_island(world: &World) {
     let begin = ["node", "island", "begin", "--yes", "--reason", "nobody else is there"];
-    until("it serves its own callers", || world.operator(&begin).status.success());
+    wait_until("it serves its own callers", || world.run_as_operator(&begin).status.success());
 }
 
 /// Enqueues and withdraws a contact for each customer.
-fn write(world: &World, customers: [&str; 2]) {
-    let identity = world.data("gateway.identity").display().to_string();
-    world.must(&["identity", "issue", "web", "--out", &identity]);
+fn create_contacts(world: &World, customers: [&str; 2]) {
+    let identity = world.data_path("gateway.identity").display().to_string();
+    world.must_run(&["identity", "issue", "web", "--out", &identity]);
     let gateway = Gateway::serve(world, "kyiv", &address(), "");
-    let key = world.must(&["identity", "key", "add", "crm", "--name", "test"]);
+    let key = world.must_run(&["identity", "key", "add", "crm", "--name", "test"]);
     for (number, customer) in customers.iter().enumerate() {
         let mail = format!(
             r#"{{"queue":"billing","channel":"email","attributes":{{"from":"{customer}"}}}}"#
         );
         for (method, body, status) in [("PUT", &*mail, 200), ("DELETE", "", 204)] {
             let request = format!("{method} /v1/contacts/c-{number}");
-            assert_eq!(gateway.ask(key.trim(), &request, "", body).status, status, "{request}");
+            assert_eq!(gateway.request(key.trim(), &request, "", body).status, status, "{request}");
         }
     }
 }
 
 /// Returns the command and reason of each audit entry.
-fn acts(world: &World) -> Vec<(String, Option<String>)> {
-    let trail = json(&world.must(&["audit", "list", "-o", "json"]));
-    let acts = trail["acts"].as_array().expect("acts").iter();
-    let word = |act: &serde_json::Value| act["command"].as_str().expect("a word").to_owned();
-    acts.map(|act| (word(act), act["reason"].as_str().map(str::to_owned))).collect()
+fn audit_entries(world: &World) -> Vec<(String, Option<String>)> {
+    let audit_log = json(&world.must_run(&["audit", "list", "-o", "json"]));
+    let entries = audit_log["acts"].as_array().expect("acts").iter();
+    let word = |entry: &serde_json::Value| entry["command"].as_str().expect("a word").to_owned();
+    entries.map(|entry| (word(entry), entry["reason"].as_str().map(str::to_owned))).collect()
 }
 
 #[test]
 fn cluster_recovers_from_permanent_quorum_loss() {
-    let _turn = Turn::quiet();
-    let mut world = found("recovery");
+    let _turn = ClusterPermit::quiet();
+    let mut world = bootstrap("recovery");
     world.join("lviv", "lviv");
-    world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
+    world.wait_for_status("two", |status| {
+        status["nodes"].as_array().is_some_and(|all| all.len() == 2)
+    });
     world.join("dnipro", "dnipro");
-    let three = world.until("three vote", |status| voters(status) == [1, 2, 3]);
+    let three = world.wait_for_status("three vote", |status| voters(status) == [1, 2, 3]);
     apply(&world, ISLANDS);
-    let open = world.token("odesa", "voter");
-    world.until("the others have all of that", |status| {
+    let open = world.join_token("odesa", "voter");
+    world.wait_for_status("the others have all of that", |status| {
         (0..3_usize).all(|node| status["nodes"][node]["lag"] == 0)
     });
-    let before = acts(&world);
+    let before = audit_entries(&world);
 
     // `check` rejects a running node.
     let running = world.node(&["check"], "kyiv");
@@ -125,18 +127,18 @@ fn cluster_recovers_from_permanent_quorum_loss() {
 
     // One machine is destroyed; another merely stops but is presumed lost. Both surviving sites
     // have run as islands for a while.
-    for city in ["lviv", "dnipro"] {
-        world.kill(city);
+    for site in ["lviv", "dnipro"] {
+        world.kill(site);
     }
-    serve_alone(&world);
+    start_island(&world);
     world.kill("kyiv");
     world.start(&["run"], "lviv");
     world.endpoint =
         Some(three["nodes"][1]["address"].as_str().expect("a valid address").to_owned());
-    serve_alone(&world);
+    start_island(&world);
     world.endpoint = None;
     world.kill("lviv");
-    std::fs::remove_dir_all(world.data("dnipro")).expect("gone");
+    std::fs::remove_dir_all(world.data_path("dnipro")).expect("gone");
 
     let checked = json(&ok(world.node(&["check", "-o", "json"], "kyiv")));
     assert_eq!(
@@ -144,21 +146,25 @@ fn cluster_recovers_from_permanent_quorum_loss() {
         (&1.into(), Some(0))
     );
     // The survivors together form a quorum, so recovery is rejected.
-    let lviv = world.data("lviv");
+    let lviv = world.data_path("lviv");
     let lviv = lviv.to_str().expect("UTF-8");
-    let majority = world.node(&["recover", "--survivor", lviv], "kyiv");
-    assert_eq!(majority.status.code(), Some(1));
-    assert!(text(&majority.stderr).contains("E-RECOVER-QUORUM"), "{}", text(&majority.stderr));
+    let with_quorum = world.node(&["recover", "--survivor", lviv], "kyiv");
+    assert_eq!(with_quorum.status.code(), Some(1));
+    assert!(
+        text(&with_quorum.stderr).contains("E-RECOVER-QUORUM"),
+        "{}",
+        text(&with_quorum.stderr)
+    );
 
     let plan = ok(world.node(&["recover"], "kyiv"));
-    for words in [
+    for expected in [
         "removed: node 2 at lviv",
         "removed: node 3",
         "nothing was changed",
         "two \
          clusters",
     ] {
-        assert!(plan.contains(words), "{words}: {plan}");
+        assert!(plan.contains(expected), "{expected}: {plan}");
     }
     let plan = ok(world.node(&["recover", "--lang", "uk"], "kyiv"));
     assert!(
@@ -174,33 +180,37 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     ok(world.node(&["check"], "kyiv"));
 
     world.start(&["run"], "kyiv");
-    let alone = world.until("it leads alone", |status| status["leader"] == 1);
-    assert_eq!(voters(&alone), [1]);
-    assert!(world.must(&["queue", "list", "-o", "json"]).contains("billing"));
-    let after = acts(&world);
+    let sole_leader = world.wait_for_status("it leads alone", |status| status["leader"] == 1);
+    assert_eq!(voters(&sole_leader), [1]);
+    assert!(world.must_run(&["queue", "list", "-o", "json"]).contains("billing"));
+    let after = audit_entries(&world);
     assert_eq!(after[..before.len()], before, "the earlier audit log is preserved");
     // The first entry of the new epoch. A clock adjustment may follow it.
     assert_eq!(after.get(before.len()), Some(&("recover".to_owned(), Some(why.to_owned()))));
     let end = ["node", "island", "end", "--yes", "--reason", "the cluster is there again"];
-    until("the island ends", || world.operator(&end).status.success());
+    wait_until("the island ends", || world.run_as_operator(&end).status.success());
 
     // The old join token is revoked, and the old member is rejected.
     let refused = ["join", "--token", &open, "--listen", &address()];
     let refused = world.node(&refused, "odesa");
     assert!(text(&refused.stderr).contains("token-revoked"), "{}", text(&refused.stderr));
     // A site's island data is merged when its machine rejoins as a new node.
-    std::fs::create_dir(world.data("lviv-2")).expect("a folder");
-    std::fs::rename(world.data("lviv/island"), world.data("lviv-2/island")).expect("moved");
+    std::fs::create_dir(world.data_path("lviv-2")).expect("a folder");
+    std::fs::rename(world.data_path("lviv/island"), world.data_path("lviv-2/island"))
+        .expect("moved");
     world.start(&["run"], "lviv");
 
     world.join("lviv", "lviv-2");
-    world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
+    world.wait_for_status("two", |status| {
+        status["nodes"].as_array().is_some_and(|all| all.len() == 2)
+    });
     world.join("dnipro", "dnipro-2");
-    let three = world.until("three vote", |status| voters(status).len() == 3);
+    let three = world.wait_for_status("three vote", |status| voters(status).len() == 3);
     assert_eq!(voters(&three), [1, 1_004, 1_005], "node IDs are not reused");
     assert_eq!(three["survival"]["automatic"], true);
-    let begun = || acts(&world).iter().filter(|(act, _)| act == "node island begin").count();
-    until("both have handed back what they did alone", || begun() == 2);
+    let started =
+        || audit_entries(&world).iter().filter(|(entry, _)| entry == "node island begin").count();
+    wait_until("both have handed back what they did alone", || started() == 2);
     let old = world.nodes.iter_mut().find(|(name, _)| name == "lviv").expect("started");
     assert!(
         old.1.try_wait().expect("the test owns the resource").is_none(),
@@ -209,7 +219,7 @@ fn cluster_recovers_from_permanent_quorum_loss() {
 }
 
 /// Returns the paths under `path` that other users can access.
-fn open_to_others(path: &Path) -> Vec<String> {
+fn accessible_to_others(path: &Path) -> Vec<String> {
     let Ok(found) = path.symlink_metadata() else { return Vec::new() };
     let mut open = Vec::new();
     // The test itself created `lost+found`.
@@ -217,7 +227,7 @@ fn open_to_others(path: &Path) -> Vec<String> {
         open.push(path.display().to_string());
     }
     let below = std::fs::read_dir(path).into_iter().flatten().flatten();
-    open.extend(below.flat_map(|entry| open_to_others(&entry.path())));
+    open.extend(below.flat_map(|entry| accessible_to_others(&entry.path())));
     open
 }
 
@@ -226,24 +236,24 @@ fn backup_restores_cluster_without_customers_erased_since() {
     const ERASED: &str = "+380441234567";
     const OTHER: &str = "+380447654321";
 
-    let _turn = Turn::quiet();
-    let mut world = found("backup");
-    write(&world, [ERASED, OTHER]);
-    let secret = world.data("secret");
+    let _turn = ClusterPermit::quiet();
+    let mut world = bootstrap("backup");
+    create_contacts(&world, [ERASED, OTHER]);
+    let secret = world.data_path("secret");
     std::fs::write(&secret, format!("{SECRET}\n")).expect("written");
-    let (file, secret) = (world.data("backup.qc"), secret.to_str().expect("UTF-8").to_owned());
+    let (file, secret) = (world.data_path("backup.qc"), secret.to_str().expect("UTF-8").to_owned());
     let path = file.to_str().expect("UTF-8").to_owned();
     let save = ["snapshot", "save", &path, "--passphrase-file", &secret, "-o", "json"];
     let reason = "before the move";
     let save: Vec<_> = save.into_iter().chain(["--reason", reason]).collect();
 
     // Saving a backup requires the admin role.
-    let petro = world.data("petro.identity");
-    let endpoint = json(&world.must(&["node", "list", "-o", "json"]));
+    let petro = world.data_path("petro.identity");
+    let endpoint = json(&world.must_run(&["node", "list", "-o", "json"]));
     let endpoint = endpoint["nodes"][0]["address"].as_str().expect("a valid address").to_owned();
-    let authority = world.data("kyiv/authority.pem");
+    let ca = world.data_path("kyiv/authority.pem");
     let mut issue = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    issue.args(["node", "issue"]).arg("--authority").arg(authority).args(["--principal", "petro"]);
+    issue.args(["node", "issue"]).arg("--authority").arg(ca).args(["--principal", "petro"]);
     ok(issue
         .arg("--endpoint")
         .arg(endpoint)
@@ -252,34 +262,35 @@ fn backup_restores_cluster_without_customers_erased_since() {
         .output()
         .expect("the process starts"));
     let own = std::mem::replace(&mut world.identity, petro);
-    let denied = world.operator(&save);
+    let denied = world.run_as_operator(&save);
     world.identity = own;
     assert_eq!(denied.status.code(), Some(5), "{}", text(&denied.stderr));
-    assert!(!file.exists() && !world.data(".backup.qc.quorumcall-part").exists());
+    assert!(!file.exists() && !world.data_path(".backup.qc.quorumcall-part").exists());
 
     // Events that cannot be written to disk exist only in the log, which a backup would truncate.
-    let plain = world.data("plain.qc");
+    let plain = world.data_path("plain.qc");
     let plain = plain.to_str().expect("UTF-8").to_owned();
-    let events = world.data("kyiv/events");
+    let events = world.data_path("kyiv/events");
     std::fs::write(&events, "in the way").expect("no event files exist yet");
-    let refused = world.operator(&["snapshot", "save", &plain, "--without-authority"]);
+    let refused = world.run_as_operator(&["snapshot", "save", &plain, "--without-authority"]);
     std::fs::remove_file(&events).expect("the entry exists");
-    let said = text(&refused.stderr);
+    let stderr = text(&refused.stderr);
     assert!(
-        said.contains("E-UNAVAILABLE") && said.contains("check its events directory"),
-        "{said}"
+        stderr.contains("E-UNAVAILABLE") && stderr.contains("check its events directory"),
+        "{stderr}"
     );
 
     // An unattended job without a passphrase still gets a backup, with a warning about what is
     // missing.
-    let unsealed = world.operator(&patiently(&["snapshot", "save", &plain, "-o", "json"]));
-    let said = text(&unsealed.stderr).to_owned();
-    assert!(said.contains("QUORUMCALL_PASSPHRASE_FILE"), "{said}");
+    let unsealed =
+        world.run_as_operator(&with_long_timeout(&["snapshot", "save", &plain, "-o", "json"]));
+    let stderr = text(&unsealed.stderr).to_owned();
+    assert!(stderr.contains("QUORUMCALL_PASSPHRASE_FILE"), "{stderr}");
     assert_eq!(json(&ok(unsealed))["authority"], false);
     let mut by_environment = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    by_environment.env("QUORUMCALL_IDENTITY", world.data("operator.identity"));
+    by_environment.env("QUORUMCALL_IDENTITY", world.data_path("operator.identity"));
     by_environment.env("QUORUMCALL_PASSPHRASE_FILE", &secret).stdin(Stdio::null());
-    by_environment.args(patiently(&[
+    by_environment.args(with_long_timeout(&[
         "snapshot",
         "save",
         &plain,
@@ -293,26 +304,26 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let bytes = std::fs::read(&plain).expect("a file");
     assert!(!bytes.windows(OTHER.len()).any(|part| part == OTHER.as_bytes()));
     let inspect = ["snapshot", "inspect", &plain, "--passphrase-file", &secret, "-o", "json"];
-    assert_eq!(json(&world.must(&inspect)), sealed);
+    assert_eq!(json(&world.must_run(&inspect)), sealed);
 
-    let saved = json(&world.must(&save));
-    let again = world.operator(&save);
+    let saved = json(&world.must_run(&save));
+    let again = world.run_as_operator(&save);
     assert!(text(&again.stderr).contains("E-FILE-EXISTS"), "{}", text(&again.stderr));
-    let inspected = json(&world.must(&["snapshot", "inspect", &path, "-o", "json"]));
+    let inspected = json(&world.must_run(&["snapshot", "inspect", &path, "-o", "json"]));
     assert_eq!(inspected, saved);
     assert_eq!((&saved["queues"], &saved["authority"]), (&1.into(), &true.into()));
     // The backup contains its own audit entry, which is checked again after the restore.
-    let before = acts(&world);
+    let before = audit_entries(&world);
     let taken = ("snapshot save".to_owned(), Some(reason.to_owned()));
     assert_eq!(before.last(), Some(&taken), "{before:?}");
-    let erased = world.data("erased.txt").display().to_string();
-    world.must(&["customer", "erase", ERASED, "--yes", "--erased", &erased]);
+    let erased = world.data_path("erased.txt").display().to_string();
+    world.must_run(&["customer", "erase", ERASED, "--yes", "--erased", &erased]);
 
-    assert_eq!(open_to_others(&world.data("kyiv")), [""; 0]);
+    assert_eq!(accessible_to_others(&world.data_path("kyiv")), [""; 0]);
     world.kill("kyiv");
-    std::fs::remove_dir_all(world.data("kyiv")).expect("gone");
+    std::fs::remove_dir_all(world.data_path("kyiv")).expect("gone");
     let listen = address();
-    let data = world.data("odesa");
+    let data = world.data_path("odesa");
     let data = data.to_str().expect("UTF-8").to_owned();
     let restore = |secret: &str| {
         ["snapshot", "restore", &path, "--site", "odesa", "--listen", &listen, "--data", &data]
@@ -322,27 +333,30 @@ fn backup_restores_cluster_without_customers_erased_since() {
             .collect::<Vec<_>>()
     };
     let run = |world: &World, args: Vec<String>| {
-        world.operator(&args.iter().map(String::as_str).collect::<Vec<_>>())
+        world.run_as_operator(&args.iter().map(String::as_str).collect::<Vec<_>>())
     };
-    std::fs::write(world.data("wrong"), "another passphrase").expect("written");
-    let wrong = run(&world, restore(world.data("wrong").to_str().expect("UTF-8")));
-    assert_eq!(wrong.status.code(), Some(1));
-    assert!(text(&wrong.stderr).contains("E-PASSPHRASE-WRONG"), "{}", text(&wrong.stderr));
-    assert!(!world.data("odesa").exists());
+    std::fs::write(world.data_path("wrong"), "another passphrase").expect("written");
+    let rejected = run(&world, restore(world.data_path("wrong").to_str().expect("UTF-8")));
+    assert_eq!(rejected.status.code(), Some(1));
+    assert!(text(&rejected.stderr).contains("E-PASSPHRASE-WRONG"), "{}", text(&rejected.stderr));
+    assert!(!world.data_path("odesa").exists());
     ok(run(&world, restore(&secret)));
 
     // The operator's identity, stored elsewhere, is still valid.
     world.start(&["run"], "odesa");
     world.endpoint = Some(listen.clone());
-    let alone = world.until("it leads alone", |status| status["leader"] == 1_002);
-    assert_eq!((voters(&alone), &alone["nodes"][0]["site"]), (vec![1_002], &"odesa".into()));
-    assert!(world.must(&["queue", "list", "-o", "json"]).contains("billing"));
-    let after = acts(&world);
+    let sole_leader = world.wait_for_status("it leads alone", |status| status["leader"] == 1_002);
+    assert_eq!(
+        (voters(&sole_leader), &sole_leader["nodes"][0]["site"]),
+        (vec![1_002], &"odesa".into())
+    );
+    assert!(world.must_run(&["queue", "list", "-o", "json"]).contains("billing"));
+    let after = audit_entries(&world);
     assert_eq!(after[..before.len()], before);
-    assert_eq!(after.get(before.len()).map(|(act, _)| act.as_str()), Some("recover"));
+    assert_eq!(after.get(before.len()).map(|(entry, _)| entry.as_str()), Some("recover"));
     let contacts = |customer| {
-        let known = json(&world.must(&["customer", "export", customer]));
-        known["contacts"].as_array().expect("a list").len()
+        let exported = json(&world.must_run(&["customer", "export", customer]));
+        exported["contacts"].as_array().expect("a list").len()
     };
     assert_eq!([ERASED, OTHER].map(contacts), [0, 1]);
     let customers = |list: &str| {
@@ -351,18 +365,19 @@ fn backup_restores_cluster_without_customers_erased_since() {
     };
     let listed = customers(&std::fs::read_to_string(&erased).expect("a list"));
     assert_eq!(listed.1.len(), 1);
-    let again = world.must(&["customer", "erased"]);
+    let again = world.must_run(&["customer", "erased"]);
     assert_eq!(customers(&again), listed, "the list is kept for the next restore");
     world.join("lviv", "lviv");
-    let two =
-        world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
+    let two = world.wait_for_status("two", |status| {
+        status["nodes"].as_array().is_some_and(|all| all.len() == 2)
+    });
     assert_eq!(two["nodes"][1]["id"], 1_003);
-    the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(world);
+    recovers_with_new_ca_after_losing_all_voters(world);
 }
 
 /// Recovers at lviv with a new CA after odesa, which had all the voters, is destroyed.
-fn the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(mut world: World) {
-    let two = world.until("the second city has everything", |status| {
+fn recovers_with_new_ca_after_losing_all_voters(mut world: World) {
+    let two = world.wait_for_status("the second city has everything", |status| {
         let node = &status["nodes"][1];
         node["state"] == "following"
             && node["lag"] == 0
@@ -370,17 +385,17 @@ fn the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(mu
     });
     world.endpoint = Some(two["nodes"][1]["address"].as_str().expect("a valid address").to_owned());
     world.kill("odesa");
-    std::fs::remove_dir_all(world.data("odesa")).expect("gone");
+    std::fs::remove_dir_all(world.data_path("odesa")).expect("gone");
     world.kill("lviv");
 
     let plan = ok(world.node(&["recover"], "lviv"));
     assert!(plan.contains("NO CA KEY") && plan.contains("--new-authority"), "{plan}");
     ok(world.node(&["recover", "--yes", "--reason", "odesa burnt down"], "lviv"));
     world.start(&["run"], "lviv");
-    world.until("it leads alone", |status| status["leader"] == 1_003);
-    let file = world.data("all.qc");
+    world.wait_for_status("it leads alone", |status| status["leader"] == 1_003);
+    let file = world.data_path("all.qc");
     let file = file.to_str().expect("UTF-8").to_owned();
-    world.must(&["snapshot", "save", &file, "--without-authority"]);
+    world.must_run(&["snapshot", "save", &file, "--without-authority"]);
     world.kill("lviv");
 
     let listen = address();
@@ -390,17 +405,17 @@ fn the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(mu
     assert!(text(&unsaid.stderr).contains("--profile <city|metro|wan>"), "{unsaid:?}");
     ok(world.node(&[&restore[..], &["--profile", "metro"]].concat(), "anew"));
     world.start(&["run"], "anew");
-    (world.identity, world.endpoint) = (world.data("anew/operator.identity"), None);
-    world.until("it leads", |status| status["leader"].is_u64());
-    assert!(world.must(&["queue", "list", "-o", "json"]).contains("billing"));
+    (world.identity, world.endpoint) = (world.data_path("anew/operator.identity"), None);
+    world.wait_for_status("it leads", |status| status["leader"].is_u64());
+    assert!(world.must_run(&["queue", "list", "-o", "json"]).contains("billing"));
     world.join("odesa", "odesa");
-    world.until("others join", |status| status["nodes"][1]["state"] == "following");
+    world.wait_for_status("others join", |status| status["nodes"][1]["state"] == "following");
 }
 
 #[test]
 fn backup_to_closed_standard_output_fails() {
-    let _turn = Turn::quiet();
-    let world = World::found("closed-output");
+    let _turn = ClusterPermit::quiet();
+    let world = World::bootstrap_single("closed-output");
     let save = |redirection: &str| {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("exec \"$@\" {redirection}"), "sh"]);

@@ -17,28 +17,28 @@
 //! These centres retain records for 400 days. From the end of January 2028, run the tests with an
 //! earlier clock (`faketime`).
 
-mod askers;
 mod backup;
+mod daemon_output;
 mod files;
 mod http;
-mod printed;
-mod steady;
+mod http_clients;
+mod normalise;
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
 use serde_json::Value;
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use crate::cities::{Operator, text};
-use crate::world::AUTHORITIES;
+use crate::world::EXTERNAL_CAS_FILE;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
+const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 const PROGRAM: &str = env!("CARGO_BIN_EXE_quorumcall");
 
 /// Suffixes of JSON paths whose values may differ, as long as the type is the same: human-readable
 /// text, and values that depend on the time, node, leader, connections or binary.
-const MOMENTARY: [&str; 45] = [
+const VOLATILE_PATHS: [&str; 45] = [
     "/age_ms",
     "/agents/node",
     "/agents/presence",
@@ -118,7 +118,7 @@ const RENAMED_COLUMNS: [(&str, &str); 17] = [
 ];
 /// Commands whose output is random, or depends on when the cluster detects lost agents and elapsed
 /// days.
-const LOOSE: [&str; 7] = [
+const UNSTABLE_COMMANDS: [&str; 7] = [
     "identity key add",
     "identity invite",
     "agent history",
@@ -128,7 +128,7 @@ const LOOSE: [&str; 7] = [
     "report sites",
 ];
 /// Lists that vary with time or with the leader.
-const PASSING: [&str; 8] = [
+const TRANSIENT_LISTS: [&str; 8] = [
     "/acts",
     "/alarms",
     "/consequences",
@@ -139,7 +139,7 @@ const PASSING: [&str; 8] = [
     "/upgrade/waits_for",
 ];
 /// Commands that execute a dry run from `lines`, each with the line number of that dry run.
-const ACTS: [(usize, &str); 3] = [
+const DRY_RUN_EXECUTIONS: [(usize, &str); 3] = [
     (18, "apply -f centre.toml --yes --reason again -o json"),
     (20, "agent move anna --to billing --for 1h --yes --reason rush -o json"),
     (5, "site drain lviv --yes --reason works -o json"),
@@ -157,7 +157,7 @@ const KEYED: [&str; 8] = [
     "context remove released",
 ];
 /// Commands that refer to an inactive alarm.
-const REFUSED: [&str; 2] =
+const REJECTED_COMMANDS: [&str; 2] =
     ["alarm shelve site-lost:lviv --for 1h -o json", "alarm unshelve site-lost:lviv -o json"];
 
 /// Node processes, killed on drop.
@@ -176,26 +176,26 @@ impl Drop for Nodes {
 /// Unpacks a release's data directories. The nodes are switched to WAN timing, since shorter
 /// timeouts make sites suspect or trigger elections on a busy machine.
 fn unpack(archive: &str) -> PathBuf {
-    let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{archive}"));
+    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{archive}"));
     let mut tar = Command::new("tar");
-    tar.arg("-xf").arg(format!("{FOLDER}/{archive}")).arg("-C").arg(&folder);
+    tar.arg("-xf").arg(format!("{DIR}/{archive}")).arg("-C").arg(&dir);
     assert!(tar.status().expect("tar").success());
     for number in 1..=3 {
-        let path = data(&folder, number).join("node.toml");
+        let path = data_dir(&dir, number).join("node.toml");
         let settings = std::fs::read_to_string(&path).expect("the node's settings");
         let settings = settings.replace("\"city\"", "\"wan\"").replace("\"metro\"", "\"wan\"");
         std::fs::write(&path, settings).expect("a file");
     }
-    folder
+    dir
 }
 
 /// Returns a node's data directory.
-fn data(folder: &Path, number: u64) -> PathBuf {
-    folder.join(format!("cluster/node-{number}"))
+fn data_dir(dir: &Path, number: u64) -> PathBuf {
+    dir.join(format!("cluster/node-{number}"))
 }
 
-fn said(folder: &Path, name: &str) -> String {
-    std::fs::read_to_string(folder.join("said").join(name)).expect("the saved output exists")
+fn read_output(dir: &Path, name: &str) -> String {
+    std::fs::read_to_string(dir.join("said").join(name)).expect("the saved output exists")
 }
 
 /// Builds a `node` subcommand for a data directory.
@@ -207,18 +207,18 @@ fn daemon(program: &Path, verb: &str, data: &Path) -> Command {
 
 /// Normalises a path to the form used in the lists above: `agent list -o json/agents/3/site`
 /// becomes `/agents/site`.
-fn place(path: &str) -> String {
+fn normalise_path(path: &str) -> String {
     let names = path.split('/').skip(1).filter(|name| name.parse::<usize>().is_err());
     names.flat_map(|name| ["/", name]).collect()
 }
 
-fn is_momentary(place: &str) -> bool {
+fn is_volatile(place: &str) -> bool {
     // Metrics cover today and the last interval. The state retains a closed contact for only five
     // minutes.
     place.contains("/metrics/")
         || place.contains("/judged_by/")
         || place == "/closed"
-        || MOMENTARY.iter().any(|end| place.ends_with(end))
+        || VOLATILE_PATHS.iter().any(|end| place.ends_with(end))
 }
 
 /// Returns whether `new` is the current wording of the released text `old`.
@@ -247,8 +247,8 @@ fn differences(
             }
         }
         (Value::Array(old), Value::Array(new)) => {
-            let place = place(path);
-            let is_passing = PASSING.iter().any(|end| place.ends_with(end));
+            let place = normalise_path(path);
+            let is_passing = TRANSIENT_LISTS.iter().any(|end| place.ends_with(end));
             if old.len() != new.len() && !is_passing {
                 found.push(format!("{path}: {} are now {}", old.len(), new.len()));
             }
@@ -268,7 +268,10 @@ fn differences(
             let is_alike = old.is_null()
                 || new.is_null()
                 || std::mem::discriminant(old) == std::mem::discriminant(new);
-            if old != new && !is_reworded(old, new) && !(is_open(&place(path), old) && is_alike) {
+            if old != new
+                && !is_reworded(old, new)
+                && !(is_open(&normalise_path(path), old) && is_alike)
+            {
                 found.push(format!("{path}: {old} is now {new}"));
             }
         }
@@ -278,12 +281,12 @@ fn differences(
 /// Checks that `answer` has the keys listed in `keys` for its command. Missing objects are allowed,
 /// since they depend on options.
 pub fn check_keys(line: &str, answer: &Value) {
-    let kept = std::fs::read_to_string(format!("{FOLDER}/keys")).expect("a list");
+    let recorded = std::fs::read_to_string(format!("{DIR}/keys")).expect("a list");
     let mut is_known = false;
-    for kept in kept.lines() {
-        let parts: Vec<_> = kept.split("  ").collect();
+    for recorded in recorded.lines() {
+        let parts: Vec<_> = recorded.split("  ").collect();
         let &[command, place, keys] = &parts[..] else {
-            panic!("{kept}: expected a command, a path and its keys")
+            panic!("{recorded}: expected a command, a path and its keys")
         };
         if !format!("{line} ").starts_with(&format!("{command} ")) {
             continue;
@@ -321,26 +324,26 @@ fn first_words(err: &str) -> &str {
 
 /// Checks that reports for the release's 15-minute interval match its dashboard figures, and that
 /// every node returns identical bytes.
-fn check_reports(operator: &Operator, folder: &Path) {
+fn check_reports(operator: &Operator, dir: &Path) {
     const COUNTERS: [&str; 5] =
         ["offered", "answered", "answered_in_target", "abandoned", "talk_ms"];
     let counted = |counters: &Value| COUNTERS.map(|name| counters[name].as_u64());
     // `queue list -o json`
-    let boards: Value = serde_json::from_str(&said(folder, "8.out")).expect("JSON");
+    let boards: Value = serde_json::from_str(&read_output(dir, "8.out")).expect("JSON");
     let boards = boards["queues"].as_array().expect("queues").iter();
     let boards = boards.map(|queue| (&queue["id"], counted(&queue["metrics"]["interval"])));
     let boards: Vec<_> = boards.filter(|(_, counters)| counters[0] > Some(0)).collect();
     assert!(!boards.is_empty());
     let report = |what: &str, end: &[&str]| {
         let time = ["--from", "2026-12-22T01:45Z", "--to", "2026-12-22T02:00Z"];
-        let asked = operator.run(&[&["report", what][..], &time, end].concat());
-        assert_eq!(asked.status.code(), Some(0), "{what}: {}", text(&asked.stderr));
-        asked.stdout
+        let invocation = operator.run(&[&["report", what][..], &time, end].concat());
+        assert_eq!(invocation.status.code(), Some(0), "{what}: {}", text(&invocation.stderr));
+        invocation.stdout
     };
-    let told: Value = serde_json::from_slice(&report("queues", &["-o", "json"])).expect("JSON");
-    let told = told["rows"].as_array().expect("rows").iter();
-    let told = told.map(|row| (&row["id"], counted(&row["contacts"])));
-    assert_eq!(told.collect::<Vec<_>>(), boards);
+    let reported: Value = serde_json::from_slice(&report("queues", &["-o", "json"])).expect("JSON");
+    let reported = reported["rows"].as_array().expect("rows").iter();
+    let reported = reported.map(|row| (&row["id"], counted(&row["contacts"])));
+    assert_eq!(reported.collect::<Vec<_>>(), boards);
     for what in ["queues", "agents", "sites", "contacts"] {
         let [one, two, three] = [1, 2, 3].map(|node| {
             let node = format!("127.66.91.{node}:7800");
@@ -353,45 +356,45 @@ fn check_reports(operator: &Operator, folder: &Path) {
 }
 
 /// A cluster stored by an earlier release and run by the current binary.
-struct Opened {
-    folder: PathBuf,
+struct ReleasedCluster {
+    dir: PathBuf,
     /// The record index in the format of feature level 2.
     index: Option<Vec<u8>>,
     operator: Operator,
     _nodes: Nodes,
 }
 
-impl Opened {
+impl ReleasedCluster {
     /// Checks every node's data directory and starts the nodes.
     fn new(archive: &str) -> Self {
-        let (program, folder) = (Path::new(PROGRAM), unpack(archive));
+        let (program, dir) = (Path::new(PROGRAM), unpack(archive));
         for number in 1..=3 {
-            let mut check = daemon(program, "check", &data(&folder, number));
+            let mut check = daemon(program, "check", &data_dir(&dir, number));
             let checked = check.args(["-o", "json"]).output().expect("the process is running");
             assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stderr));
             let new: Value = serde_json::from_slice(&checked.stdout).expect("JSON");
             let mut old: Value =
-                serde_json::from_str(&said(&folder, &format!("check-{number}"))).expect("JSON");
+                serde_json::from_str(&read_output(&dir, &format!("check-{number}"))).expect("JSON");
             old["folder"] = new["folder"].clone();
             // Earlier releases do not report this key.
             old["islands"] = new["islands"].clone();
             assert_eq!(old, new, "the same entries, state, records and members");
         }
-        Self::start(program, folder)
+        Self::start(program, dir)
     }
 
     /// Starts the nodes stored in `folder`.
-    fn start(program: &Path, folder: PathBuf) -> Self {
-        let index = index(&folder);
+    fn start(program: &Path, dir: PathBuf) -> Self {
+        let index = index(&dir);
         let start = |number| {
-            let mut run = daemon(program, "run", &data(&folder, number));
-            run.env("SSL_CERT_FILE", folder.join(AUTHORITIES));
+            let mut run = daemon(program, "run", &data_dir(&dir, number));
+            run.env("SSL_CERT_FILE", dir.join(EXTERNAL_CAS_FILE));
             run.arg("--stop-at-end-of-input").stdin(Stdio::piped()).stderr(Stdio::null());
             run.spawn().expect("the binary starts")
         };
         let nodes = Nodes((1..=3).map(start).collect());
-        let operator = Operator::at(folder.join("cluster/operator.identity"));
-        operator.until(&["cluster", "status", "--linearizable"], |json| {
+        let operator = Operator::at(dir.join("cluster/operator.identity"));
+        operator.watch_until(&["cluster", "status", "--linearizable"], |json| {
             let nodes = json["nodes"].as_array().expect("nodes");
             let sites = json["sites"].as_array().expect("sites");
             // One site requires a manual return, which this test does not perform.
@@ -402,44 +405,46 @@ impl Opened {
             nodes.iter().all(|node| node["state"] == "leading" || node["state"] == "following")
                 && sites.iter().all(|site| is_back(site) && site["silent"] == false)
         });
-        Self { folder, index, operator, _nodes: nodes }
+        Self { dir, index, operator, _nodes: nodes }
     }
 
     /// Waits until the agents that were ready at shutdown have been reported lost by their nodes.
-    fn until_agents_are_lost(&self) {
-        self.operator.until(&["agent", "list", "--presence", "ready", "--linearizable"], |json| {
-            json["agents"].as_array().is_some_and(Vec::is_empty)
-        });
+    fn wait_for_lost_agents(&self) {
+        self.operator
+            .watch_until(&["agent", "list", "--presence", "ready", "--linearizable"], |json| {
+                json["agents"].as_array().is_some_and(Vec::is_empty)
+            });
     }
 
     /// Runs a command line in the fixture directory, against which its file names resolve.
-    fn ask(&self, line: &str) -> Output {
-        let mut asked = self.operator.command(&line.split(' ').collect::<Vec<_>>());
-        asked.current_dir(FOLDER).output().expect("the binary starts")
+    fn run_line(&self, line: &str) -> Output {
+        let mut invocation = self.operator.command(&line.split(' ').collect::<Vec<_>>());
+        invocation.current_dir(DIR).output().expect("the binary starts")
     }
 
     /// Runs `lines` and returns what is missing compared with the release's output.
     fn compare(&self, lines: &str, contact: &str) -> Vec<String> {
         let mut found = Vec::new();
-        for (number, line) in (1..).zip(kept(lines).lines()) {
+        for (number, line) in (1..).zip(read_fixture(lines).lines()) {
             // The fixture's entries are now more than a day old.
-            let asked =
+            let invocation =
                 line.replace("audit list", "audit list --since 3650d").replace("CONTACT", contact);
-            let Output { status, stdout, stderr } = self.ask(&asked);
-            let said = |kind: &str| said(&self.folder, &format!("{number}.{kind}"));
-            let code = said("code").trim().parse().ok();
-            if (status.code(), first_words(text(&stderr))) != (code, first_words(&said("err"))) {
+            let Output { status, stdout, stderr } = self.run_line(&invocation);
+            let recorded = |kind: &str| read_output(&self.dir, &format!("{number}.{kind}"));
+            let code = recorded("code").trim().parse().ok();
+            if (status.code(), first_words(text(&stderr))) != (code, first_words(&recorded("err")))
+            {
                 found.push(format!("{line}: {code:?} is now {status}: {}", text(&stderr)));
                 continue;
             }
-            let is_loose = LOOSE.iter().any(|command| line.starts_with(command));
-            if let Ok(old) = serde_json::from_str::<Value>(&said("out")) {
+            let is_loose = UNSTABLE_COMMANDS.iter().any(|command| line.starts_with(command));
+            if let Ok(old) = serde_json::from_str::<Value>(&recorded("out")) {
                 let new = serde_json::from_slice(&stdout).expect("the output is still JSON");
-                let is_open = |place: &str, _: &Value| is_loose || is_momentary(place);
+                let is_open = |place: &str, _: &Value| is_loose || is_volatile(place);
                 differences(&old, &new, line, &is_open, &mut found);
             } else if line.ends_with("--file -") {
                 // New columns are appended after the existing ones.
-                let (old, new) = (said("out"), text(&stdout));
+                let (old, new) = (recorded("out"), text(&stdout));
                 let is_kept = |(old, new): (&str, &str)| new.starts_with(old);
                 let are_as_many = old.lines().count() == new.lines().count();
                 let compared = if is_loose { 1 } else { usize::MAX };
@@ -452,99 +457,99 @@ impl Opened {
     }
 }
 
-fn index(folder: &Path) -> Option<Vec<u8>> {
-    std::fs::read(folder.join("cluster/node-1/record-index/db")).ok()
+fn index(dir: &Path) -> Option<Vec<u8>> {
+    std::fs::read(dir.join("cluster/node-1/record-index/db")).ok()
 }
 
-fn kept(name: &str) -> String {
-    std::fs::read_to_string(format!("{FOLDER}/{name}")).expect("a list")
+fn read_fixture(name: &str) -> String {
+    std::fs::read_to_string(format!("{DIR}/{name}")).expect("a list")
 }
 
 #[test]
 fn released_data_opens_intact_with_compatible_cli_output() {
     // The nodes use the addresses stored in their logs and snapshots: 127.66.90.1 to 3, and
     // 127.66.91.1 to 3.
-    let _addresses = test_support::claim("released");
-    let _turn = Turn::quiet();
-    let opened = Opened::new("5d74c742.tar.xz");
-    opened.until_agents_are_lost();
+    let _addresses = test_support::lock_resource("released");
+    let _turn = ClusterPermit::quiet();
+    let opened = ReleasedCluster::new("5d74c742.tar.xz");
+    opened.wait_for_lost_agents();
     let found = opened.compare("lines-5d74c742", "");
     drop(opened);
     assert!(found.is_empty(), "{}", found.join("\n"));
 
-    let opened = Opened::new("32a586f.tar.gz");
-    opened.until_agents_are_lost();
-    check_reports(&opened.operator, &opened.folder);
-    let contact = said(&opened.folder, "contact");
+    let opened = ReleasedCluster::new("32a586f.tar.gz");
+    opened.wait_for_lost_agents();
+    check_reports(&opened.operator, &opened.dir);
+    let contact = read_output(&opened.dir, "contact");
     let mut found = opened.compare("lines", contact.trim());
-    for table in kept("tables").lines() {
+    for table in read_fixture("tables").lines() {
         let (line, old) = table.split_once("  ").expect("a line and its columns");
-        let Output { stdout, stderr, .. } = opened.ask(line);
+        let Output { stdout, stderr, .. } = opened.run_line(line);
         if !has_columns(text(&stdout), old) {
             found.push(format!("{line}: not {old}: {}{}", text(&stdout), text(&stderr)));
         }
     }
-    let backup = opened.folder.join("again.qc").display().to_string();
+    let backup = opened.dir.join("again.qc").display().to_string();
     let mut token = String::new();
     for line in KEYED {
-        let words = line.split(' ').map(|word| match word {
+        let args = line.split(' ').map(|word| match word {
             "FILE" => backup.as_str(),
             "TOKEN" => token.as_str(),
             word => word,
         });
-        let mut asked = opened.operator.command(&words.collect::<Vec<_>>());
+        let mut invocation = opened.operator.command(&args.collect::<Vec<_>>());
         // Contexts are stored under `XDG_CONFIG_HOME`.
-        asked.args(["-o", "json"]).env("XDG_CONFIG_HOME", &opened.folder);
-        let Output { status, stdout, stderr } = asked.output().expect("the binary starts");
+        invocation.args(["-o", "json"]).env("XDG_CONFIG_HOME", &opened.dir);
+        let Output { status, stdout, stderr } = invocation.output().expect("the binary starts");
         assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
         let answer: Value = serde_json::from_slice(&stdout).expect("JSON");
         check_keys(line, &answer);
         token = answer["id"].to_string();
     }
-    for line in REFUSED {
-        let Output { status, stderr, .. } = opened.ask(line);
+    for line in REJECTED_COMMANDS {
+        let Output { status, stderr, .. } = opened.run_line(line);
         assert_eq!(status.code(), Some(1), "{line}: {}", text(&stderr));
         assert_eq!(first_words(text(&stderr)), "error E-REFUSED", "{line}");
     }
-    for (planned, line) in ACTS {
-        let Output { status, stdout, stderr } = opened.ask(line);
+    for (planned, line) in DRY_RUN_EXECUTIONS {
+        let Output { status, stdout, stderr } = opened.run_line(line);
         assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
-        let old = said(&opened.folder, &format!("{planned}.out"));
+        let old = read_output(&opened.dir, &format!("{planned}.out"));
         let old: Value = serde_json::from_str(&old).expect("JSON");
         let new = serde_json::from_slice(&stdout).expect("the output is JSON too");
         // A plan does not include the outcome yet.
         let is_open =
-            |place: &str, old: &Value| is_momentary(place) || old.is_null() || old == "planned";
+            |place: &str, old: &Value| is_volatile(place) || old.is_null() || old == "planned";
         differences(&old, &new, line, &is_open, &mut found);
         let is_still_planned = text(&stdout).contains("\"planned\"");
         assert!(!is_still_planned, "{line} did nothing: {}", text(&stdout));
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
     assert!(opened.index.is_some(), "the released binary's index is present");
-    let is_left = index(&opened.folder) == opened.index;
+    let is_left = index(&opened.dir) == opened.index;
     assert!(is_left, "the data is kept for a rollback to the released binary");
 }
 
 #[test]
 fn level_4_data_opens_with_same_state_and_output() {
-    let _addresses = test_support::claim("released");
-    let _turn = Turn::quiet();
-    let opened = Opened::new("092e8bd4.tar.xz");
-    opened.until_agents_are_lost();
+    let _addresses = test_support::lock_resource("released");
+    let _turn = ClusterPermit::quiet();
+    let opened = ReleasedCluster::new("092e8bd4.tar.xz");
+    opened.wait_for_lost_agents();
     let found = opened.compare("lines-092e8bd4", "");
     assert!(found.is_empty(), "{}", found.join("\n"));
 }
 
 #[test]
 fn unmerged_level_4_island_is_merged() {
-    let _addresses = test_support::claim("released");
-    let _turn = Turn::quiet();
-    let opened = Opened::start(Path::new(PROGRAM), unpack("092e8bd4-island.tar.xz"));
+    let _addresses = test_support::lock_resource("released");
+    let _turn = ClusterPermit::quiet();
+    let opened = ReleasedCluster::start(Path::new(PROGRAM), unpack("092e8bd4-island.tar.xz"));
     // Without a gateway, the node would end the island only after three minutes.
     let end = "node island end 1 --endpoint 127.66.90.1:7800 --yes --reason upgrade";
-    opened.operator.must(&end.split(' ').collect::<Vec<_>>());
+    opened.operator.run_ok(&end.split(' ').collect::<Vec<_>>());
     for contact in ["unmerged-0", "unmerged-1", "unmerged-2"] {
         let at_another_site = ["contact", "show", contact, "--endpoint", "127.66.90.2:7800"];
-        opened.operator.until_answered(&at_another_site, |shown| shown.status.success());
+        opened.operator.retry_until(&at_another_site, |shown| shown.status.success());
     }
 }

@@ -6,15 +6,15 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
-use test_support::{CALL_LOG, Turn, any_call_log};
+use test_support::{CALL_LOG, ClusterPermit, any_call_log};
 
 use crate::released::check_keys;
 
 /// Sites of the replay cluster.
-const CITIES: &str = "kyiv,lviv,dnipro";
+const SITES: &str = "kyiv,lviv,dnipro";
 
 /// Writes a file private to the calling test.
-fn file(name: &str, content: &[u8]) -> PathBuf {
+fn temp_file(name: &str, content: &[u8]) -> PathBuf {
     test_support::file(env!("CARGO_TARGET_TMPDIR"), name, content)
 }
 
@@ -24,7 +24,7 @@ fn quorumcall() -> Command {
 
 fn replay(file: &Path, args: &[&str]) -> Output {
     let mut command = quorumcall();
-    command.arg("replay").arg(file).args(["--cities", CITIES]).args(args);
+    command.arg("replay").arg(file).args(["--cities", SITES]).args(args);
     command.output().expect("the binary starts")
 }
 
@@ -39,7 +39,7 @@ fn json(output: &Output) -> Value {
 
 /// Replays `log` on a cluster and in process, and checks that all fields match. Hashes are excluded
 /// because the cluster's state also records who bootstrapped it.
-fn same_numbers(log: &Path, args: &[&str]) -> Value {
+fn assert_same_results(log: &Path, args: &[&str]) -> Value {
     let of = |more: &[&str]| json(&replay(log, &[&["-o", "json"], more, args].concat()));
     let mut local = of(&["--local"]);
     let mut cluster = of(&[]);
@@ -58,15 +58,15 @@ fn same_numbers(log: &Path, args: &[&str]) -> Value {
 
 #[test]
 fn cluster_replay_matches_local_replay() {
-    let _turn = Turn::loaded();
+    let _turn = ClusterPermit::loaded();
     // Use only the first calls: the full log would take many minutes in this build.
     let all = any_call_log();
     let some: Vec<_> = all.split_inclusive(|byte| *byte == b'\n').take(301).collect();
-    let log = file("some-calls.tsv", &some.concat());
+    let log = temp_file("some-calls.tsv", &some.concat());
     let asked = json(&replay(&log, &["--local", "-o", "json"]));
     let asked =
         asked["replayed"]["longest_waits"][0]["contact"].as_str().expect("a contact waited");
-    let result = same_numbers(&log, &["--explain", asked]);
+    let result = assert_same_results(&log, &["--explain", asked]);
     check_keys("replay", &result);
     let replayed = &result["replayed"];
     assert_eq!((&replayed["lost"], &replayed["double_offered"]), (&0.into(), &0.into()));
@@ -78,7 +78,7 @@ fn cluster_replay_matches_local_replay() {
 
 #[test]
 fn replay_cluster_has_at_most_five_sites() {
-    let log = file("six-cities.tsv", CALL_LOG.as_bytes());
+    let log = temp_file("six-cities.tsv", CALL_LOG.as_bytes());
     let mut command = quorumcall();
     let output = command.arg("replay").arg(&log).args(["--cities", "a,b,c,d,e,f"]).output();
     let output = output.expect("the binary starts");
@@ -88,7 +88,7 @@ fn replay_cluster_has_at_most_five_sites() {
 
 #[test]
 fn invalid_cluster_options_report_code_and_remedy() {
-    let log = file("no-cluster.tsv", CALL_LOG.as_bytes());
+    let log = temp_file("no-cluster.tsv", CALL_LOG.as_bytes());
     let missing = Path::new(env!("CARGO_TARGET_TMPDIR")).join("nobody.identity");
     let missing = missing.display().to_string();
     let full = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "full");
@@ -108,21 +108,21 @@ fn invalid_cluster_options_report_code_and_remedy() {
 
 #[test]
 fn interrupt_stops_nodes_and_prints_log_location() {
-    let _turn = Turn::quiet();
-    let log = file("interrupted.tsv", CALL_LOG.as_bytes());
+    let _turn = ClusterPermit::quiet();
+    let log = temp_file("interrupted.tsv", CALL_LOG.as_bytes());
     let mut command = quorumcall();
     command.arg("replay").arg(&log).args(["--cities", "kyiv", "--speed", "1"]);
     command.stdout(Stdio::null()).stderr(Stdio::piped());
     let mut child = command.spawn().expect("the binary starts");
     let mut stderr = BufReader::new(child.stderr.take().expect("a pipe"));
     // Progress is printed once time advances in the cluster, which then runs at the log's own pace.
-    let mut said = String::new();
-    while !said.contains("calls so far") {
-        let read = stderr.read_line(&mut said).expect("words");
-        assert!(read > 0, "the process exited unexpectedly: {said}");
+    let mut printed = String::new();
+    while !printed.contains("calls so far") {
+        let read = stderr.read_line(&mut printed).expect("words");
+        assert!(read > 0, "the process exited unexpectedly: {printed}");
     }
-    let folder = said.lines().find_map(|line| line.strip_prefix("starting nodes at kyiv: "));
-    let folder = PathBuf::from(folder.expect("a folder"));
+    let dir = printed.lines().find_map(|line| line.strip_prefix("starting nodes at kyiv: "));
+    let dir = PathBuf::from(dir.expect("a folder"));
     let pid = child.id().to_string();
     let sent = Command::new("kill").args(["-s", "INT", &pid]).status().expect("kill is installed");
     assert!(sent.success());
@@ -134,7 +134,7 @@ fn interrupt_stops_nodes_and_prints_log_location() {
         "{rest}"
     );
     assert!(rest.contains("error E-INTERRUPTED: "), "{rest}");
-    assert!(rest.contains(&folder.display().to_string()), "{rest}");
-    assert!(folder.join("node-1.log").exists() && !folder.join("cluster").exists());
-    std::fs::remove_dir_all(folder).expect("mine");
+    assert!(rest.contains(&dir.display().to_string()), "{rest}");
+    assert!(dir.join("node-1.log").exists() && !dir.join("cluster").exists());
+    std::fs::remove_dir_all(dir).expect("mine");
 }

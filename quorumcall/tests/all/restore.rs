@@ -5,21 +5,21 @@ use crate::console::pane::Pane;
 
 /// A released backup without the CA key.
 const BACKUP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/backup.qc");
-const QUESTION: &str = "List of erased customers";
+const PROMPT: &str = "List of erased customers";
 const WARNING: &str = "warning: no list of erased customers";
 
 /// Opens a shell in a fresh directory, where `$RESTORE` and `$SNAPSHOT` both restore the backup.
 fn shell(name: &str) -> Pane {
-    let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("restore-{name}"));
+    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("restore-{name}"));
     let program = env!("CARGO_BIN_EXE_quorumcall");
     // The address is unused, since the node is never started.
     let place = "--site kyiv --listen 127.0.0.1:7800 --profile city --data node";
     let restore = |noun| format!("{program} {noun} restore {BACKUP} {place}");
-    Pane::shell(&folder, &[("RESTORE", &restore("node")), ("SNAPSHOT", &restore("snapshot"))])
+    Pane::shell(&dir, &[("RESTORE", &restore("node")), ("SNAPSHOT", &restore("snapshot"))])
 }
 
 #[test]
-fn who_types_the_command_is_asked_for_the_list_of_erased_customers() {
+fn interactive_restore_prompts_for_erased_customers() {
     // Cases: no erased customers, no list available, end of input.
     for (name, command, answer, is_warned) in [
         ("none", "$RESTORE", "none\r", false),
@@ -29,8 +29,8 @@ fn who_types_the_command_is_asked_for_the_list_of_erased_customers() {
     ] {
         let mut pane = shell(name);
         pane.press(&format!("{command}; echo code $?\r"));
-        pane.answer(QUESTION, answer);
-        let text = pane.until(&["code 0"]);
+        pane.answer(PROMPT, answer);
+        let text = pane.wait_for_text(&["code 0"]);
         assert_eq!(text.contains(WARNING), is_warned, "{name}: {text}");
     }
 }
@@ -45,8 +45,8 @@ fn restore_does_not_prompt_scripts_or_when_list_given() {
     ] {
         let mut pane = shell(name);
         pane.press(line);
-        let text = pane.until(&["code 0"]);
-        assert!(!text.contains(QUESTION), "{name}: {text}");
+        let text = pane.wait_for_text(&["code 0"]);
+        assert!(!text.contains(PROMPT), "{name}: {text}");
         assert_eq!(text.contains(WARNING), is_warned, "{name}: {text}");
     }
 }
@@ -60,8 +60,8 @@ fn typed_passphrase_is_not_taken_as_erasure_list() {
         let mut pane = shell(name);
         pane.press("$RESTORE --passphrase-file -; echo code $?\r");
         pane.answer(WARNING, passphrase);
-        let text = pane.until(&[end]);
-        assert!(!text.contains(QUESTION), "{name}: {text}");
+        let text = pane.wait_for_text(&[end]);
+        assert!(!text.contains(PROMPT), "{name}: {text}");
         assert_eq!(text.contains("E-PASSPHRASE"), end == "code 2", "{name}: {text}");
     }
 }

@@ -1,12 +1,12 @@
 //! RBAC for the CLI, the console and SSH: each must enforce the roles that commands declare in
-//! `acd/src/command/terms.rs`. Node and gateway tests cover every RPC method and HTTP route.
+//! `acd/src/command/metadata.rs`. Node and gateway tests cover every RPC method and HTTP route.
 
 use std::path::Path;
 use std::process::ExitCode;
 
 use acd::command::{
-    ClusterCommand, Command, ConfigCommand, ContactCommand, DutyCommand, IdentityCommand,
-    LeaderChoice, SiteCommand,
+    ClusterCommand, Command, ConfigCommand, ContactCommand, IdentityCommand, LeaderChoice,
+    OperationsCommand, SiteCommand,
 };
 use acd::config::{Phone, PhoneName, WebUrl};
 use acd::ids::{AgentId, AlarmId, ContactId, NodeId, QueueId, SiteId, SkillId, WebhookId};
@@ -21,11 +21,11 @@ use acd::webhook::WebhookConfig;
 use admin_tui::Options;
 use admin_tui::cli::Cli;
 use clap::Parser;
-use client::ssh_login::{Visit, ticket_for_certificate};
+use client::ssh_login::{SshSession, ticket_for_certificate};
 use client::{Client, Committed, Identity};
-use test_support::{Turn, label, principal};
+use test_support::{ClusterPermit, label, principal};
 
-use crate::world::{PATIENCE, World, text};
+use crate::world::{TEST_TIMEOUT, World, text};
 
 /// Roles available to users and clients. Each gets a principal with only that role.
 const ROLES: [Role; 9] =
@@ -51,16 +51,16 @@ roles = ["supervisor"]
 only = { queues = ["post"] }
 "#;
 /// Placeholder for the test directory. SSH users cannot read or write files.
-const FOLDER: &str = "FOLDER/";
-/// Roles that may read statistics. `READING` lists those that may read everything except the audit
+const DIR: &str = "FOLDER/";
+/// Roles that may read statistics. `READ_ROLES` lists those that may read everything except the audit
 /// log.
-const COUNTING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
-const READING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
+const STATS_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
+const READ_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
 const READS: [(&str, &[Role]); 8] = [
-    ("queue list", COUNTING),
-    ("agent list", COUNTING),
-    ("contact list", READING),
-    ("report queues", READING),
+    ("queue list", STATS_ROLES),
+    ("agent list", STATS_ROLES),
+    ("contact list", READ_ROLES),
+    ("report queues", READ_ROLES),
     ("audit list", &[Viewer, Supervisor, Operator, Admin]),
     ("identity list", &[Operator, Admin]),
     ("webhook list", &[Operator, Admin, Gateway]),
@@ -68,7 +68,7 @@ const READS: [(&str, &[Role]); 8] = [
 ];
 
 /// Command lines, and whether a supervisor restricted to part of the centre may run them.
-const OF_A_LEAD: [(&str, bool); 4] = [
+const TEAM_LEAD_COMMANDS: [(&str, bool); 4] = [
     ("queue list", true),
     ("queue close post --for 1h --yes --reason test", true),
     ("queue close billing --for 1h --yes --reason test", false),
@@ -77,12 +77,12 @@ const OF_A_LEAD: [(&str, bool); 4] = [
 
 /// Returns the principal that has only `role`. The prefix avoids `operator`, the admin who
 /// bootstrapped the cluster.
-fn holder(role: Role) -> String {
+fn principal_with(role: Role) -> String {
     format!("the-{}", role.word())
 }
 
 /// Returns mutating command lines, each with a command of the kind that it sends.
-fn acts() -> [(&'static str, Command); 13] {
+fn mutating_commands() -> [(&'static str, Command); 13] {
     let (queue, site) = (QueueId::new("billing").unwrap(), SiteId::new("kyiv").unwrap());
     let (agent, alarm) =
         (AgentId::new("the-agent").unwrap(), AlarmId::new("site-lost:lviv").unwrap());
@@ -130,7 +130,7 @@ fn acts() -> [(&'static str, Command); 13] {
         ("identity key add the-ingress --name import", add_key.into()),
         (
             "alarm shelve site-lost:lviv --for 1h",
-            DutyCommand::ShelveAlarm { alarm, duration: hour }.into(),
+            OperationsCommand::ShelveAlarm { alarm, duration: hour }.into(),
         ),
         ("customer erase +380441234567 --yes", erase.into()),
         ("recording play call-1 --phone 7001", play.into()),
@@ -152,46 +152,46 @@ fn acts() -> [(&'static str, Command); 13] {
 }
 
 /// Requests an elevation as the console does. Returns its ID, or 0 if the role cannot be elevated.
-fn elevated(identity: &Path) -> u64 {
+fn request_elevation(identity: &Path) -> u64 {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
-    let asked = runtime.block_on(async {
+    let response = runtime.block_on(async {
         let identity = Identity::load(identity).expect("an identity");
-        let client = Client::new(&identity, &[], PATIENCE).expect("a way");
-        let command = Command::Duty(DutyCommand::Elevate { duration: Millis::minutes(15) });
+        let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("a way");
+        let command = Command::Duty(OperationsCommand::Elevate { duration: Millis::minutes(15) });
         client.administer(&command, Some("a test")).await
     });
-    match asked {
+    match response {
         Ok(Committed { reply: Reply::Elevated(elevation), .. }) => elevation.number.0,
         _ => 0,
     }
 }
 
 /// Opens an SSH session, as `sshd` does after verifying the user's certificate.
-fn visit(world: &World, who: &str) -> Result<Visit, String> {
-    let (socket, uid) = (world.data("kyiv.run/ssh"), rustix::process::getuid().as_raw());
+fn open_ssh_session(world: &World, who: &str) -> Result<SshSession, String> {
+    let (socket, uid) = (world.data_path("kyiv.run/ssh"), rustix::process::getuid().as_raw());
     let ticket = ticket_for_certificate(&socket, uid, who, 0, u64::MAX)?;
-    Visit::begin(&socket, &ticket, who, "ssh from 127.0.0.1")
+    SshSession::begin(&socket, &ticket, who, "ssh from 127.0.0.1")
 }
 
 /// Returns the access paths available to `who`.
-fn doors(world: &World, who: &str) -> Vec<(&'static str, Options)> {
-    let identity = world.data(&format!("{who}.identity"));
-    world.must(&["identity", "issue", who, "--out", &identity.display().to_string()]);
-    let elevation = Some(elevated(&identity));
+fn access_paths(world: &World, who: &str) -> Vec<(&'static str, Options)> {
+    let identity = world.data_path(&format!("{who}.identity"));
+    world.must_run(&["identity", "issue", who, "--out", &identity.display().to_string()]);
+    let elevation = Some(request_elevation(&identity));
     let own = Options { knows_nodes: true, ..Options::of(identity) };
     let console = Options { elevation, ..own.clone() };
-    let visit = visit(world, who);
-    let is_screen = who == holder(Wallboard);
-    assert_eq!(visit.is_err(), is_screen, "wallboards do not sign in: {visit:?}");
-    let by_ssh = visit.ok().map(|visit| Options { visit: Some(visit), ..own.clone() });
+    let session = open_ssh_session(world, who);
+    let is_screen = who == principal_with(Wallboard);
+    assert_eq!(session.is_err(), is_screen, "wallboards do not sign in: {session:?}");
+    let by_ssh = session.ok().map(|session| Options { visit: Some(session), ..own.clone() });
     let doors = [("command line", own), ("console", console)].into_iter();
     doors.chain(by_ssh.map(|options| ("SSH", options))).collect()
 }
 
 /// Runs a CLI command in process and returns its exit code and stderr.
 fn run(options: &Options, line: &str) -> (ExitCode, String) {
-    let words = std::iter::once("quorumcall").chain(line.split(' '));
-    let mut cli = Cli::try_parse_from(words).unwrap_or_else(|error| panic!("{line}: {error}"));
+    let args = std::iter::once("quorumcall").chain(line.split(' '));
+    let mut cli = Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{line}: {error}"));
     cli.options = options.clone();
     let mut err = Vec::<u8>::new();
     let code = admin_tui::run(cli, &mut std::io::sink(), &mut err);
@@ -199,55 +199,59 @@ fn run(options: &Options, line: &str) -> (ExitCode, String) {
 }
 
 /// Returns whether `line` is rejected for lack of a role.
-fn is_refused(options: &Options, line: &str) -> bool {
-    let (code, said) = run(options, line);
-    let is_refused = said.starts_with("error E-NOT-PERMITTED: ");
+fn is_rejected(options: &Options, line: &str) -> bool {
+    let (code, printed) = run(options, line);
+    let is_refused = printed.starts_with("error E-NOT-PERMITTED: ");
     assert!(!is_refused || code == ExitCode::from(5), "{line}");
     is_refused
 }
 
 #[test]
 fn every_access_path_enforces_declared_roles() {
-    let _turn = Turn::quiet();
-    let world = World::found("roles");
+    let _turn = ClusterPermit::quiet();
+    let world = World::bootstrap_single("roles");
     let principals = ROLES.into_iter().filter(|role| *role != Agent).map(|role| {
-        let (who, role) = (holder(role), role.word());
+        let (who, role) = (principal_with(role), role.word());
         format!("[[principal]]\nid = \"{who}\"\nroles = [\"{role}\"]\n")
     });
-    let centre = world.data("centre.toml");
+    let centre = world.data_path("centre.toml");
     let all = std::iter::once(CENTRE.to_owned()).chain(principals).collect::<String>();
     std::fs::write(&centre, all).expect("writable");
-    world.must(&["apply", "-f", &centre.display().to_string(), "--yes", "--reason", "roles"]);
+    world.must_run(&["apply", "-f", &centre.display().to_string(), "--yes", "--reason", "roles"]);
 
     let skill = "[[skill]]\nid = \"english\"\nname = \"English\"\n";
-    std::fs::write(world.data("skill.toml"), skill).expect("writable");
+    std::fs::write(world.data_path("skill.toml"), skill).expect("writable");
 
-    let folder = world.data("").display().to_string();
-    let holders = ROLES.map(|role| (role, doors(&world, &holder(role))));
-    let compare = |line: &str, may: &dyn Fn(Role) -> bool| {
-        let has_files = line.contains(FOLDER);
-        let line = line.replace(FOLDER, &folder);
+    let dir = world.data_path("").display().to_string();
+    let holders = ROLES.map(|role| (role, access_paths(&world, &principal_with(role))));
+    let compare = |line: &str, allowed: &dyn Fn(Role) -> bool| {
+        let has_files = line.contains(DIR);
+        let line = line.replace(DIR, &dir);
         // Run the denied roles first, since a successful command changes the state for the others.
-        let (able, barred): (Vec<_>, Vec<_>) = holders.iter().partition(|(role, _)| may(*role));
+        let (able, barred): (Vec<_>, Vec<_>) = holders.iter().partition(|(role, _)| allowed(*role));
         for (role, doors) in barred.into_iter().chain(able) {
             let doors = doors.iter().filter(|(_, by)| !has_files || by.visit.is_none());
-            for (door, options) in doors {
-                assert_eq!(is_refused(options, &line), !may(*role), "{line}: {role:?}, {door}");
+            for (access_path, options) in doors {
+                assert_eq!(
+                    is_rejected(options, &line),
+                    !allowed(*role),
+                    "{line}: {role:?}, {access_path}"
+                );
             }
         }
     };
     for (line, roles) in READS {
         compare(line, &|role| roles.contains(&role));
     }
-    for (line, command) in acts() {
-        let roles = command.terms().roles;
+    for (line, command) in mutating_commands() {
+        let roles = command.metadata().roles;
         compare(&format!("{line} --reason test"), &|role| roles.contains(role));
     }
-    let lead = doors(&world, "the-lead");
-    for (line, may) in OF_A_LEAD {
-        for (door, options) in &lead {
-            let (code, said) = run(options, line);
-            assert_eq!(code == ExitCode::SUCCESS, may, "{line}: {door}: {said}");
+    let lead = access_paths(&world, "the-lead");
+    for (line, allowed) in TEAM_LEAD_COMMANDS {
+        for (access_path, options) in &lead {
+            let (code, printed) = run(options, line);
+            assert_eq!(code == ExitCode::SUCCESS, allowed, "{line}: {access_path}: {printed}");
         }
     }
 }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use acd::ids::PrincipalId;
-use node::identity::{Authority, ClusterId, Validity};
+use node::identity::{CertificateAuthority, ClusterId, Validity};
 use rustix::process::Signal;
 
 use crate::console::pane::Pane;
@@ -14,18 +14,18 @@ use crate::console::pane::Pane;
 const PROGRAM: &str = env!("CARGO_BIN_EXE_quorumcall");
 
 /// Creates a directory private to the calling test.
-fn folder(name: &str) -> PathBuf {
+fn dir(name: &str) -> PathBuf {
     test_support::folder(env!("CARGO_TARGET_TMPDIR"), name)
 }
 
 /// Writes an identity for a cluster whose only node accepts connections but never responds.
-fn identity(folder: &Path, node: &TcpListener) -> PathBuf {
+fn identity(dir: &Path, node: &TcpListener) -> PathBuf {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_millis() as u64;
     let valid = Validity { not_before_ms: now - 3_600_000, not_after_ms: now + 3_600_000 };
-    let authority = Authority::create(ClusterId(7), valid, &mut rand::rng()).expect("keys");
+    let ca = CertificateAuthority::create(ClusterId(7), valid, &mut rand::rng()).expect("keys");
     let who = PrincipalId::new("olena").expect("a slug");
-    let issued = authority.issue_to(&who, valid, &mut rand::rng()).expect("a key");
-    let path = folder.join("olena.identity");
+    let issued = ca.issue_to(&who, valid, &mut rand::rng()).expect("a key");
+    let path = dir.join("olena.identity");
     let endpoint = node.local_addr().expect("bound").to_string();
     issued.save_with_endpoints(&path, &[endpoint]).expect("writable");
     path
@@ -34,7 +34,7 @@ fn identity(folder: &Path, node: &TcpListener) -> PathBuf {
 /// Starts a console in a shell, through the wrapper command `by` if one is given. The returned
 /// listener is the unresponsive node.
 fn console(name: &str, by: &str) -> (Pane, TcpListener) {
-    let folder = folder(name);
+    let folder = dir(name);
     let node = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
     let identity = identity(&folder, &node);
     let mut pane = Pane::shell(&folder, &[]);
@@ -44,19 +44,19 @@ fn console(name: &str, by: &str) -> (Pane, TcpListener) {
 
 #[test]
 fn ctrl_c_at_hidden_prompt_restores_echo() {
-    let folder = folder("terminal-hidden");
+    let folder = dir("terminal-hidden");
     let mut pane = Pane::shell(&folder, &[]);
     pane.press(&format!("{PROGRAM} snapshot save backup.qc; echo code $?; stty -a\r"));
-    pane.until(&["CA key passphrase:"]);
+    pane.wait_for_text(&["CA key passphrase:"]);
     pane.press("half a passph\u{3}");
-    let text = pane.until(&["E-INTERRUPTED", "code 130", " icanon", " echo "]);
+    let text = pane.wait_for_text(&["E-INTERRUPTED", "code 130", " icanon", " echo "]);
     assert!(!text.contains("-icanon") && !text.contains(" -echo "), "{text}");
     assert!(!text.contains("half a"), "{text}");
 }
 
 #[test]
 fn signal_at_hidden_prompt_restores_terminal() {
-    let folder = folder("terminal-signalled");
+    let folder = dir("terminal-signalled");
     // Use a script, since an interactive shell would restore the terminal itself.
     let script =
         format!("trap : TERM HUP; {PROGRAM} snapshot save backup.qc; echo code $?; stty -a");
@@ -65,16 +65,16 @@ fn signal_at_hidden_prompt_restores_terminal() {
         // Use a fresh screen, since the previous one still shows the prompt.
         let mut pane = Pane::shell(&folder, &[]);
         pane.press("sh script\r");
-        pane.until(&["CA key passphrase:"]);
+        pane.wait_for_text(&["CA key passphrase:"]);
         pane.signal_foreground(signal);
-        let text = pane.until(&[code, " icanon", " echo "]);
+        let text = pane.wait_for_text(&[code, " icanon", " echo "]);
         assert!(!text.contains("-icanon") && !text.contains(" -echo "), "{text}");
     }
 }
 
 #[test]
 fn redirected_errors_are_english_in_ukrainian_locale() {
-    let folder = folder("terminal-language");
+    let folder = dir("terminal-language");
     let script = format!(
         "unset QUORUMCALL_IDENTITY QUORUMCALL_CONTEXT\n\
          export LC_ALL=uk_UA.UTF-8 HOME=\"$PWD\" XDG_CONFIG_HOME=\"$PWD\"\n\
@@ -84,9 +84,9 @@ fn redirected_errors_are_english_in_ukrainian_locale() {
     std::fs::write(folder.join("script"), script).expect("writable");
     let mut pane = Pane::shell(&folder, &[]);
     pane.press("sh script\r");
-    pane.until(&["помилка E-IDENTITY-MISSING", "code 2", "помилка E-CONFIG-FILE"]);
-    let said = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
-    assert!(said.starts_with("error E-IDENTITY-MISSING"), "{said}");
+    pane.wait_for_text(&["помилка E-IDENTITY-MISSING", "code 2", "помилка E-CONFIG-FILE"]);
+    let printed = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
+    assert!(printed.starts_with("error E-IDENTITY-MISSING"), "{printed}");
 }
 
 #[test]
@@ -94,58 +94,58 @@ fn suspended_console_releases_terminal_until_resumed() {
     let (mut pane, _node) = console("terminal-stopped", "");
     // Suspend both by key and by signal.
     for stop in ["\u{1a}", "kill"] {
-        pane.until(&["Retrying; press q to quit."]);
+        pane.wait_for_text(&["Retrying; press q to quit."]);
         match stop {
             "kill" => pane.signal_foreground(Signal::TSTP),
             key => pane.press(key),
         }
-        pane.until(&["Stopped"]);
-        assert!(!pane.is_taken(), "{}", pane.text());
+        pane.wait_for_text(&["Stopped"]);
+        assert!(!pane.is_alternate_screen(), "{}", pane.text());
         pane.press("clear; stty -a\r");
-        let text = pane.until(&[" icanon", " echo "]);
+        let text = pane.wait_for_text(&[" icanon", " echo "]);
         assert!(!text.contains("-icanon") && !text.contains(" -echo "), "{text}");
         pane.press("fg\r");
     }
-    pane.until(&["Retrying; press q to quit."]);
-    assert!(pane.is_taken());
+    pane.wait_for_text(&["Retrying; press q to quit."]);
+    assert!(pane.is_alternate_screen());
     pane.press("q");
     pane.press("echo left $?\r");
-    pane.until(&["left 0"]);
-    assert!(!pane.is_taken());
+    pane.wait_for_text(&["left 0"]);
+    assert!(!pane.is_alternate_screen());
 }
 
 #[test]
 fn console_detects_resize_without_sigwinch() {
     let (pane, _node) = console("terminal-resized", "env --block-signal=WINCH");
-    pane.until(&["Retrying; press q to quit."]);
+    pane.wait_for_text(&["Retrying; press q to quit."]);
     pane.resize(9, 60);
-    pane.until(&["Terminal is 60x9;"]);
+    pane.wait_for_text(&["Terminal is 60x9;"]);
     pane.resize(30, 100);
-    pane.until(&["Retrying; press q to quit."]);
+    pane.wait_for_text(&["Retrying; press q to quit."]);
 }
 
 #[test]
 fn key_press_during_resize_is_handled_immediately() {
     let (mut pane, _node) = console("terminal-key", "");
-    pane.until(&["Retrying; press q to quit."]);
+    pane.wait_for_text(&["Retrying; press q to quit."]);
     let mut line = ":".to_owned();
     pane.press(&line);
     for columns in 60..100 {
         pane.resize(30, columns);
         pane.press("x");
         line.push('x');
-        pane.until(&[&line]);
+        pane.wait_for_text(&[&line]);
     }
 }
 
 #[test]
 fn dumb_terminal_gets_plain_error() {
-    let folder = folder("terminal-dumb");
+    let folder = dir("terminal-dumb");
     let mut pane = Pane::shell(&folder, &[("TERM", "dumb")]);
     pane.press(&format!("{PROGRAM} console 2>said; echo code $?\r"));
-    pane.until(&["code 2"]);
-    assert!(!pane.is_taken());
-    let said = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
-    assert!(said.starts_with("error E-NO-TERMINAL") && said.contains("`dumb`"), "{said}");
-    assert!(!said.contains('\u{1b}'), "{said:?}");
+    pane.wait_for_text(&["code 2"]);
+    assert!(!pane.is_alternate_screen());
+    let printed = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
+    assert!(printed.starts_with("error E-NO-TERMINAL") && printed.contains("`dumb`"), "{printed}");
+    assert!(!printed.contains('\u{1b}'), "{printed:?}");
 }

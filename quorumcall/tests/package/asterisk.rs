@@ -18,7 +18,7 @@ use crate::{Machine, wait_for};
 
 /// Part of `pjsip.conf` common to all phones. The address is the one that the lab assigns to
 /// Asterisk.
-const LINES: &str = "\
+const PJSIP_COMMON: &str = "\
 [global]
 type = global
 endpoint_identifier_order = ip,username
@@ -40,9 +40,9 @@ rtp_symmetric = yes
 ";
 
 /// Number of call attempts. On a busy machine, a phone may ring too late.
-const TRIES: usize = 5;
+const ATTEMPTS_MAX: usize = 5;
 /// Timeout for the agent's phone to ring.
-const RINGS_WITHIN: Duration = Duration::from_secs(15);
+const RING_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Returns the `pjsip.conf` sections for a phone.
 fn phone(name: &str, address: &str) -> String {
@@ -62,7 +62,7 @@ fn files() -> [(&'static str, String); 4] {
         ("ari.conf", "[general]\n".to_owned()),
         ("http.conf", "[general]\nbindaddr = 127.0.0.1\n".to_owned()),
         ("extensions.conf", dial_plan.to_owned()),
-        ("pjsip.conf", LINES.to_owned() + &phones),
+        ("pjsip.conf", PJSIP_COMMON.to_owned() + &phones),
     ]
 }
 
@@ -75,12 +75,12 @@ fn step(number: usize) -> &'static str {
 /// Prepares the Asterisk without starting it.
 pub fn set_up() -> Asterisk {
     let config = Config::new("pbx", 1).phone("201", "201").phone("202", "202");
-    let with_file = |config: Config, (name, text): (&str, String)| config.replace(name, text);
+    let with_file = |config: Config, (name, text): (&str, String)| config.replace_file(name, text);
     Asterisk::set_up(files().into_iter().fold(config, with_file))
 }
 
 /// Runs step 1 on a machine that already has the package.
-pub fn found_cluster(machine: &Machine) {
+pub fn bootstrap_cluster(machine: &Machine) {
     let (install, others) = step(1).split_once('\n').unwrap();
     assert!(install.starts_with("apt install ./quorumcall_"), "{install}");
     machine.run(others);
@@ -100,7 +100,7 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
             fs::write(machine.root.join("etc/asterisk").join(name), text).unwrap();
         }
         start_connector(machine, |_| {});
-        return until_connector_says(machine, "lost connection to Asterisk");
+        return wait_for_connector_log(machine, "lost connection to Asterisk");
     };
     // Only this thread and its children enter the container's network namespace.
     thread::scope(|scope| {
@@ -108,10 +108,10 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
             let network = File::open(format!("/proc/{}/ns/net", machine.init)).unwrap();
             let kind = Some(LinkNameSpaceType::Network);
             move_into_link_name_space(network.as_fd(), kind).unwrap();
-            asterisk.start_again();
+            asterisk.boot();
             start_connector(machine, |command| drop(asterisk.cli(command)));
-            until_connector_says(machine, "connected to Asterisk");
-            until_connector_says(machine, "connected to the cluster");
+            wait_for_connector_log(machine, "connected to Asterisk");
+            wait_for_connector_log(machine, "connected to the cluster");
             let runtime = runtime::Builder::new_current_thread().enable_all().build().unwrap();
             runtime.block_on(call(&asterisk));
         });
@@ -134,33 +134,33 @@ fn start_connector(machine: &Machine, tell_asterisk: impl Fn(&str)) {
     }
 }
 
-fn until_connector_says(machine: &Machine, words: &str) {
-    wait_for(words, || {
+fn wait_for_connector_log(machine: &Machine, text: &str) {
+    wait_for(text, || {
         let log = machine.command("journalctl --unit=quorumcall-gateway").output().unwrap();
-        String::from_utf8_lossy(&log.stdout).contains(words).then_some(())
+        String::from_utf8_lossy(&log.stdout).contains(text).then_some(())
     });
 }
 
 /// Runs step 5. After a RONA, retries as the guide describes.
 async fn call(asterisk: &Asterisk) {
     let (anna, caller) = (asterisk.phone("201"), asterisk.phone("202"));
-    for _ in 0..TRIES {
-        if anna.call("*45").until_over().await.code != 0 {
+    for _ in 0..ATTEMPTS_MAX {
+        if anna.call("*45").until_ended().await.code != 0 {
             continue;
         }
         let call = caller.call("600");
         call.until_hears("music").await;
-        if let Ok(rings) = timeout(RINGS_WITHIN, anna.next_incoming_call()).await {
+        if let Ok(rings) = timeout(RING_TIMEOUT, anna.next_incoming_call()).await {
             rings.answer();
             // The connector may just have timed out a phone that rang late.
-            let talks = tokio::select! {
+            let is_connected = tokio::select! {
                 () = call.until_hears("201") => true,
-                _ = rings.until_over() => false,
+                _ = rings.until_ended() => false,
             };
-            if talks {
+            if is_connected {
                 rings.until_hears("202").await;
                 call.hang_up();
-                rings.until_over().await;
+                rings.until_ended().await;
                 return;
             }
         }

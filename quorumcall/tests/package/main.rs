@@ -16,7 +16,7 @@ use phone_lab::Asterisk;
 use rcgen::{CertificateParams, KeyPair};
 
 /// Returns the reason why the test cannot run here, if any.
-fn obstacle() -> Option<String> {
+fn reason_to_skip() -> Option<String> {
     if fs::metadata("/proc/self").is_ok_and(|process| process.uid() != 0) {
         return Some("only root can start a container".into());
     }
@@ -41,20 +41,20 @@ fn run(command: &mut Command) -> String {
 
 /// Polls `ask` until it returns a value. Booting and elections take seconds, or longer on a busy
 /// machine.
-fn wait_for<T>(what: &str, mut ask: impl FnMut() -> Option<T>) -> T {
-    let asked = Instant::now();
+fn wait_for<T>(what: &str, mut probe: impl FnMut() -> Option<T>) -> T {
+    let start = Instant::now();
     loop {
-        if let Some(answer) = ask() {
+        if let Some(answer) = probe() {
             return answer;
         }
-        assert!(asked.elapsed() < Duration::from_secs(120), "no {what}");
+        assert!(start.elapsed() < Duration::from_secs(120), "no {what}");
         thread::sleep(Duration::from_millis(50));
     }
 }
 
 /// Returns a cached archive of a minimal Debian with systemd and sshd, built from the host's apt
 /// release and mirror.
-fn empty_debian() -> PathBuf {
+fn minimal_debian() -> PathBuf {
     let ask_apt = || {
         run(Command::new("apt-get").args([
             "indextargets",
@@ -74,11 +74,11 @@ fn empty_debian() -> PathBuf {
         .filter_map(|source| source.split_once(' '))
         .find(|(release, _)| !release.contains('-')) // not bookworm-updates
         .expect("apt has a mirror of Debian");
-    let folder = test_support::cache();
-    let archive = folder.join(format!("debian-{release}-ssh.tar"));
+    let dir = test_support::cache_dir();
+    let archive = dir.join(format!("debian-{release}-ssh.tar"));
     if !archive.exists() {
-        fs::create_dir_all(&folder).unwrap();
-        let unfinished = folder.join(format!("debian-{release}.{}.tar", std::process::id()));
+        fs::create_dir_all(&dir).unwrap();
+        let unfinished = dir.join(format!("debian-{release}.{}.tar", std::process::id()));
         // mmdebstrap fails if it inherits many descriptors: it passes one of its own to sh, which
         // supports none above 9.
         run(Command::new("sh")
@@ -101,17 +101,17 @@ struct Machine {
     /// Host PID of the container's init process.
     init: String,
     /// Lock against concurrent runs, whose containers would share cgroups.
-    _alone: File,
+    _lock: File,
 }
 
 impl Machine {
     fn unpack(archive: &Path, etc_asterisk: Option<PathBuf>) -> Self {
-        let alone = test_support::claim("container");
+        let lock = test_support::lock_resource("container");
         let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("debian-root");
         let _ = fs::remove_dir_all(&root);
         fs::create_dir_all(&root).unwrap();
         run(Command::new("tar").arg("-xpf").arg(archive).arg("-C").arg(&root));
-        Self { root, etc_asterisk, container: None, init: String::new(), _alone: alone }
+        Self { root, etc_asterisk, container: None, init: String::new(), _lock: lock }
     }
 
     fn nspawn(&self) -> Command {
@@ -119,8 +119,8 @@ impl Machine {
         // Machines cannot be registered on a host without systemd.
         nspawn.args(["--quiet", "--register=no", "--keep-unit", "--private-network"]);
         nspawn.args(["--console=pipe", "--machine=quorumcall", "--directory"]).arg(&self.root);
-        if let Some(folder) = &self.etc_asterisk {
-            nspawn.arg(format!("--bind={}:/etc/asterisk", folder.display()));
+        if let Some(dir) = &self.etc_asterisk {
+            nspawn.arg(format!("--bind={}:/etc/asterisk", dir.display()));
         }
         nspawn
     }
@@ -163,11 +163,11 @@ impl Machine {
             let status = self.command("quorumcall cluster status").output().unwrap();
             String::from_utf8_lossy(&status.stdout).contains("leading").then_some(())
         });
-        self.process("quorumcall-node")
+        self.main_pid("quorumcall-node")
     }
 
     /// Returns the main PID of a service.
-    fn process(&self, unit: &str) -> String {
+    fn main_pid(&self, unit: &str) -> String {
         self.run(&format!("systemctl show --property=MainPID {unit}"))
     }
 }
@@ -188,17 +188,17 @@ impl Drop for Machine {
 }
 
 /// Builds two package versions of the binary under test and copies them into the container.
-fn package(machine: &Machine) {
+fn build_packages(machine: &Machine) {
     // Skip compression, since the package is unpacked immediately.
     const COMPRESSOR: (&str, &str) = ("DPKG_DEB_COMPRESSOR_TYPE", "none");
 
-    let folder = env!("CARGO_TARGET_TMPDIR");
+    let dir = env!("CARGO_TARGET_TMPDIR");
     run(Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/package"))
         .args(["--program", env!("CARGO_BIN_EXE_quorumcall"), "--version", "1.0"])
-        .env("CARGO_TARGET_DIR", folder)
+        .env("CARGO_TARGET_DIR", dir)
         .envs([COMPRESSOR]));
     let architecture = run(Command::new("dpkg").arg("--print-architecture"));
-    let file = format!("{folder}/debian/quorumcall_1.0_{}.deb", architecture.trim());
+    let file = format!("{dir}/debian/quorumcall_1.0_{}.deb", architecture.trim());
     fs::rename(file, machine.root.join("root/1.0.deb")).unwrap();
     run(Command::new("sh")
         .args([
@@ -255,17 +255,17 @@ const SET_UP_SSH: &str = "/usr/share/doc/quorumcall/deploy/ssh/set-up";
 /// Sets up SSH while the node runs under an earlier release's unit, which prevents it from opening
 /// the SSH socket.
 fn set_up_ssh_under_an_older_unit(machine: &Machine) {
-    const OLDER: &str = "/etc/systemd/system/quorumcall-node.service";
+    const OLDER_UNIT: &str = "/etc/systemd/system/quorumcall-node.service";
     machine.run(&format!(
         "systemctl stop quorumcall-node
          sed '/^RuntimeDirectory/d; s/^NoNewPrivileges=yes$/&\\nPrivateUsers=yes/' \
-             /usr/lib/systemd/system/quorumcall-node.service >{OLDER}
+             /usr/lib/systemd/system/quorumcall-node.service >{OLDER_UNIT}
          systemctl daemon-reload
          systemctl start quorumcall-node"
     ));
     let node = machine.node();
-    let said = machine.run(SET_UP_SSH);
-    assert!(said.contains("systemctl restart quorumcall-node"), "{said}");
+    let printed = machine.run(SET_UP_SSH);
+    assert!(printed.contains("systemctl restart quorumcall-node"), "{printed}");
     assert_eq!(machine.node(), node, "the operator chooses when to restart");
     machine.run("systemctl restart quorumcall-node");
     machine.node();
@@ -273,7 +273,7 @@ fn set_up_ssh_under_an_older_unit(machine: &Machine) {
 
     machine.run(&format!(
         "systemctl stop quorumcall-node
-         rm -r {OLDER} {OLDER}.d
+         rm -r {OLDER_UNIT} {OLDER_UNIT}.d
          systemctl daemon-reload
          systemctl start quorumcall-node"
     ));
@@ -281,7 +281,7 @@ fn set_up_ssh_under_an_older_unit(machine: &Machine) {
 }
 
 /// Serves the web app as its guide describes, including on the default HTTPS port.
-fn serve_pages(machine: &Machine) {
+fn serve_web_app(machine: &Machine) {
     let page = include_str!("../../../docs/pages.md");
     let block = |beginning: &str| {
         let mut blocks = page.split("```\n").skip(1).step_by(2);
@@ -290,8 +290,8 @@ fn serve_pages(machine: &Machine) {
     machine.run("rm -f /etc/quorumcall/gateway.*");
     let key = KeyPair::generate().unwrap();
     let certificate = CertificateParams::new(vec!["kyiv.desk.example".to_owned()]).unwrap();
-    let folder = machine.root.join("etc/quorumcall");
-    let write = |name: &str, text: &str| fs::write(folder.join(name), text).unwrap();
+    let dir = machine.root.join("etc/quorumcall");
+    let write = |name: &str, text: &str| fs::write(dir.join(name), text).unwrap();
     write("certificate.pem", &certificate.self_signed(&key).unwrap().pem());
     write("key.pem", &key.serialize_pem());
     write("pages.toml", block("[[principal]]\nid = \"web-kyiv\""));
@@ -322,15 +322,15 @@ systemctl restart quorumcall-gateway",
 
 #[test]
 #[ignore = "slow: `chaos-tests/before-release` runs it"]
-fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_deletes_its_data() {
-    if let Some(obstacle) = obstacle() {
+fn package_installs_upgrades_and_purges_safely() {
+    if let Some(obstacle) = reason_to_skip() {
         return test_support::skip(obstacle);
     }
     // Without an Asterisk, the connector keeps waiting.
     let asterisk = phone_lab::has_asterisk().then(asterisk::set_up);
     let etc_asterisk = asterisk.as_ref().map(Asterisk::config_dir);
-    let mut machine = Machine::unpack(&empty_debian(), etc_asterisk);
-    package(&machine);
+    let mut machine = Machine::unpack(&minimal_debian(), etc_asterisk);
+    build_packages(&machine);
 
     // Install without a running systemd, as in an image build. There is no network, so every
     // dependency must already be present.
@@ -341,7 +341,7 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     }
 
     machine.boot();
-    asterisk::found_cluster(&machine);
+    asterisk::bootstrap_cluster(&machine);
     let node = machine.node();
     write_reports(&machine);
     asterisk::connect(&machine, asterisk);
@@ -349,15 +349,15 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     // down.
     wait_for("memory of the nodes", || {
         let memory = "/var/lib/quorumcall-gateway/gateway.identity.nodes";
-        let look = machine.command(&format!("grep -q ^endpoint: {memory}")).output().unwrap();
-        look.status.success().then_some(())
+        let probe = machine.command(&format!("grep -q ^endpoint: {memory}")).output().unwrap();
+        probe.status.success().then_some(())
     });
-    let connector = machine.process("quorumcall-gateway");
+    let connector = machine.main_pid("quorumcall-gateway");
 
-    let said = machine.run("apt-get install --yes /root/1.1.deb");
-    assert!(said.contains("`systemctl restart quorumcall-node`"), "{said}");
-    assert!(said.contains("`systemctl restart quorumcall-gateway`"), "{said}");
-    assert!(said.contains("/usr/share/doc/quorumcall/docs/upgrade.md"), "{said}");
+    let printed = machine.run("apt-get install --yes /root/1.1.deb");
+    assert!(printed.contains("`systemctl restart quorumcall-node`"), "{printed}");
+    assert!(printed.contains("`systemctl restart quorumcall-gateway`"), "{printed}");
+    assert!(printed.contains("/usr/share/doc/quorumcall/docs/upgrade.md"), "{printed}");
     machine.run("test -e /usr/share/doc/quorumcall/docs/upgrade.md");
     machine.run("test -e /usr/share/doc/quorumcall/proto/quorumcall/api/v1/reads.proto");
     for file in [
@@ -372,14 +372,14 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
         machine.run(&format!("test -s /usr/share/{file}"));
     }
     assert_eq!(machine.node(), node, "the same process is still running");
-    assert_eq!(machine.process("quorumcall-gateway"), connector);
+    assert_eq!(machine.main_pid("quorumcall-gateway"), connector);
     machine.run("systemctl restart quorumcall-node");
     assert_ne!(machine.node(), node);
 
     machine.run("apt-get remove --yes quorumcall");
     machine.run("! systemctl is-active quorumcall-node quorumcall-gateway");
-    let said = machine.run("apt-get purge --yes quorumcall");
-    assert!(said.contains("/var/lib/quorumcall is kept"), "{said}");
+    let printed = machine.run("apt-get purge --yes quorumcall");
+    assert!(printed.contains("/var/lib/quorumcall is kept"), "{printed}");
     let left = machine.run("ls /var/lib/quorumcall; find /etc/systemd/system -name 'quorumcall*'");
     for file in ["log\n", "node.toml\n", "node.identity\n"] {
         assert!(left.contains(file), "{left}");
@@ -388,14 +388,17 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
 
     machine.run("apt-get install --yes /root/1.1.deb && systemctl start quorumcall-node");
     machine.node();
-    serve_pages(&machine);
+    serve_web_app(&machine);
 
     // SSH login also works with a socket-activated sshd.
     machine.run("systemctl disable --now ssh.service; systemctl enable --now ssh.socket");
     set_up_ssh_under_an_older_unit(&machine);
-    let said = machine.run(SET_UP_SSH);
-    assert!(!said.contains("restart"), "the running node accepts logins without a restart: {said}");
-    assert!(said.contains("quorumcall identity ssh-key add"), "{said}");
+    let printed = machine.run(SET_UP_SSH);
+    assert!(
+        !printed.contains("restart"),
+        "the running node accepts logins without a restart: {printed}"
+    );
+    assert!(printed.contains("quorumcall identity ssh-key add"), "{printed}");
     let settings = machine.run("sshd -t && sshd -T -C user=noc,host=localhost,addr=127.0.0.1");
     assert!(settings.contains("authorizedkeyscommand /usr/bin/quorumcall ssh keys"), "{settings}");
     machine.run("test ! -e /etc/systemd/system/quorumcall-node.service.d/ssh.conf");

@@ -10,12 +10,12 @@ use proto::stored::v1::site_state::State;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use crate::centre::{CENTRE, Centre};
-use crate::cities::PATIENCE;
-use crate::{kyiv, talk};
+use crate::cities::TEST_TIMEOUT;
+use crate::fixture::{CENTRE, PhoneFixture};
+use crate::{connect_call, kyiv};
 
 /// Time from a change of the network until a caller is connected, in addition to the time that a call usually takes.
-const SERVED_WITHIN: Duration = Duration::from_secs(15);
+const RECOVERY_BOUND: Duration = Duration::from_secs(15);
 const LVIV: u64 = 2;
 const DNIPRO: u64 = 3;
 /// A source address that no cut affects.
@@ -36,20 +36,20 @@ leader_priority = 90
 "#;
 
 /// Three sites with one node each, led from Lviv.
-fn led_from_lviv(name: &str) -> Centre {
-    let centre = Centre::with_lines(name, CENTRE);
+fn led_from_lviv(name: &str) -> PhoneFixture {
+    let centre = PhoneFixture::with_links(name, CENTRE);
     centre.apply(SITES);
     let transfer = ["cluster", "transfer-leader", "--to-site", "lviv", "--yes", "--reason", "test"];
     let operator = centre.operator();
-    operator.until_answered(&transfer, |output| output.status.success());
-    operator.until(&["cluster", "status", "--linearizable"], |json| json["leader"] == LVIV);
+    operator.retry_until(&transfer, |output| output.status.success());
+    operator.watch_until(&["cluster", "status", "--linearizable"], |json| json["leader"] == LVIV);
     centre
 }
 
 /// Waits until Kyiv's state, as committed by the quorum, matches.
-async fn until_kyiv(centre: &Centre, matches: fn(&State) -> bool) {
+async fn wait_for_kyiv_state(centre: &PhoneFixture, matches: fn(&State) -> bool) {
     let identity = centre.identity("pbx-lviv").from_address(UNAFFECTED.into());
-    let client = Client::new(&identity, &[], PATIENCE).expect("the identity lists nodes");
+    let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("the identity lists nodes");
     let started = Instant::now();
     loop {
         let response = client.ask(api::GetClusterRequest { linearizable: true }).await;
@@ -59,32 +59,32 @@ async fn until_kyiv(centre: &Centre, matches: fn(&State) -> bool) {
         if state.as_ref().is_some_and(matches) {
             return;
         }
-        assert!(started.elapsed() < PATIENCE, "Kyiv is still {state:?}");
+        assert!(started.elapsed() < TEST_TIMEOUT, "Kyiv is still {state:?}");
         sleep(Duration::from_millis(100)).await;
     }
 }
 
 /// Makes one call that Anna answers, and returns when the caller first heard her.
 async fn serve(caller: &Phone, anna: &Phone) -> Instant {
-    let (call, answered) = talk(caller, anna, "anna").await;
+    let (call, answered) = connect_call(caller, anna, "anna").await;
     let connected = Instant::now();
     call.hang_up();
-    answered.until_over().await;
+    answered.until_ended().await;
     connected
 }
 
 /// Logs Anna in and makes a call. Returns the time limit for a call after a change of the network.
-async fn start_shift(centre: &Centre, caller: &Phone, anna: &Phone) -> Duration {
+async fn start_shift(centre: &PhoneFixture, caller: &Phone, anna: &Phone) -> Duration {
     // On a busy machine, an election can outlast one attempt.
     let started = Instant::now();
-    while anna.call("*45").until_over().await.code != 0 {
-        assert!(started.elapsed() < PATIENCE, "Anna cannot log in");
+    while anna.call("*45").until_ended().await.code != 0 {
+        assert!(started.elapsed() < TEST_TIMEOUT, "Anna cannot log in");
     }
-    centre.until_ready("anna");
+    centre.wait_until_ready("anna");
     let dialled = Instant::now();
     let usual = serve(caller, anna).await - dialled;
-    centre.until_no_contact();
-    SERVED_WITHIN + usual
+    centre.wait_for_no_contacts();
+    RECOVERY_BOUND + usual
 }
 
 #[test]
@@ -96,15 +96,15 @@ fn site_is_served_when_only_its_link_to_the_leader_is_down() {
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let limit = start_shift(&centre, &caller, &anna).await;
 
-        centre.cut_off_from(&[LVIV]);
+        centre.partition_from(&[LVIV]);
         let cut = Instant::now();
         let waited = serve(&caller, &anna).await - cut;
         assert!(waited < limit, "connected {waited:?} after the partition");
 
         // Dnipro reaches both other sites, so it takes over despite Lviv's priority.
-        until_kyiv(&centre, |state| matches!(state, State::Returning(_))).await;
+        wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
         let is_led_from_dnipro = |json: &Value| json["leader"] == DNIPRO;
-        centre.operator().until(&["cluster", "status"], is_led_from_dnipro);
+        centre.operator().watch_until(&["cluster", "status"], is_led_from_dnipro);
         serve(&caller, &anna).await;
     });
 }
@@ -115,24 +115,24 @@ fn site_is_served_when_its_connector_reaches_a_quorum_and_its_node_does_not() {
         let centre = led_from_lviv("isolated-node");
         let kyiv = Asterisk::start(kyiv());
         let mut connector = centre.connect("kyiv", &kyiv);
-        connector.change("identity = ", &format!("source = \"{UNAFFECTED}\"\nidentity = "));
+        connector.reconfigure("identity = ", &format!("source = \"{UNAFFECTED}\"\nidentity = "));
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let limit = start_shift(&centre, &caller, &anna).await;
 
-        centre.cut_off();
+        centre.partition_kyiv();
         let cut = Instant::now();
         let waited = serve(&caller, &anna).await - cut;
         assert!(waited < limit, "connected {waited:?} after the partition");
-        let log_in = kyiv.phone("borys").call("*45").until_over().await;
+        let log_in = kyiv.phone("borys").call("*45").until_ended().await;
         assert_eq!(log_in.code, 0, "a new session avoids the isolated node");
 
         // Anna's session returns to Kyiv, so that draining the other sites does not affect her.
-        network::mend();
-        until_kyiv(&centre, |state| matches!(state, State::Returning(_))).await;
+        network::heal();
+        wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
         let operator = centre.operator();
         let site_return = ["site", "return", "kyiv", "--yes", "--reason", "test"];
-        operator.until_answered(&site_return, |output| output.status.success());
-        operator.until(&["site", "list"], |json| {
+        operator.retry_until(&site_return, |output| output.status.success());
+        operator.watch_until(&["site", "list"], |json| {
             let sites = json["sites"].as_array().map_or(&[][..], Vec::as_slice);
             sites.iter().any(|site| site["id"] == "kyiv" && site["agents_by_state"]["free"] == 2)
         });
@@ -149,11 +149,11 @@ fn returning_site_serves_its_callers_after_a_short_outage() {
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let limit = start_shift(&centre, &caller, &anna).await;
 
-        centre.cut_off();
-        until_kyiv(&centre, |state| matches!(state, State::Lost(_))).await;
-        network::mend();
+        centre.partition_kyiv();
+        wait_for_kyiv_state(&centre, |state| matches!(state, State::Lost(_))).await;
+        network::heal();
         let healed = Instant::now();
-        until_kyiv(&centre, |state| matches!(state, State::Returning(_))).await;
+        wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
         let waited = serve(&caller, &anna).await - healed;
         assert!(waited < limit, "connected {waited:?} after the network healed");
     });

@@ -2,8 +2,8 @@
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 
-use crate::centre::Centre;
-use crate::talk;
+use crate::connect_call;
+use crate::fixture::PhoneFixture;
 
 /// Returns a configuration in which Anna's phone registers and Asterisk detects dead phones after 2
 /// s.
@@ -11,28 +11,29 @@ fn kyiv() -> Config {
     let kyiv = Config::new("kyiv", 1).queue("600", "support");
     let kyiv = kyiv.registering_phone("anna", "201").phone("vira", "203");
     let of_customers = "could transfer the agent\nrtp_timeout = ";
-    let kyiv = kyiv.change("pjsip.conf", &format!("{of_customers}30"), &format!("{of_customers}2"));
-    kyiv.change("pjsip.conf", "rtp_timeout_hold = 300  ", "rtp_timeout_hold = 2  ")
+    let kyiv =
+        kyiv.substitute("pjsip.conf", &format!("{of_customers}30"), &format!("{of_customers}2"));
+    kyiv.substitute("pjsip.conf", "rtp_timeout_hold = 300  ", "rtp_timeout_hold = 2  ")
 }
 
 #[test]
 fn surviving_party_is_rerouted_when_phone_dies() {
     with_asterisk(async || {
-        let centre = Centre::found("dead-phones");
+        let centre = PhoneFixture::bootstrap_centre("dead-phones");
         let kyiv = Asterisk::start(kyiv());
         let _connector = centre.connect("kyiv", &kyiv);
         let (anna, vira) = (kyiv.phone("anna"), kyiv.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
 
         // Asterisk knows that Anna's phone is off and does not dial it.
-        anna.call("*45").until_over().await;
-        centre.until_ready("anna");
+        anna.call("*45").until_ended().await;
+        centre.wait_until_ready("anna");
         let anns = ann.call("600");
         anns.until_hears("music").await;
-        centre.until_not_ready("anna", "phone-off");
-        assert_eq!(anna.called(), 0);
+        centre.wait_until_not_ready("anna", "phone-off");
+        assert_eq!(anna.incoming_count(), 0);
         anna.register().await;
-        anna.call("*45").until_over().await;
+        anna.call("*45").until_ended().await;
         let annas = anna.next_incoming_call().await;
         annas.answer();
         anns.until_hears("anna").await;
@@ -44,10 +45,10 @@ fn surviving_party_is_rerouted_when_phone_dies() {
 
         // The customer's phone loses power, and later Anna's while she has a caller on hold.
         ann.switch_off();
-        annas.until_over().await;
-        let (olehs, annas) = talk(&oleh, &anna, "anna").await;
-        vira.call("*45").until_over().await;
-        centre.until_ready("vira");
+        annas.until_ended().await;
+        let (olehs, annas) = connect_call(&oleh, &anna, "anna").await;
+        vira.call("*45").until_ended().await;
+        centre.wait_until_ready("vira");
         annas.hold().await;
         olehs.until_hears("music").await;
         anna.switch_off();
@@ -56,6 +57,6 @@ fn surviving_party_is_rerouted_when_phone_dies() {
         olehs.until_hears("vira").await;
         viras.until_hears("oleh").await;
         olehs.hang_up();
-        viras.until_over().await;
+        viras.until_ended().await;
     });
 }

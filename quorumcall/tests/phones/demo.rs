@@ -11,24 +11,24 @@ use std::time::{Duration, Instant};
 use phone_lab::{Phone, with_asterisk};
 use tempfile::TempDir;
 
-use crate::cities::PATIENCE;
+use crate::cities::TEST_TIMEOUT;
 
 /// A demo process that uses the test Asterisk. Its output is printed if the test fails.
 struct Demo {
     /// Path of the demo directory, which is also valid inside Asterisk's chroot.
     path: PathBuf,
-    _folder: TempDir,
+    _dir: TempDir,
     process: Child,
 }
 
 impl Demo {
     fn start() -> Self {
-        let root = test_support::cache().join("asterisk");
+        let root = test_support::cache_dir().join("asterisk");
         fs::create_dir_all(root.join("tmp")).expect("the cache is writable");
-        let folder = TempDir::with_prefix_in("demo-", root.join("tmp"));
-        let folder = folder.expect("the cache is writable");
-        let path = Path::new("/tmp").join(folder.path().file_name().expect("a name"));
-        symlink(folder.path(), &path).expect("/tmp is writable");
+        let dir = TempDir::with_prefix_in("demo-", root.join("tmp"));
+        let dir = dir.expect("the cache is writable");
+        let path = Path::new("/tmp").join(dir.path().file_name().expect("a name"));
+        symlink(dir.path(), &path).expect("/tmp is writable");
 
         let asterisk = path.join("asterisk");
         let script =
@@ -36,21 +36,21 @@ impl Demo {
         fs::write(&asterisk, script).expect("writable");
         fs::set_permissions(&asterisk, Permissions::from_mode(0o755))
             .expect("the test owns the resource");
-        let programs = std::env::var("PATH").expect("PATH is set");
+        let search_path = std::env::var("PATH").expect("PATH is set");
 
-        let said = File::create(path.join("said")).expect("writable");
+        let output_file = File::create(path.join("said")).expect("writable");
         let mut demo = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
         demo.args(["demo", "--asterisk", "--profile", "wan", "--headless", "--duration", "1h"]);
         demo.args(["--agents", "20", "--data"]);
-        demo.arg(path.join("data")).env("PATH", format!("{}:{programs}", path.display()));
-        demo.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said);
+        demo.arg(path.join("data")).env("PATH", format!("{}:{search_path}", path.display()));
+        demo.stdin(Stdio::null()).stdout(Stdio::null()).stderr(output_file);
         let process = demo.spawn().expect("the binary starts");
-        Self { path, _folder: folder, process }
+        Self { path, _dir: dir, process }
     }
 
     /// Waits until `file` contains `words` and returns the matching line.
-    fn until_says(&mut self, file: &str, words: &str) -> String {
-        let begun = Instant::now();
+    fn wait_for_line(&mut self, file: &str, words: &str) -> String {
+        let start = Instant::now();
         loop {
             let text = fs::read_to_string(self.path.join(file)).unwrap_or_default();
             if let Some(line) = text.lines().find(|line| line.contains(words)) {
@@ -58,13 +58,13 @@ impl Demo {
             }
             let ended = self.process.try_wait().expect("a child");
             assert!(ended.is_none(), "the process exited: {ended:?}");
-            assert!(begun.elapsed() < PATIENCE, "{file} never contained {words:?}");
+            assert!(start.elapsed() < TEST_TIMEOUT, "{file} never contained {words:?}");
             sleep(Duration::from_millis(50));
         }
     }
 
     /// Counts the processes that use the demo's files: nodes, the connector and Asterisk.
-    fn programs(&self) -> usize {
+    fn process_count(&self) -> usize {
         let data = self.path.join("data").display().to_string();
         let processes = fs::read_dir("/proc").expect("a system with /proc");
         // Processes that exit in the meantime are unreadable.
@@ -92,22 +92,22 @@ impl Drop for Demo {
 fn demo_agent_answers_call_and_no_process_outlives_demo() {
     with_asterisk(async || {
         let mut demo = Demo::start();
-        let line = demo.until_says("said", "call sip:600@");
+        let line = demo.wait_for_line("said", "call sip:600@");
         let address = line.split(['@', ' ']).find_map(|word| word.parse().ok());
         let phone = Phone::new("ann", [127, 0, 0, 20].into(), address.expect("a valid address"));
-        demo.until_says("data/gateway.log", "connected to the cluster");
+        demo.wait_for_line("data/gateway.log", "connected to the cluster");
 
         let call = phone.call("600");
-        let line = demo.until_says("said", "answered by ");
-        assert!(["Kyiv", "Lviv", "Dnipro"].iter().any(|city| line.contains(city)), "{line}");
+        let line = demo.wait_for_line("said", "answered by ");
+        assert!(["Kyiv", "Lviv", "Dnipro"].iter().any(|site| line.contains(site)), "{line}");
         // The agent's phone echoes the audio.
         call.until_hears("ann").await;
 
         demo.process.kill().expect("the process is running");
-        call.until_over().await;
-        let begun = Instant::now();
-        while demo.programs() > 0 {
-            assert!(begun.elapsed() < PATIENCE, "{} processes remain", demo.programs());
+        call.until_ended().await;
+        let start = Instant::now();
+        while demo.process_count() > 0 {
+            assert!(start.elapsed() < TEST_TIMEOUT, "{} processes remain", demo.process_count());
             sleep(Duration::from_millis(50));
         }
     });

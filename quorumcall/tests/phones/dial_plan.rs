@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use phone_lab::{Asterisk, with_asterisk};
 
-use crate::centre::Centre;
-use crate::{kyiv, talk};
+use crate::fixture::PhoneFixture;
+use crate::{connect_call, kyiv};
 
 /// Dials external numbers through a database lookup, as FreePBX does.
-const BY_DATABASE: &str =
+const DATABASE_ROUTE: &str =
     "[from-agents]\nexten => _0XXXXXXXXX,1,Dial(PJSIP/${EXTEN}@${DB(trunks/first)},30)\n";
 /// Builds the survey prompt's name from all the functions that Asterisk may restrict.
 /// `live_dangerously` in `asterisk.conf` lifts the restrictions, but is off by default and in this
@@ -18,18 +18,18 @@ const SURVEY: (&str, &str) = (
     "Set(QC_SURVEY=${DB(survey/sound)}-${SHELL(printf was)}-${FILE(FOLDER/etc/survey,0,2)}\
      -${STAT(e,FOLDER/etc/survey)}-${LOCK(survey)})",
 );
-const SOUND: &str = "how-was-it-1-1";
+const SURVEY_PROMPT: &str = "how-was-it-1-1";
 const MODULES: &str = "load = func_shell.so\nload = func_env.so\nload = func_lock.so\n";
 
 #[test]
 fn dial_plan_may_use_every_function_after_queue() {
     with_asterisk(async || {
-        let centre = Centre::found("database");
+        let centre = PhoneFixture::bootstrap_centre("database");
         let long = Duration::from_millis(800);
-        let kyiv = kyiv().sound(SOUND, long).sound("queue-youarenext", long);
-        let kyiv = kyiv.append("modules.conf", MODULES).replace("survey", "it");
-        let kyiv = kyiv.change("extensions.conf", SURVEY.0, SURVEY.1);
-        let kyiv = Asterisk::start(kyiv.append("extensions.conf", BY_DATABASE));
+        let kyiv = kyiv().prompt(SURVEY_PROMPT, long).prompt("queue-youarenext", long);
+        let kyiv = kyiv.append("modules.conf", MODULES).replace_file("survey", "it");
+        let kyiv = kyiv.substitute("extensions.conf", SURVEY.0, SURVEY.1);
+        let kyiv = Asterisk::start(kyiv.append("extensions.conf", DATABASE_ROUTE));
         kyiv.cli("database put survey sound how");
         kyiv.cli("database put trunks first trunk");
         let _connector = centre.connect_with("kyiv", &kyiv, "announce_every = \"1s\"");
@@ -38,21 +38,21 @@ fn dial_plan_may_use_every_function_after_queue() {
 
         let waits = ann.call("600");
         waits.until_hears("queue-youarenext").await;
-        anna.call("*45").until_over().await;
+        anna.call("*45").until_ended().await;
         let rings = anna.next_incoming_call().await;
         rings.answer();
         waits.until_hears("anna").await;
         rings.hang_up();
-        waits.until_hears(SOUND).await;
+        waits.until_hears(SURVEY_PROMPT).await;
         waits.hang_up();
 
-        let (call, rings) = talk(&ann, &anna, "anna").await;
+        let (call, rings) = connect_call(&ann, &anna, "anna").await;
         rings.transfer("0441112233").await;
         assert_eq!(rings.until_transferred().await, 200);
         let outside = taxi.next_incoming_call().await;
         outside.answer();
         call.until_hears("taxi").await;
         call.hang_up();
-        outside.until_over().await;
+        outside.until_ended().await;
     });
 }

@@ -12,7 +12,7 @@ use std::process::{Command, Output};
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 
-use crate::centre::{CENTRE, Centre};
+use crate::fixture::{CENTRE, PhoneFixture};
 
 const FILES: [(&str, &str); 14] = [
     (
@@ -64,15 +64,15 @@ const FILES: [(&str, &str); 14] = [
 /// Runs the guide's set-up command against `asterisk`, with extra `options`.
 fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     let page = include_str!("../../../docs/asterisk.md");
-    let folder = "/usr/share/doc/quorumcall/deploy/asterisk/";
-    let command = page.lines().find_map(|line| line.strip_prefix(folder)).expect("a command");
+    let dir = "/usr/share/doc/quorumcall/deploy/asterisk/";
+    let command = page.lines().find_map(|line| line.strip_prefix(dir)).expect("a command");
     let (command, _) = command.split_once(" #").unwrap_or((command, ""));
 
     let place = asterisk.config_dir().parent().expect("a folder").to_owned();
     let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy/asterisk");
     let copies = place.join("samples");
-    for folder in [&copies, &place.join("connector")] {
-        fs::create_dir_all(folder).expect("writable");
+    for dir in [&copies, &place.join("connector")] {
+        fs::create_dir_all(dir).expect("writable");
     }
     for sample in fs::read_dir(samples).expect("samples").flatten() {
         fs::copy(sample.path(), copies.join(sample.file_name())).expect("writable");
@@ -86,7 +86,7 @@ fn set_up(asterisk: &Asterisk, options: &str) -> Output {
         .replace("chown quorumcall-gateway", "chown root");
     fs::write(copies.join("set-up"), script).expect("writable");
     let path = std::env::var("PATH").expect("a path");
-    let path = format!("{}:{path}", asterisk.console().display());
+    let path = format!("{}:{path}", asterisk.cli_dir().display());
     let run = Command::new("sh")
         .args(["-c", &format!("./{command} {options}")])
         .current_dir(copies)
@@ -95,8 +95,8 @@ fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     run.expect("a shell")
 }
 
-fn files(folder: &Path) -> BTreeMap<String, String> {
-    let files = fs::read_dir(folder).expect("a folder").flatten();
+fn files(dir: &Path) -> BTreeMap<String, String> {
+    let files = fs::read_dir(dir).expect("a folder").flatten();
     let read = |file: fs::DirEntry| {
         let name = file.file_name().to_string_lossy().into_owned();
         (name, fs::read_to_string(file.path()).expect("text"))
@@ -108,9 +108,10 @@ fn files(folder: &Path) -> BTreeMap<String, String> {
 fn freepbx_set_up_preserves_numbers_and_files() {
     with_asterisk(async || {
         let agents = CENTRE.replace("phone = \"anna\"", "phone = \"201\"");
-        let centre = Centre::found_with("freepbx", &agents);
-        let config = Config::new("kyiv", 1).replace("ari_additional_custom.conf", "");
-        let config = FILES.iter().fold(config, |config, (name, text)| config.replace(name, *text));
+        let centre = PhoneFixture::bootstrap_with("freepbx", &agents);
+        let config = Config::new("kyiv", 1).replace_file("ari_additional_custom.conf", "");
+        let config =
+            FILES.iter().fold(config, |config, (name, text)| config.replace_file(name, *text));
         let names = ["201", "202", "203"];
         let config = names.iter().fold(config, |config, name| config.phone(name, name));
         let kyiv = Asterisk::start(config);
@@ -119,8 +120,8 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         // 600 is already taken by a ring group.
         let before = files(&kyiv.config_dir());
         let run = set_up(&kyiv, "");
-        let said = String::from_utf8_lossy(&run.stderr);
-        assert!(!run.status.success() && said.contains("600 is \"600\" in"), "{run:?}");
+        let stderr = String::from_utf8_lossy(&run.stderr);
+        assert!(!run.status.success() && stderr.contains("600 is \"600\" in"), "{run:?}");
         assert_eq!(files(&kyiv.config_dir()), before);
         let run = set_up(&kyiv, "--number 699");
         assert!(run.status.success(), "{run:?}");
@@ -135,19 +136,19 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         assert_eq!(files(&kyiv.config_dir()), after);
 
         // Use the address and password that the test connectors expect.
-        let ours = kyiv.config_dir().join("ari-quorumcall.conf");
+        let ari_config = kyiv.config_dir().join("ari-quorumcall.conf");
         let password = after["ari-quorumcall.conf"].split_once("\npassword = ").expect("one").1;
         let text = after["ari-quorumcall.conf"].replace(password.trim(), "lab-only");
-        fs::write(ours, text).expect("writable");
-        let (loopback, here) = ("bindaddr = 127.0.0.1\n", "bindaddr = 127.0.1.10\n");
-        kyiv.change("http-quorumcall.conf", loopback, here, "http");
+        fs::write(ari_config, text).expect("writable");
+        let (loopback, bound) = ("bindaddr = 127.0.0.1\n", "bindaddr = 127.0.1.10\n");
+        kyiv.edit_config("http-quorumcall.conf", loopback, bound, "http");
         kyiv.cli("core reload");
         let shown = kyiv.cli("dialplan show *45@from-internal");
         assert!(shown.contains("from-internal-additional") && !shown.contains("quorumcall"));
 
         let _connector = centre.connect("kyiv", &kyiv);
         let (anna, colleague, ann) = (kyiv.phone("201"), kyiv.phone("202"), kyiv.caller("ann"));
-        assert_eq!(anna.call("*15").until_over().await.code, 0);
+        assert_eq!(anna.call("*15").until_ended().await.code, 0);
         let call = ann.call("0441234567");
         let rings = anna.next_incoming_call().await;
         rings.answer();
@@ -158,7 +159,7 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         rings.answer();
         call.until_hears("202").await;
         call.hang_up();
-        rings.until_over().await;
+        rings.until_ended().await;
 
         // FreePBX phones can also call the queue. A transfer to an unassigned number returns to the
         // queue.
@@ -167,11 +168,11 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         rings.answer();
         call.until_hears("201").await;
         rings.transfer("299").await;
-        rings.until_over().await;
+        rings.until_ended().await;
         let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("201").await;
         call.hang_up();
-        rings.until_over().await;
+        rings.until_ended().await;
     });
 }

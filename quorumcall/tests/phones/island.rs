@@ -13,8 +13,8 @@ use serde_json::Value;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
 
-use crate::centre::{CENTRE, Centre, Connector};
-use crate::cities::PATIENCE;
+use crate::cities::TEST_TIMEOUT;
+use crate::fixture::{CENTRE, Connector, PhoneFixture};
 use crate::kyiv;
 use crate::receiver::{Delivery, receiver};
 use crate::recording::files;
@@ -62,20 +62,20 @@ key = "1"
 const HTTP: &str = "[http]\nlisten = \"127.0.0.1:8080\"";
 /// Maximum time from the partition until a new caller is answered, on top of the normal call set-up
 /// time.
-const SERVED_WITHIN: Duration = Duration::from_secs(15);
+const ANSWER_BOUND: Duration = Duration::from_secs(15);
 /// Minimum duration of the partition.
-const CUT_FOR: Duration = Duration::from_secs(60);
+const PARTITION_DURATION: Duration = Duration::from_secs(60);
 /// Maximum time for an island to disappear after its site rejoins the cluster.
-const GONE_WITHIN: Duration = Duration::from_secs(60);
-/// Interval between calls. `TALKS_FOR` is their duration.
-const CALL_EVERY: Duration = Duration::from_secs(2);
-const TALKS_FOR: Duration = Duration::from_millis(500);
+const MERGE_TIMEOUT: Duration = Duration::from_secs(60);
+/// Interval between calls. `TALK_TIME` is their duration.
+const CALL_INTERVAL: Duration = Duration::from_secs(2);
+const TALK_TIME: Duration = Duration::from_millis(500);
 /// Duration of a link flap right after recovery. Too short for the site to be declared lost.
-const FLAPS_FOR: Duration = Duration::from_secs(2);
+const FLAP_DURATION: Duration = Duration::from_secs(2);
 /// Polling interval.
-const LOOK_AGAIN: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Tolerance for wait times: reports measure until the call is bridged, phones until audio arrives.
-const HEARD_WITHIN: Duration = Duration::from_secs(3);
+const WAIT_TOLERANCE: Duration = Duration::from_secs(3);
 
 /// Ann stays on a call throughout. Oleh waits until an agent logs in on the island. Ivan calls Lviv
 /// during the partition.
@@ -85,65 +85,66 @@ const IVAN: &str = "+380321110003";
 
 /// A call that an agent answered.
 #[derive(Clone, Debug)]
-struct Served {
+struct ServedCall {
     number: String,
     agent: String,
     called: Instant,
     answered: Instant,
-    over: Instant,
+    ended: Instant,
 }
 
 /// Outcomes observed by the simulated callers.
 #[derive(Default)]
-struct Floor {
-    served: Mutex<Vec<Served>>,
+struct CallLog {
+    served: Mutex<Vec<ServedCall>>,
     is_closed: AtomicBool,
 }
 
-impl Floor {
-    fn served(&self) -> Vec<Served> {
+impl CallLog {
+    fn served(&self) -> Vec<ServedCall> {
         self.served.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Waits for the first answered call among those placed after `since`.
-    async fn until_served(&self, since: Instant) -> Served {
-        let begun = Instant::now();
+    async fn wait_for_served(&self, since: Instant) -> ServedCall {
+        let start = Instant::now();
         loop {
             let served = self.served().into_iter().filter(|one| one.called > since);
             if let Some(first) = served.min_by_key(|one| one.answered) {
                 return first;
             }
-            assert!(begun.elapsed() < PATIENCE, "no caller was served");
-            sleep(LOOK_AGAIN).await;
+            assert!(start.elapsed() < TEST_TIMEOUT, "no caller was served");
+            sleep(POLL_INTERVAL).await;
         }
     }
 }
 
 /// Places a call, waits for an agent, and talks briefly.
-async fn call(phone: Arc<Phone>, floor: Arc<Floor>, number: String) {
+async fn call(phone: Arc<Phone>, floor: Arc<CallLog>, number: String) {
     let call = phone.dial(Dial::to("600").from(number.as_str()));
     let agent = loop {
-        assert!(!call.is_over(), "{number} was disconnected");
-        let voices = call.hears().await;
+        assert!(!call.has_ended(), "{number} was disconnected");
+        let voices = call.audible_voices().await;
         if let [voice] = voices.as_slice()
             && AGENTS.contains(&voice.as_str())
         {
             break voice.clone();
         }
-        sleep(LOOK_AGAIN).await;
+        sleep(POLL_INTERVAL).await;
     };
     let answered = Instant::now();
-    sleep(TALKS_FOR).await;
+    sleep(TALK_TIME).await;
     call.until_hears(&agent).await;
     call.hang_up();
-    call.until_over().await;
-    let served = Served { number, agent, called: call.began(), answered, over: Instant::now() };
+    call.until_ended().await;
+    let served =
+        ServedCall { number, agent, called: call.started_at(), answered, ended: Instant::now() };
     floor.served.lock().unwrap_or_else(PoisonError::into_inner).push(served);
 }
 
 /// Generates calls until the floor is closed.
-async fn let_them_call(phone: Arc<Phone>, floor: Arc<Floor>) -> JoinSet<()> {
-    let (mut customers, mut next) = (JoinSet::new(), interval(CALL_EVERY));
+async fn generate_calls(phone: Arc<Phone>, floor: Arc<CallLog>) -> JoinSet<()> {
+    let (mut customers, mut next) = (JoinSet::new(), interval(CALL_INTERVAL));
     for number in 0..10_000 {
         next.tick().await;
         if floor.is_closed.load(Ordering::Relaxed) {
@@ -156,23 +157,23 @@ async fn let_them_call(phone: Arc<Phone>, floor: Arc<Floor>) -> JoinSet<()> {
 }
 
 /// Waits until no node has an island.
-async fn until_no_island(centre: &Centre) {
+async fn wait_for_no_island(centre: &PhoneFixture) {
     let identity = centre.identity("pbx-kyiv");
-    let client = Client::new(&identity, &[], PATIENCE).expect("nodes");
-    let begun = Instant::now();
+    let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("nodes");
+    let start = Instant::now();
     loop {
         let nodes = client.islands(Duration::from_secs(1)).await;
-        if nodes.len() == 3 && nodes.iter().all(|(_, says)| says.island.is_none()) {
+        if nodes.len() == 3 && nodes.iter().all(|(_, status)| status.island.is_none()) {
             return;
         }
-        assert!(begun.elapsed() < GONE_WITHIN, "{nodes:?}");
-        sleep(LOOK_AGAIN).await;
+        assert!(start.elapsed() < MERGE_TIMEOUT, "{nodes:?}");
+        sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Has Borys transfer a customer: a transfer to Lviv fails, and an attended transfer to Maria
 /// succeeds. He then enters a disposition.
-async fn pass_on(
+async fn transfer_customer(
     customer: &Call,
     boryss: &Call,
     [borys, maria]: [&Phone; 2],
@@ -180,20 +181,20 @@ async fn pass_on(
 ) -> Call {
     boryss.transfer("lena").await;
     assert!(boryss.until_transferred().await >= 400, "the transfer target is unreachable");
-    connector.until_says("this site is partitioned from the phone's site");
+    connector.wait_for_log("this site is partitioned from the phone's site");
     customer.until_hears("borys").await;
 
-    assert_eq!(maria.call("*45").until_over().await.code, 0);
+    assert_eq!(maria.call("*45").until_ended().await.code, 0);
     boryss.hold().await;
     customer.until_hears("music").await;
-    let asks = borys.call("204");
-    let asked = maria.next_incoming_call().await;
-    asked.answer();
-    asks.until_hears("maria").await;
-    boryss.transfer_to(&asks).await;
+    let consult_leg = borys.call("204");
+    let consulted_leg = maria.next_incoming_call().await;
+    consulted_leg.answer();
+    consult_leg.until_hears("maria").await;
+    boryss.transfer_to(&consult_leg).await;
     assert_eq!(boryss.until_transferred().await, 200);
-    asked.until_over().await;
-    boryss.until_over().await;
+    consulted_leg.until_ended().await;
+    boryss.until_ended().await;
     let marias = maria.next_incoming_call().await;
     marias.answer();
     customer.until_hears("maria").await;
@@ -203,19 +204,19 @@ async fn pass_on(
 
 /// Dials `keys` repeatedly until they end a wrap-up.
 async fn wrap_up(phone: &Phone, keys: &str) {
-    let begun = Instant::now();
-    while phone.call(keys).until_over().await.code != 0 {
-        assert!(begun.elapsed() < PATIENCE, "there is nothing to wrap up");
-        sleep(LOOK_AGAIN).await;
+    let start = Instant::now();
+    while phone.call(keys).until_ended().await.code != 0 {
+        assert!(start.elapsed() < TEST_TIMEOUT, "there is nothing to wrap up");
+        sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Waits until the webhook has received the closure of all `contacts`. Returns one contact ID per
 /// event; redeliveries with the same event ID are ignored.
-fn ended(events: &Receiver<Delivery>, contacts: &[String]) -> Vec<String> {
+fn wait_for_closures(events: &Receiver<Delivery>, contacts: &[String]) -> Vec<String> {
     let mut told = BTreeMap::new();
     while !contacts.iter().all(|contact| told.values().any(|told| told == contact)) {
-        let delivery = events.recv_timeout(PATIENCE).expect("all events are delivered");
+        let delivery = events.recv_timeout(TEST_TIMEOUT).expect("all events are delivered");
         let event = delivery.event();
         if event["type"] == "quorumcall.contact.closed" {
             let contact = event["subject"].as_str().expect("a contact").to_owned();
@@ -228,7 +229,7 @@ fn ended(events: &Receiver<Delivery>, contacts: &[String]) -> Vec<String> {
 }
 
 /// Returns the wait time of a report row.
-fn waited(contact: &Value) -> Duration {
+fn wait_time(contact: &Value) -> Duration {
     let time = |name: &str| contact[name].as_u64().expect("a time");
     Duration::from_millis(time("answered_ms") - time("arrived_ms"))
 }
@@ -236,7 +237,7 @@ fn waited(contact: &Value) -> Duration {
 #[test]
 fn island_serves_callers_and_reports_count_each_once() {
     with_asterisk(async || {
-        let mut centre = Centre::with_lines("island", CENTRE);
+        let mut centre = PhoneFixture::with_links("island", CENTRE);
         centre.apply(ISLAND);
         let kyiv = Asterisk::start(kyiv().phone("maria", "204"));
         let mut connector = centre.connect_with("kyiv", &kyiv, HTTP);
@@ -247,42 +248,42 @@ fn island_serves_callers_and_reports_count_each_once() {
         let (at, events) = receiver();
         let url = format!("http://{at}/hook");
         let add = ["webhook", "add", "crm", "--url", &url, "--event", "contact.closed", "--yes"];
-        centre.must(&[&add[..], &["--allow-address", "127.0.0.1"]].concat());
+        centre.must_succeed(&[&add[..], &["--allow-address", "127.0.0.1"]].concat());
         let [anna, borys, vira] = AGENTS.map(|name| kyiv.phone(name));
         let maria = kyiv.phone("maria");
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
-        vira.call("*45").until_over().await;
-        centre.until_ready("vira");
-        let talks = ann.dial(Dial::to("600").from(ANN));
+        vira.call("*45").until_ended().await;
+        centre.wait_until_ready("vira");
+        let anns_call = ann.dial(Dial::to("600").from(ANN));
         let viras = vira.next_incoming_call().await;
         viras.answer();
-        talks.until_hears("vira").await;
+        anns_call.until_hears("vira").await;
         let waits = oleh.dial(Dial::to("601").from(OLEH));
         waits.until_hears("music").await;
-        anna.react(AutoResponse::Answer);
-        anna.call("*45").until_over().await;
-        let (floor, customers) = (Arc::new(Floor::default()), Arc::new(kyiv.caller("customers")));
-        let customers = tokio::spawn(let_them_call(customers, floor.clone()));
-        let usual = floor.until_served(talks.began()).await;
+        anna.set_auto_response(AutoResponse::Answer);
+        anna.call("*45").until_ended().await;
+        let (floor, customers) = (Arc::new(CallLog::default()), Arc::new(kyiv.caller("customers")));
+        let customers = tokio::spawn(generate_calls(customers, floor.clone()));
+        let usual = floor.wait_for_served(anns_call.started_at()).await;
 
         let cut = Instant::now();
-        centre.cut_off();
-        let first = floor.until_served(cut).await;
+        centre.partition_kyiv();
+        let first = floor.wait_for_served(cut).await;
         let took = first.answered - cut;
         println!("the first new caller is answered {took:.1?} after the cut");
-        assert!(took < SERVED_WITHIN + (usual.answered - usual.called), "{first:?}");
+        assert!(took < ANSWER_BOUND + (usual.answered - usual.called), "{first:?}");
         // Borys logs in on the island and gets a caller who was waiting before the partition.
-        borys.call("*45").until_over().await;
+        borys.call("*45").until_ended().await;
         let boryss = borys.next_incoming_call().await;
         boryss.answer();
         waits.until_hears("borys").await;
-        let oleh_waited = waits.began().elapsed();
-        let marias = pass_on(&waits, &boryss, [&borys, &maria], &connector).await;
+        let oleh_waited = waits.started_at().elapsed();
+        let marias = transfer_customer(&waits, &boryss, [&borys, &maria], &connector).await;
 
-        assert!(!files(&kyiv.recordings()).is_empty(), "the island records Oleh's call");
+        assert!(!files(&kyiv.recordings_dir()).is_empty(), "the island records Oleh's call");
 
         // The quorum side serves its own callers, and none from Kyiv.
-        assert_eq!(lena.call("*45").until_over().await.code, 0);
+        assert_eq!(lena.call("*45").until_ended().await.code, 0);
         let ivans = ivan.dial(Dial::to("601").from(IVAN));
         let lenas = lena.next_incoming_call().await;
         lenas.answer();
@@ -291,60 +292,64 @@ fn island_serves_callers_and_reports_count_each_once() {
         let killed = Instant::now();
         centre.kill(1);
         connector.kill();
-        centre.start_again(1);
+        centre.restart_node(1);
         connector.start();
         let restarted = Instant::now();
-        let first = floor.until_served(restarted).await;
+        let first = floor.wait_for_served(restarted).await;
         let took = first.answered - killed;
         println!("the first new caller is answered {took:.1?} after node and gateway were killed");
-        assert!(took < SERVED_WITHIN + (usual.answered - usual.called), "{first:?}");
-        talks.until_hears("vira").await;
+        assert!(took < ANSWER_BOUND + (usual.answered - usual.called), "{first:?}");
+        anns_call.until_hears("vira").await;
         waits.until_hears("maria").await;
 
-        floor.until_served(cut + CUT_FOR - CALL_EVERY).await;
-        sleep(CUT_FOR.saturating_sub(cut.elapsed())).await;
-        network::mend();
-        floor.until_served(Instant::now()).await;
-        centre.cut_off();
-        sleep(FLAPS_FOR).await;
-        network::mend();
-        connector.until_says("site left island mode and rejoined the cluster");
-        floor.until_served(Instant::now()).await;
-        until_no_island(&centre).await;
+        floor.wait_for_served(cut + PARTITION_DURATION - CALL_INTERVAL).await;
+        sleep(PARTITION_DURATION.saturating_sub(cut.elapsed())).await;
+        network::heal();
+        floor.wait_for_served(Instant::now()).await;
+        centre.partition_kyiv();
+        sleep(FLAP_DURATION).await;
+        network::heal();
+        connector.wait_for_log("site left island mode and rejoined the cluster");
+        floor.wait_for_served(Instant::now()).await;
+        wait_for_no_island(&centre).await;
         floor.is_closed.store(true, Ordering::Relaxed);
         let mut calls = customers.await.expect("customers call");
         while let Some(call) = calls.join_next().await {
             call.expect("a customer is served");
         }
-        for (call, hears) in
-            [(&talks, "vira"), (&viras, "ann"), (&waits, "maria"), (&marias, "oleh")]
+        for (call, expected_voice) in
+            [(&anns_call, "vira"), (&viras, "ann"), (&waits, "maria"), (&marias, "oleh")]
         {
-            call.until_hears(hears).await;
+            call.until_hears(expected_voice).await;
         }
-        assert_eq!((vira.called(), maria.called()), (1, 2), "a phone in a call does not ring");
+        assert_eq!(
+            (vira.incoming_count(), maria.incoming_count()),
+            (1, 2),
+            "a phone in a call does not ring"
+        );
         ivans.until_hears("lena").await;
-        assert_eq!(lena.called(), 1);
-        assert!(!of_lviv.has_said("site is partitioned"), "the site never lost quorum");
+        assert_eq!(lena.incoming_count(), 1);
+        assert!(!of_lviv.has_logged("site is partitioned"), "the site never lost quorum");
         ivans.hang_up();
-        lenas.until_over().await;
-        talks.hang_up();
+        lenas.until_ended().await;
+        anns_call.hang_up();
         waits.hang_up();
-        viras.until_over().await;
-        marias.until_over().await;
+        viras.until_ended().await;
+        marias.until_ended().await;
         wrap_up(&maria, "*48").await;
-        centre.until_no_contact();
+        centre.wait_for_no_contacts();
 
         let mut served = floor.served();
         served.sort_by_key(|one| one.answered);
         for pair in served.windows(2) {
-            assert!(pair[0].over <= pair[1].answered, "Anna has two overlapping calls: {pair:?}");
+            assert!(pair[0].ended <= pair[1].answered, "Anna has two overlapping calls: {pair:?}");
         }
         let report = centre.report();
         let told = |contact: &Value, name: &str| contact[name].as_str().unwrap_or("–").to_owned();
         // A call that was answered and ended while the connector was down has no recorded agent.
-        let unheard = served.iter().find(|one| one.answered < restarted && one.over > killed);
+        let unheard = served.iter().find(|one| one.answered < restarted && one.ended > killed);
         let is_unheard =
-            |customer: &str| unheard.is_some_and(|one: &Served| one.number == customer);
+            |customer: &str| unheard.is_some_and(|one: &ServedCall| one.number == customer);
         let who = |contact: &Value| match told(contact, "customer") {
             customer if is_unheard(&customer) => (customer, "anna".to_owned()),
             customer => (customer, told(contact, "agent")),
@@ -364,11 +369,11 @@ fn island_serves_callers_and_reports_count_each_once() {
             }
             assert_eq!(contact["outcome"], "handled", "{contact}");
             if let Some(one) = served.iter().find(|one| one.number == customer) {
-                let longest = one.answered - one.called + HEARD_WITHIN;
-                assert!(waited(contact) <= longest, "{one:?}: {contact}");
+                let longest = one.answered - one.called + WAIT_TOLERANCE;
+                assert!(wait_time(contact) <= longest, "{one:?}: {contact}");
             }
             if customer == OLEH {
-                assert!(waited(contact) + HEARD_WITHIN >= oleh_waited, "{contact}");
+                assert!(wait_time(contact) + WAIT_TOLERANCE >= oleh_waited, "{contact}");
                 assert_eq!(
                     contact["disposition"], "solved",
                     "the disposition is the one Borys entered: {contact}"
@@ -379,6 +384,10 @@ fn island_serves_callers_and_reports_count_each_once() {
         }
         let mut contacts: Vec<_> = report.iter().map(|one| told(one, "contact")).collect();
         contacts.sort();
-        assert_eq!(ended(&events, &contacts), contacts, "a webhook receives each contact once");
+        assert_eq!(
+            wait_for_closures(&events, &contacts),
+            contacts,
+            "a webhook receives each contact once"
+        );
     });
 }

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 use phone_lab::{Asterisk, Config, Dial, Phone, network, with_asterisk};
 use serde_json::Value;
 
-use crate::between_cities::TWO_CITIES;
-use crate::centre::{Centre, Connector};
-use crate::cities::PATIENCE;
-use crate::talk;
+use crate::cities::TEST_TIMEOUT;
+use crate::connect_call;
+use crate::cross_site::TWO_SITES;
+use crate::fixture::{Connector, PhoneFixture};
 
 const ISLAND: &str = r#"
 [[site]]
@@ -22,12 +22,12 @@ const ISLAND_STARTED: &str = "it serves its own callers";
 const TOLERANCE: Duration = Duration::from_secs(4);
 
 /// Starts the Asterisks of Kyiv, with Borys, and of Lviv, with Lena, and their connectors.
-fn start_sites(centre: &Centre) -> ([Asterisk; 2], [Connector; 2]) {
+fn start_sites(centre: &PhoneFixture) -> ([Asterisk; 2], [Connector; 2]) {
     centre.apply(ISLAND);
     let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
     let lviv = Config::new("lviv", 2).queue("600", "support").phone("lena", "301");
-    let kyiv = Asterisk::start(kyiv.city("lviv", 2));
-    let lviv = Asterisk::start(lviv.city("kyiv", 1));
+    let kyiv = Asterisk::start(kyiv.trunk_to_site("lviv", 2));
+    let lviv = Asterisk::start(lviv.trunk_to_site("kyiv", 1));
     let connectors = [centre.connect("kyiv", &kyiv), centre.connect_lviv(&lviv)];
     kyiv.until_reachable("lviv");
     ([kyiv, lviv], connectors)
@@ -36,8 +36,8 @@ fn start_sites(centre: &Centre) -> ([Asterisk; 2], [Connector; 2]) {
 /// Logs in the agent at this phone. On a busy machine, an election can outlast one attempt.
 async fn log_in(phone: &Phone) {
     let started = Instant::now();
-    while phone.call("*45").until_over().await.code != 0 {
-        assert!(started.elapsed() < PATIENCE, "the agent cannot log in");
+    while phone.call("*45").until_ended().await.code != 0 {
+        assert!(started.elapsed() < TEST_TIMEOUT, "the agent cannot log in");
     }
 }
 
@@ -53,29 +53,29 @@ fn assert_close(recorded: Duration, real: Duration) {
 #[test]
 fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
     with_asterisk(async || {
-        let centre = Centre::with_lines("trunk-works", TWO_CITIES);
+        let centre = PhoneFixture::with_links("trunk-works", TWO_SITES);
         let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
         let (ann, ivan, lena) = (kyiv.caller("ann"), lviv.caller("ivan"), lviv.phone("lena"));
         log_in(&lena).await;
-        centre.until_ready("lena");
-        let (call, lenas) = talk(&ann, &lena, "lena").await;
+        centre.wait_until_ready("lena");
+        let (call, lenas) = connect_call(&ann, &lena, "lena").await;
         let (answered, contact) = (Instant::now(), centre.contact());
-        centre.until_stage(&contact, "connected");
+        centre.wait_for_stage(&contact, "connected");
 
-        centre.cut_off();
-        at_kyiv.until_says(ISLAND_STARTED);
-        network::mend();
-        at_kyiv.until_says("site left island mode and rejoined the cluster");
+        centre.partition_kyiv();
+        at_kyiv.wait_for_log(ISLAND_STARTED);
+        network::heal();
+        at_kyiv.wait_for_log("site left island mode and rejoined the cluster");
         let second = ivan.call("600");
         second.until_hears("music").await;
-        centre.until_waiting(1);
-        centre.until_stage(&contact, "connected");
+        centre.wait_for_queue_length(1);
+        centre.wait_for_stage(&contact, "connected");
         lenas.until_hears("ann").await;
-        assert_eq!(lena.called(), 1, "the agent's phone does not ring during her call");
+        assert_eq!(lena.incoming_count(), 1, "the agent's phone does not ring during her call");
 
         call.hang_up();
         let talked = answered.elapsed();
-        assert_eq!(centre.until_closed(&contact), ("handled".into(), "lena".into()));
+        assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "lena".into()));
         lena.next_incoming_call().await.answer();
         second.until_hears("lena").await;
         let report = centre.report();
@@ -88,22 +88,22 @@ fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
 #[test]
 fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
     with_asterisk(async || {
-        let centre = Centre::with_lines("trunk-fails", TWO_CITIES);
+        let centre = PhoneFixture::with_links("trunk-fails", TWO_SITES);
         let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
         let (borys, lena) = (kyiv.phone("borys"), lviv.phone("lena"));
         log_in(&lena).await;
-        centre.until_ready("lena");
-        let (call, _lenas) = talk(&ann, &lena, "lena").await;
+        centre.wait_until_ready("lena");
+        let (call, _lenas) = connect_call(&ann, &lena, "lena").await;
         let contact = centre.contact();
-        centre.until_stage(&contact, "connected");
+        centre.wait_for_stage(&contact, "connected");
         let later = oleh.call("600");
-        centre.until_waiting(1);
+        centre.wait_for_queue_length(1);
 
         // The trunk fails last, so the connector still claims the conversation on the island.
-        centre.cut_off();
-        at_kyiv.until_says(ISLAND_STARTED);
-        network::cut(kyiv.sip().ip(), lviv.sip().ip());
+        centre.partition_kyiv();
+        at_kyiv.wait_for_log(ISLAND_STARTED);
+        network::cut_link(kyiv.sip_address().ip(), lviv.sip_address().ip());
         call.until_hears("music").await;
         log_in(&borys).await;
         let boryss = borys.next_incoming_call().await;
@@ -112,10 +112,10 @@ fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
         later.hang_up();
         call.hang_up();
 
-        network::mend();
-        at_kyiv.until_says("site left island mode and rejoined the cluster");
-        centre.until_no_contact();
-        assert_eq!(centre.until_closed(&contact), ("handled".into(), "borys".into()));
+        network::heal();
+        at_kyiv.wait_for_log("site left island mode and rejoined the cluster");
+        centre.wait_for_no_contacts();
+        assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "borys".into()));
         assert_eq!(centre.report().len(), 2, "each caller has one record");
     });
 }
@@ -123,38 +123,38 @@ fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
 #[test]
 fn drill_sees_the_real_times_of_calls_in_the_gap_before_the_island() {
     with_asterisk(async || {
-        let centre = Centre::with_three_nodes("drill-gap", TWO_CITIES);
+        let centre = PhoneFixture::with_three_nodes("drill-gap", TWO_SITES);
         centre.apply(ISLAND);
         let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
         let kyiv = Asterisk::start(kyiv);
         let _connector = centre.connect("kyiv", &kyiv);
         let (ann, oleh, borys) = (kyiv.caller("ann"), kyiv.caller("oleh"), kyiv.phone("borys"));
         log_in(&borys).await;
-        centre.until_ready("borys");
-        let (first, _boryss) = talk(&ann, &borys, "borys").await;
+        centre.wait_until_ready("borys");
+        let (first, _boryss) = connect_call(&ann, &borys, "borys").await;
         let (answered, contact) = (Instant::now(), centre.contact());
-        centre.until_stage(&contact, "connected");
+        centre.wait_for_stage(&contact, "connected");
 
         let drill = "drill run site-loss --site kyiv --island --duration 2m --abort-if longest-wait=5s \
                      --accept-load --no-wait --reason test --yes";
-        centre.must(&drill.split(' ').collect::<Vec<_>>());
+        centre.must_succeed(&drill.split(' ').collect::<Vec<_>>());
         first.hang_up();
         let talked = answered.elapsed();
         let second = oleh.dial(Dial::to("600").from("+380441110002"));
         borys.next_incoming_call().await.answer();
         second.until_hears("borys").await;
-        let waited = second.began().elapsed();
+        let waited = second.started_at().elapsed();
         let (operator, show) = (centre.operator(), ["drill", "show", "1"]);
-        let shown = operator.until(&show, |json| json["drill"]["phase"] != "failing");
+        let shown = operator.watch_until(&show, |json| json["drill"]["phase"] != "failing");
         let why = shown["drill"]["aborted"]["why"].as_str().unwrap_or_default();
         assert!(why.starts_with("in support somebody has been waiting"), "{shown}");
 
         second.hang_up();
-        operator.until(&show, |json| {
+        operator.watch_until(&show, |json| {
             let service = &json["drill"]["service"];
             service["during"]["answered"] == 1 || service["after"]["answered"] == 1
         });
-        centre.until_no_contact();
+        centre.wait_for_no_contacts();
         let report = centre.report();
         assert_eq!(report.len(), 2, "{report:?}");
         for record in &report {

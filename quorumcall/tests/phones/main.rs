@@ -4,47 +4,47 @@
 //! Each test runs in its own network namespace, and reports a skip if Asterisk is not installed.
 
 mod availability;
-mod between_cities;
+mod busy_phones;
 mod callback;
-mod centre;
 #[allow(dead_code, reason = "the tests of the program need more of it")]
 #[path = "../all/cities/mod.rs"]
 mod cities;
-mod city_lost;
+mod cluster_recovery;
+mod cross_site;
 mod dead_phones;
 mod demo;
-mod desk;
+mod desktop;
 mod dial_plan;
-mod free_desk;
+mod external_parties;
+mod feature_codes;
+mod fixture;
 mod freepbx;
-mod guarded;
+mod hot_desking;
 mod island;
 mod island_start;
-mod keys;
 mod load;
-mod new_beginning;
 mod nodes;
-mod one_line;
+mod one_call;
+mod outbound;
 mod outcomes;
-mod outgoing;
-mod outsiders;
-mod passing_on;
 mod password;
 #[path = "../all/receiver.rs"]
 mod receiver;
 mod recording;
-mod refusals;
+mod rejections;
 mod restarted_transfers;
 mod restarts;
 mod ringing;
+mod site_loss;
 mod supervisor;
-mod transfer_fault;
+mod transfer_workaround;
+mod transfers;
 
 use std::time::Duration;
 
 use phone_lab::{Asterisk, Call, Config, Phone, with_asterisk};
 
-use centre::{CENTRE, Centre};
+use fixture::{CENTRE, PhoneFixture};
 
 /// Returns an Asterisk configuration that routes 600 and 601 to the queues `support` and `sales`.
 fn kyiv() -> Config {
@@ -53,7 +53,7 @@ fn kyiv() -> Config {
 }
 
 /// Calls 600 and has `agent` answer. Returns the caller's and the agent's legs.
-async fn talk(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call) {
+async fn connect_call(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call) {
     let call = caller.call("600");
     let rings = agent.next_incoming_call().await;
     rings.answer();
@@ -64,14 +64,14 @@ async fn talk(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call) {
 #[test]
 fn caller_hears_music_until_agent_answers() {
     with_asterisk(async || {
-        let centre = Centre::found("picks-up");
+        let centre = PhoneFixture::bootstrap_centre("picks-up");
         let kyiv = Asterisk::start(kyiv());
         let _connector = centre.connect("kyiv", &kyiv);
         let (anna, borys, caller) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
 
         let call = caller.call("600");
         call.until_hears("music").await;
-        anna.call("*45").until_over().await;
+        anna.call("*45").until_ended().await;
         let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
@@ -87,8 +87,8 @@ fn caller_hears_music_until_agent_answers() {
         rings.until_hears("ann").await;
 
         // Transfer from the phone to a queue that only Borys serves.
-        borys.call("*45").until_over().await;
-        centre.until_ready("borys");
+        borys.call("*45").until_ended().await;
+        centre.wait_until_ready("borys");
         rings.transfer("601").await;
         assert_eq!(rings.until_transferred().await, 200);
         let rings = borys.next_incoming_call().await;
@@ -96,81 +96,81 @@ fn caller_hears_music_until_agent_answers() {
         call.until_hears("borys").await;
         let contact = centre.contact();
         rings.hang_up();
-        call.until_over().await;
-        assert_eq!(centre.until_closed(&contact), ("handled".into(), "borys".into()));
+        call.until_ended().await;
+        assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "borys".into()));
     });
 }
 
 #[test]
 fn unanswered_or_offline_phone_gets_no_further_calls() {
     with_asterisk(async || {
-        let centre = Centre::found("not-picked-up");
+        let centre = PhoneFixture::bootstrap_centre("not-picked-up");
         let kyiv = Asterisk::start(kyiv());
         let _connector = centre.connect("kyiv", &kyiv);
         let (anna, vira, caller) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
-        anna.call("*45").until_over().await;
-        centre.until_ready("anna");
+        anna.call("*45").until_ended().await;
+        centre.wait_until_ready("anna");
         anna.switch_off();
         let call = caller.call("600");
         call.until_hears("music").await;
-        centre.until_not_ready("anna", "phone-off");
+        centre.wait_until_not_ready("anna", "phone-off");
 
         // The caller keeps their queue position and gets another agent.
-        vira.call("*45").until_over().await;
+        vira.call("*45").until_ended().await;
         let rings = vira.next_incoming_call().await;
         rings.answer();
         call.until_hears("vira").await;
         call.hang_up();
-        rings.until_over().await;
+        rings.until_ended().await;
     });
 }
 
 #[test]
 fn calls_continue_while_connector_and_cluster_are_down() {
     with_asterisk(async || {
-        let mut centre = Centre::with_three_nodes("away", CENTRE);
-        let kyiv = Asterisk::start(kyiv().sound("vm-nobodyavail", Duration::from_secs(5)));
+        let mut centre = PhoneFixture::with_three_nodes("away", CENTRE);
+        let kyiv = Asterisk::start(kyiv().prompt("vm-nobodyavail", Duration::from_secs(5)));
         let mut connector = centre.connect("kyiv", &kyiv);
         let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
-        anna.call("*45").until_over().await;
-        centre.until_ready("anna");
-        let talk = ann.call("600");
+        anna.call("*45").until_ended().await;
+        centre.wait_until_ready("anna");
+        let ongoing_call = ann.call("600");
         let rings = anna.next_incoming_call().await;
         rings.answer();
-        talk.until_hears("anna").await;
+        ongoing_call.until_hears("anna").await;
 
         connector.kill();
         // A call that arrives before Asterisk notices the disconnect would ring until the connector
         // returns.
-        centre::until("Asterisk knows", || {
+        fixture::poll_until("Asterisk knows", || {
             kyiv.log().contains("Deactivating Stasis app 'quorumcall'")
         });
         let waits = oleh.call("600");
         waits.until_hears("music").await;
-        talk.until_hears("anna").await;
+        ongoing_call.until_hears("anna").await;
         rings.until_hears("ann").await;
 
         // The connector recovers the conversation and the caller who arrived meanwhile.
         connector.start();
-        centre.until_waiting(1);
-        talk.until_hears("anna").await;
-        talk.hang_up();
-        rings.until_over().await;
+        centre.wait_for_queue_length(1);
+        ongoing_call.until_hears("anna").await;
+        ongoing_call.hang_up();
+        rings.until_ended().await;
         let rings = anna.next_incoming_call().await;
         rings.answer();
         waits.until_hears("anna").await;
 
-        centre.stop_majority();
+        centre.break_quorum();
         waits.until_hears("anna").await;
         rings.hang_up();
-        waits.until_over().await;
+        waits.until_ended().await;
         // Logging out fails, since the agent remains logged in at the cluster.
-        assert_eq!(anna.call("*47").until_over().await.code, 486);
+        assert_eq!(anna.call("*47").until_ended().await.code, 486);
         // A new caller waits only briefly for the cluster, then falls through to the dial plan.
         let late = oleh.call("600");
         late.until_hears("music").await;
         late.until_hears("vm-nobodyavail").await;
         late.hang_up();
-        late.until_over().await;
+        late.until_ended().await;
     });
 }

@@ -6,11 +6,11 @@ use phone_lab::{Asterisk, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::centre::Centre;
-use crate::desk::Desk;
+use crate::desktop::TestDesktop;
+use crate::external_parties::bank;
+use crate::fixture::PhoneFixture;
 use crate::kyiv;
-use crate::outgoing::OUTSIDE;
-use crate::outsiders::bank;
+use crate::outbound::EXTERNAL_ROUTE;
 
 /// Dial plan with a survey for all callers. Calls to 602 carry digits from an IVR menu.
 const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\n\
@@ -20,10 +20,10 @@ const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\n\
 #[test]
 fn caller_gets_announcement_survey_and_fallback_without_connector() {
     with_asterisk(async || {
-        let centre = Centre::found("told");
+        let centre = PhoneFixture::bootstrap_centre("told");
         let long = Duration::from_millis(800);
-        let kyiv = kyiv().sound("queue-youarenext", long).sound("how-was-it", long);
-        let kyiv = kyiv.sound("vm-nobodyavail", Duration::from_secs(5));
+        let kyiv = kyiv().prompt("queue-youarenext", long).prompt("how-was-it", long);
+        let kyiv = kyiv.prompt("vm-nobodyavail", Duration::from_secs(5));
         let kyiv = Asterisk::start(kyiv.append("extensions.conf", MENU_AND_SURVEY));
         let mut connector = centre.connect_with("kyiv", &kyiv, "announce_every = \"1s\"");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
@@ -32,22 +32,22 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         call.until_hears("queue-youarenext").await;
         call.until_hears("music").await;
         let contact = centre.contact();
-        centre.until_attribute(&contact, "to", "602");
-        centre.until_attribute(&contact, "digits", "123456");
+        centre.wait_for_attribute(&contact, "to", "602");
+        centre.wait_for_attribute(&contact, "digits", "123456");
 
-        anna.call("*45").until_over().await;
+        anna.call("*45").until_ended().await;
         let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         rings.hang_up();
         call.until_hears("how-was-it").await;
-        call.press("4");
-        call.until_over().await;
+        call.send_dtmf("4");
+        call.until_ended().await;
         // The score appears in the records only after the next snapshot.
-        connector.until_logs("CsatReceived(75)");
+        connector.wait_for_any_log("CsatReceived(75)");
 
         // The connector dies and is not restarted.
-        assert_eq!(anna.call("*47").until_over().await.code, 0);
+        assert_eq!(anna.call("*47").until_ended().await.code, 0);
         let call = ann.call("600");
         // Music resumes after the announcement without the connector.
         call.until_hears("queue-youarenext").await;
@@ -60,20 +60,20 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         kyiv.cli(&format!("dialplan set chanvar {line} TIMEOUT(absolute) 1"));
         call.until_hears("vm-nobodyavail").await;
         call.hang_up();
-        call.until_over().await;
+        call.until_ended().await;
     });
 }
 
 #[test]
 fn agent_transfers_caller_to_external_number() {
     with_asterisk(async || {
-        let centre = Centre::found("outside");
-        let kyiv = Asterisk::start(kyiv().append("extensions.conf", OUTSIDE));
+        let centre = PhoneFixture::bootstrap_centre("outside");
+        let kyiv = Asterisk::start(kyiv().append("extensions.conf", EXTERNAL_ROUTE));
         let _connector = centre.connect("kyiv", &kyiv);
         // External numbers route to the first external phone.
         let (taxi, ann, anna) = (kyiv.caller("taxi"), kyiv.caller("ann"), kyiv.phone("anna"));
-        anna.call("*45").until_over().await;
-        centre.until_ready("anna");
+        anna.call("*45").until_ended().await;
+        centre.wait_until_ready("anna");
         let call = ann.call("600");
         let rings = anna.next_incoming_call().await;
         rings.answer();
@@ -85,9 +85,9 @@ fn agent_transfers_caller_to_external_number() {
         let rings = taxi.next_incoming_call().await;
         rings.answer();
         call.until_hears("taxi").await;
-        assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "anna".into()));
+        assert_eq!(centre.wait_until_closed(&contact), ("passed-out".into(), "anna".into()));
         call.hang_up();
-        rings.until_over().await;
+        rings.until_ended().await;
 
         // Attended transfer: her consultation call ends, and the caller's call follows.
         let call = ann.call("600");
@@ -97,19 +97,19 @@ fn agent_transfers_caller_to_external_number() {
         let contact = centre.contact();
         annas.hold().await;
         call.until_hears("music").await;
-        let asks = anna.call("0441112233");
-        let asked = taxi.next_incoming_call().await;
-        asked.answer();
-        asks.until_hears("taxi").await;
-        annas.transfer_to(&asks).await;
+        let consult_leg = anna.call("0441112233");
+        let consulted_leg = taxi.next_incoming_call().await;
+        consulted_leg.answer();
+        consult_leg.until_hears("taxi").await;
+        annas.transfer_to(&consult_leg).await;
         assert_eq!(annas.until_transferred().await, 200);
-        asked.until_over().await;
+        consulted_leg.until_ended().await;
         let rings = taxi.next_incoming_call().await;
         rings.answer();
         call.until_hears("taxi").await;
-        assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "anna".into()));
+        assert_eq!(centre.wait_until_closed(&contact), ("passed-out".into(), "anna".into()));
         call.hang_up();
-        rings.until_over().await;
+        rings.until_ended().await;
     });
 }
 
@@ -125,50 +125,50 @@ callbacks = { attempts = 2, pause = "2s" }
 #[test]
 fn unreachable_customer_is_retried_as_configured() {
     with_asterisk(async || {
-        let centre = Centre::found("unreached");
+        let centre = PhoneFixture::bootstrap_centre("unreached");
         centre.apply(CALLED_TWICE);
         let kyiv = Asterisk::start(kyiv());
         let _connector = centre.connect("kyiv", &kyiv);
         let (ann, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
         let call = ann.dial(phone_lab::Dial::to("600").from("0441234567"));
         call.until_hears("music").await;
-        call.press("1");
-        call.until_over().await;
+        call.send_dtmf("1");
+        call.until_ended().await;
         let contact = centre.contact();
-        anna.call("*45").until_over().await;
+        anna.call("*45").until_ended().await;
         for _ in 0..2 {
             let rings = anna.next_incoming_call().await;
             rings.answer();
             ann.next_incoming_call().await.refuse(486);
-            rings.until_over().await;
+            rings.until_ended().await;
         }
-        assert_eq!(centre.until_closed(&contact), ("unreached".into(), String::new()));
-        assert_eq!((anna.called(), ann.called()), (2, 2));
-        centre.until_ready("anna");
+        assert_eq!(centre.wait_until_closed(&contact), ("unreached".into(), String::new()));
+        assert_eq!((anna.incoming_count(), ann.incoming_count()), (2, 2));
+        centre.wait_until_ready("anna");
     });
 }
 
 #[test]
 fn transfer_to_unassigned_number_requeues_caller() {
     with_asterisk(async || {
-        let centre = Centre::found("nobodys-number");
+        let centre = PhoneFixture::bootstrap_centre("nobodys-number");
         let kyiv = Asterisk::start(kyiv());
         let _connector = centre.connect("kyiv", &kyiv);
         let (ann, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
-        let mut at_anna = Desk::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::open(&centre, "anna").await;
         let call = ann.call("600");
         let (contact, token) = at_anna.accept().await;
         let annas = anna.next_incoming_call().await;
         call.until_hears("anna").await;
-        at_anna.until(Stage::Connected).await;
+        at_anna.wait_for_item(Stage::Connected).await;
         let transfer = work::Transfer { contact: contact.clone(), token, to: bank() };
-        at_anna.work(Command::Transfer(transfer)).await;
-        annas.until_over().await;
-        assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "anna".into()));
+        at_anna.send_work(Command::Transfer(transfer)).await;
+        annas.until_ended().await;
+        assert_eq!(centre.wait_until_closed(&contact), ("passed-out".into(), "anna".into()));
         assert_eq!(at_anna.accept().await.0, format!("{contact}.v2"));
         let annas = anna.next_incoming_call().await;
         call.until_hears("anna").await;
         call.hang_up();
-        annas.until_over().await;
+        annas.until_ended().await;
     });
 }

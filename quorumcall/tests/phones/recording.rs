@@ -4,9 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use phone_lab::{Asterisk, Call, Phone, recorded, with_asterisk};
+use phone_lab::{Asterisk, Call, Phone, recorded_voices, with_asterisk};
 
-use crate::centre::{Centre, Connector, until};
+use crate::fixture::{Connector, PhoneFixture, poll_until};
 use crate::kyiv;
 
 const SUPPORT: &str = r#"
@@ -27,8 +27,8 @@ queues = { support = 1 }
 "#;
 
 /// Returns the recordings in the per-day subdirectories of `folder`.
-pub fn files(folder: &Path) -> Vec<PathBuf> {
-    let days = fs::read_dir(folder).expect("a folder").flatten();
+pub fn files(dir: &Path) -> Vec<PathBuf> {
+    let days = fs::read_dir(dir).expect("a folder").flatten();
     let files = days.flat_map(|day| fs::read_dir(day.path()).into_iter().flatten().flatten());
     let mut found: Vec<_> = files.map(|file| file.path()).collect();
     found.retain(|path| path.extension().is_some_and(|ending| ending == "wav"));
@@ -37,60 +37,61 @@ pub fn files(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Fixture: a call between Ann and Anna, who serves one queue.
-struct Talk {
+struct RecordedCall {
     _phones: [Phone; 2],
-    anns: Call,
-    annas: Call,
+    ann_leg: Call,
+    anna_leg: Call,
     connector: Connector,
     kyiv: Asterisk,
-    centre: Centre,
+    centre: PhoneFixture,
 }
 
-impl Talk {
-    async fn begin(name: &str, queue: &str) -> Self {
-        let centre = Centre::found_with(name, &format!("{queue}{ANNA}"));
-        let kyiv = Asterisk::start(kyiv().sound("beep", Duration::from_millis(500)));
+impl RecordedCall {
+    async fn start(name: &str, queue: &str) -> Self {
+        let centre = PhoneFixture::bootstrap_with(name, &format!("{queue}{ANNA}"));
+        let kyiv = Asterisk::start(kyiv().prompt("beep", Duration::from_millis(500)));
         let connector = centre.connect("kyiv", &kyiv);
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
-        anna.call("*45").until_over().await;
-        let anns = ann.call("600");
-        let annas = anna.next_incoming_call().await;
-        annas.answer();
-        let talk = Self { _phones: [anna, ann], anns, annas, connector, kyiv, centre };
-        talk.both_speak().await;
-        talk
+        anna.call("*45").until_ended().await;
+        let ann_leg = ann.call("600");
+        let anna_leg = anna.next_incoming_call().await;
+        anna_leg.answer();
+        let recorded_call =
+            Self { _phones: [anna, ann], ann_leg, anna_leg, connector, kyiv, centre };
+        recorded_call.both_speak().await;
+        recorded_call
     }
 
     async fn both_speak(&self) {
-        self.annas.until_hears("ann").await;
-        self.anns.until_hears("anna").await;
+        self.anna_leg.until_hears("ann").await;
+        self.ann_leg.until_hears("anna").await;
     }
 
     /// Has only Anna speak for a moment. This marker must not appear in a recording.
     async fn anna_speaks_alone(&self) {
-        self.anns.mute(true);
-        self.annas.until_silent().await;
-        self.anns.until_hears("anna").await;
-        self.anns.mute(false);
-        self.annas.until_hears("ann").await;
+        self.ann_leg.mute(true);
+        self.anna_leg.until_silent().await;
+        self.ann_leg.until_hears("anna").await;
+        self.ann_leg.mute(false);
+        self.anna_leg.until_hears("ann").await;
     }
 
     /// Sends rapid DTMF from Anna and waits for the confirmation beep. The beep must not leave Ann
     /// with a stuck tone.
     async fn press(&self, keys: &str) {
-        self.annas.send_short_dtmf(keys);
-        self.annas.until_hears("beep").await;
+        self.anna_leg.send_short_dtmf(keys);
+        self.anna_leg.until_hears("beep").await;
     }
 
     /// Ends the call and returns the copy of its only recording, in which Anna must never speak
     /// alone.
-    async fn end(&self) -> PathBuf {
-        self.annas.hang_up();
-        self.anns.until_over().await;
-        let copies = self.connector.copies();
-        until("it is copied", || files(&copies).len() == 1);
+    async fn finish(&self) -> PathBuf {
+        self.anna_leg.hang_up();
+        self.ann_leg.until_ended().await;
+        let copies = self.connector.recordings_dir();
+        poll_until("it is copied", || files(&copies).len() == 1);
         let copy = files(&copies).remove(0);
-        let voices = recorded(&copy).expect("a recording");
+        let voices = recorded_voices(&copy).expect("a recording");
         assert!(voices.contains(&"ann+anna".to_owned()), "{voices:?}");
         assert!(!voices.contains(&"anna".to_owned()), "{voices:?}");
         copy
@@ -100,52 +101,55 @@ impl Talk {
 #[test]
 fn recording_covers_whole_call_except_pauses() {
     with_asterisk(async || {
-        let mut talk = Talk::begin("recording", SUPPORT).await;
-        let (own, copies) = (talk.kyiv.recordings(), talk.connector.copies());
-        until("it is recorded", || files(&own).len() == 1);
+        let mut recorded_call = RecordedCall::start("recording", SUPPORT).await;
+        let (own, copies) =
+            (recorded_call.kyiv.recordings_dir(), recorded_call.connector.recordings_dir());
+        poll_until("it is recorded", || files(&own).len() == 1);
 
         // Ann hears hold music and then Anna, even if the hold ends while the connector is down.
         for is_restarted in [false, true] {
-            talk.annas.hold().await;
-            talk.anns.until_hears("music").await;
+            recorded_call.anna_leg.hold().await;
+            recorded_call.ann_leg.until_hears("music").await;
             if is_restarted {
-                talk.connector.kill();
+                recorded_call.connector.kill();
             }
-            talk.annas.resume().await;
+            recorded_call.anna_leg.resume().await;
             if is_restarted {
-                talk.connector.start();
+                recorded_call.connector.start();
             }
-            talk.both_speak().await;
+            recorded_call.both_speak().await;
         }
 
-        talk.press("*3").await;
-        talk.anna_speaks_alone().await;
+        recorded_call.press("*3").await;
+        recorded_call.anna_speaks_alone().await;
         // Ann's phone can also put Anna on hold.
-        talk.anns.hold().await;
-        talk.annas.until_hears("music").await;
-        talk.connector.kill();
-        talk.anns.resume().await;
-        talk.connector.start();
-        talk.both_speak().await;
-        talk.press("*3").await;
-        talk.both_speak().await;
-        let contact = talk.centre.contact();
-        let copy = talk.end().await;
-        let voices = recorded(&copy).expect("a recording");
-        let goes_on = |heard: &[String]| heard == ["ann", "ann+anna"];
+        recorded_call.ann_leg.hold().await;
+        recorded_call.anna_leg.until_hears("music").await;
+        recorded_call.connector.kill();
+        recorded_call.ann_leg.resume().await;
+        recorded_call.connector.start();
+        recorded_call.both_speak().await;
+        recorded_call.press("*3").await;
+        recorded_call.both_speak().await;
+        let contact = recorded_call.centre.contact();
+        let copy = recorded_call.finish().await;
+        let voices = recorded_voices(&copy).expect("a recording");
+        let is_ongoing = |heard: &[String]| heard == ["ann", "ann+anna"];
         assert!(
-            voices.windows(2).any(goes_on),
+            voices.windows(2).any(is_ongoing),
             "the call was also recorded during the hold: {voices:?}"
         );
 
         // The cluster stores the recording's location.
         let day = copy.parent().and_then(Path::file_name).expect("a day").display().to_string();
-        talk.connector.until_logs(&format!("RecordingSet(\"kyiv:{day}/{contact}-*\")"));
+        recorded_call
+            .connector
+            .wait_for_any_log(&format!("RecordingSet(\"kyiv:{day}/{contact}-*\")"));
 
-        talk.connector.kill();
-        talk.centre.apply(&SUPPORT.replace("90d", "1ms"));
-        talk.connector.start();
-        until("both are deleted", || files(&own).is_empty() && files(&copies).is_empty());
+        recorded_call.connector.kill();
+        recorded_call.centre.apply(&SUPPORT.replace("90d", "1ms"));
+        recorded_call.connector.start();
+        poll_until("both are deleted", || files(&own).is_empty() && files(&copies).is_empty());
     });
 }
 
@@ -153,12 +157,12 @@ fn recording_covers_whole_call_except_pauses() {
 fn agent_records_and_pauses_on_demand() {
     with_asterisk(async || {
         let on_demand = SUPPORT.replace("share = 100", "share = 0");
-        let talk = Talk::begin("on-demand", &on_demand).await;
-        talk.anna_speaks_alone().await;
-        talk.press("*2").await;
-        talk.both_speak().await;
-        talk.press("*3").await;
-        talk.anna_speaks_alone().await;
-        talk.end().await;
+        let recorded_call = RecordedCall::start("on-demand", &on_demand).await;
+        recorded_call.anna_speaks_alone().await;
+        recorded_call.press("*2").await;
+        recorded_call.both_speak().await;
+        recorded_call.press("*3").await;
+        recorded_call.anna_speaks_alone().await;
+        recorded_call.finish().await;
     });
 }

@@ -5,7 +5,7 @@ use alloc::{vec, vec::Vec};
 use bytes::Bytes;
 
 use super::config::opening_hours;
-use super::words::{EXPECTED_REVISION, TIMESTAMP, calendar, contact, label, principal, site};
+use super::values::{EXPECTED_REVISION, TIMESTAMP, calendar, contact, label, principal, site};
 use crate::command::{CheckpointVote, ClusterCommand, DrillCommand, LeaderChoice, SiteCommand};
 use crate::config::{ReturnMode, SiteConfig};
 use crate::drill::{DrillPlan, LogCheck, Scenario, StopRule};

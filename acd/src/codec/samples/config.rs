@@ -3,19 +3,19 @@
 use alloc::{vec, vec::Vec};
 use core::net::IpAddr;
 
-use super::words::{
+use super::values::{
     EXPECTED_REVISION, TIMESTAMP, agent, calendar, label, phone, principal, queue, requirements,
     scope, site, skill,
 };
 use crate::channel::{Channel, Channels, Media, Medium};
 use crate::command::{ConfigCommand, Put};
 use crate::config::{
-    AgentConfig, Assignment, Calendar, CalendarOptions, CallbackRules, Capacity, CardPage,
-    CardRules, CardUrl, Choice, ChoiceKey, ChoiceList, Grade, GroupRoles, HeadStart, Interval,
-    Language, LookUp, Object, Overflow, PrincipalOptions, Priority, Provider, QueueConfig,
-    RecordingRules, Retention, ServiceTarget, Settings, SettingsOptions, SiteConfig, SitePolicy,
-    SkillLevel, SkillOptions, Step, Strategy, Translation, WebUrl, WholeAgent, WholeCalendar,
-    WholeChoice, WholePrincipal, WholeQueue, WholeSettings, WholeSite, WholeSkill,
+    AgentConfig, Assignment, Calendar, CalendarOptions, CallbackRules, Capacity, CardPage, CardUrl,
+    ChoiceKey, CodeConfig, CodeList, Grade, GroupRoles, HeadStart, Interval, Language, LookUp,
+    Object, Overflow, PrincipalOptions, Priority, Provider, QueueConfig, RecordingRules, Retention,
+    ScreenPopRules, ServiceTarget, Settings, SettingsOptions, SiteConfig, SitePolicy, SkillLevel,
+    SkillOptions, Step, Strategy, Translation, WebUrl, WholeAgent, WholeCalendar, WholeChoice,
+    WholePrincipal, WholeQueue, WholeSettings, WholeSite, WholeSkill,
 };
 use crate::ids::{ChoiceId, EventName, Revision, SiteId, TeamId, WebhookId};
 use crate::roles::{Role, Roles};
@@ -98,8 +98,8 @@ pub(super) fn config() -> Vec<ConfigCommand> {
                 teams: if set { vec![TeamId::new("night").unwrap()] } else { vec![] },
                 expected,
             },
-            C::PutChoice { config: choice(set), expected },
-            C::DeleteChoice { list: choice(set).list, choice: choice(set).id, expected },
+            C::PutChoice { config: code(set), expected },
+            C::DeleteChoice { list: code(set).list, choice: code(set).id, expected },
             C::PutRecording {
                 queue: queue(),
                 rules: set.then_some(RecordingRules { share: 20, keep: Millis::days(3_660) }),
@@ -110,7 +110,7 @@ pub(super) fn config() -> Vec<ConfigCommand> {
                 rules: CallbackRules { attempts: 2, pause: Millis(7) },
                 expected,
             },
-            C::PutCard { queue: queue(), rules: card(set), expected },
+            C::PutCard { queue: queue(), rules: screen_pop(set), expected },
             C::PutWebhook {
                 config: webhook(set),
                 secret: set
@@ -134,7 +134,7 @@ fn whole_objects(set: bool) -> [Object; 8] {
     let callbacks =
         if set { CallbackRules { attempts: 2, pause: Millis(7) } } else { billing.callbacks };
     let recording = set.then_some(RecordingRules { share: 20, keep: Millis::days(3_660) });
-    let card = if set { card(true) } else { CardRules::default() };
+    let card = if set { screen_pop(true) } else { ScreenPopRules::default() };
     let teams = if set { vec![TeamId::new("night").unwrap()] } else { vec![] };
     let rules = set.then(|| Rules::new("09:00-18:00, Київ").unwrap());
     [
@@ -148,7 +148,7 @@ fn whole_objects(set: bool) -> [Object; 8] {
         .into(),
         WholeQueue { callbacks, recording, card, ..billing }.into(),
         WholeAgent { phone: set.then(phone), teams, ..agent_config().into() }.into(),
-        WholeChoice::from(choice(set)).into(),
+        WholeChoice::from(code(set)).into(),
         WholePrincipal {
             id: principal(),
             roles: if set { Roles::of(&Role::ALL) } else { Roles::NONE },
@@ -170,13 +170,13 @@ fn whole_objects(set: bool) -> [Object; 8] {
 }
 
 /// Returns screen pop rules with either a framed page or a CRM lookup.
-fn card(is_page: bool) -> CardRules {
+fn screen_pop(is_page: bool) -> ScreenPopRules {
     let url = CardUrl::new("https://crm.example/?phone={from}").unwrap();
     let page = is_page.then_some(CardPage { url, framed: true, by_hand: true });
     let url = WebUrl::new("http://127.0.0.1:8000/").unwrap();
     let addresses = vec!["10.3.0.7".parse().unwrap(), "fd00::7".parse().unwrap()];
     let look_up = (!is_page).then_some(LookUp { url, within: Millis(300), addresses });
-    CardRules { page, look_up }
+    ScreenPopRules { page, look_up }
 }
 
 /// Returns a webhook that is fully populated if `limited`, and minimal otherwise.
@@ -206,11 +206,11 @@ fn webhook_progress() -> WebhookProgress {
 }
 
 /// Returns a fully populated break reason code, or a disposition code.
-fn choice(is_break: bool) -> Choice {
+fn code(is_break: bool) -> CodeConfig {
     let names = ["en", "uk"]
         .map(|language| Translation { language: Language::new(language).unwrap(), name: label() });
-    Choice {
-        list: if is_break { ChoiceList::Breaks } else { ChoiceList::Dispositions },
+    CodeConfig {
+        list: if is_break { CodeList::Breaks } else { CodeList::Dispositions },
         id: ChoiceId::new("training").unwrap(),
         name: label(),
         names: if is_break { names.into() } else { vec![] },

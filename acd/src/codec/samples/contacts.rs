@@ -3,14 +3,14 @@
 use alloc::{vec, vec::Vec};
 
 use super::enqueue;
-use super::words::{
+use super::values::{
     EPOCH, TIMESTAMP, TOKEN, agent, attributes, contact, label, notes, number, phone, principal,
     queue,
 };
 use crate::channel::{Channel, Medium};
 use crate::command::{
     AgentCommand, BridgeFailure, Command, ContactCommand, Enqueue, HeldContact, ListenerPhone,
-    Overhearing, TransferTarget, WorkCommand,
+    MonitorMode, TransferTarget, WorkCommand,
 };
 use crate::config::{Priority, Requirements};
 use crate::ids::{ContactId, NodeId, OfferToken};
@@ -58,9 +58,9 @@ pub(super) fn contacts() -> Vec<ContactCommand> {
             why: BridgeFailure::CustomerBusy,
         },
         C::WithdrawCallback { contact },
-        overhear(Overhearing::Listen),
-        overhear(Overhearing::Whisper),
-        overhear(Overhearing::Barge),
+        overhear(MonitorMode::Listen),
+        overhear(MonitorMode::Whisper),
+        overhear(MonitorMode::Barge),
         C::PlayRecording { contact: self::contact(), recording: label(), phone: phone() },
         called(ListenerPhone::Rings),
         called(ListenerPhone::Busy),

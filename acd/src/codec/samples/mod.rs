@@ -1,28 +1,28 @@
 //! At least one sample of every command, with every optional field both present and absent.
 
+mod access;
 mod cluster;
 mod config;
 mod contacts;
-mod people;
 mod records;
-mod words;
+mod values;
 
 use alloc::vec::Vec;
 
+use self::access::{identities, operations_commands};
 use self::cluster::{cluster, drills, sites};
 use self::config::config;
 use self::contacts::{agents, contacts, work};
-use self::people::{identities, operations_commands};
-pub(super) use self::records::{agent_records, audit_records, contact_records, passages};
-pub(super) use self::words::{
+pub(super) use self::records::{agent_records, audit_records, contact_records, history_chunks};
+pub(super) use self::values::{
     EPOCH, TIMESTAMP, TOKEN, agent, alarm, calendar, contact, label, notes, number, phone,
     principal, queue, site,
 };
-use self::words::{attributes, requirements};
+use self::values::{attributes, requirements};
 use crate::channel::Channel;
 use crate::command::{
-    AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, DrillCommand,
-    DutyCommand, Enqueue, IdentityCommand, Request, SiteCommand, Submission, WorkCommand,
+    AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, DrillCommand, Enqueue,
+    IdentityCommand, OperationsCommand, Request, SiteCommand, Submission, WorkCommand,
 };
 use crate::config::Priority;
 use crate::ids::{RequestId, Seq};
@@ -46,7 +46,7 @@ macro_rules! groups {
 groups! {
     Cluster(ClusterCommand), Contact(ContactCommand), Work(WorkCommand), Agent(AgentCommand),
     Site(SiteCommand), Drill(DrillCommand), Config(ConfigCommand), Identity(IdentityCommand),
-    Duty(DutyCommand),
+    Duty(OperationsCommand),
 }
 
 /// Returns an enqueue submission with its optional fields set.

@@ -3,20 +3,23 @@
 use alloc::{boxed::Box, vec, vec::Vec};
 
 use super::submissions;
-use super::words::{
+use super::values::{
     TIMESTAMP, TOKEN, agent, attributes, contact, label, notes, principal, queue, site,
 };
+use crate::audit_log::AuditLink;
 use crate::channel::Channel;
 use crate::command::Submission;
 use crate::config::{Priority, ServiceTarget};
 use crate::contact::Origin;
 use crate::event::{NotReadyReason, OfferEnd, OverflowCause};
+use crate::event_history::{
+    CarryOver, ChunkSummary, HistoryChunk, HistoryEntry, HistoryEvent, OpenWrapUp, SimpleEvent,
+    WithAgent,
+};
 use crate::ids::{ContactId, Seq};
 use crate::record::{AgentRecord, AgentState, AuditRecord, ContactRecord, Outcome};
 use crate::text::Attributes;
 use crate::time::{LogTime, Millis};
-use crate::trail::AuditLink;
-use crate::way::{CarryOver, Happened, Moment, OpenWrapUp, Passage, Passages, Plain, WithAgent};
 
 /// Returns a fully populated contact record and a minimal one.
 pub(crate) fn contact_records() -> Vec<ContactRecord> {
@@ -72,8 +75,8 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
         resolved: Some(false),
         recording: Some(label()),
         consult_of: Some(ContactId::new("c-1").unwrap()),
-        passages: Some(Box::new(passed())),
-        way: moments(),
+        passages: Some(Box::new(chunk_summary())),
+        way: history_events(),
         notes: Some(notes()),
         origin: Some(Origin { channel: Channel::Outgoing, site: site() }),
         targets: vec![target(0), target(20_000)],
@@ -84,8 +87,8 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
 }
 
 /// Returns one of every kind of history event.
-fn moments() -> Vec<Moment> {
-    use Happened as H;
+fn history_events() -> Vec<HistoryEntry> {
+    use HistoryEvent as H;
     let mut all = vec![
         H::Enqueued(queue()),
         H::Overflowed { to: queue(), cause: OverflowCause::Drained },
@@ -100,34 +103,47 @@ fn moments() -> Vec<Moment> {
         H::LeftOut(3),
         H::Shortened { count: 4, hold: Millis(5_000) },
     ];
-    let plain = [Plain::Connected, Plain::Held, Plain::Retrieved, Plain::HungUp, Plain::Ended];
+    let plain = [
+        SimpleEvent::Connected,
+        SimpleEvent::Held,
+        SimpleEvent::Retrieved,
+        SimpleEvent::HungUp,
+        SimpleEvent::Ended,
+    ];
     all.extend(plain.map(H::Plain));
-    let plain = [Plain::PassedOut, Plain::Scheduled, Plain::Stranded];
+    let plain = [SimpleEvent::PassedOut, SimpleEvent::Scheduled, SimpleEvent::Stranded];
     all.extend(plain.map(H::Plain));
     all.extend(
-        [Plain::Resumed, Plain::Orphaned, Plain::Adopted, Plain::WrapUp, Plain::Due].map(H::Plain),
+        [
+            SimpleEvent::Resumed,
+            SimpleEvent::Orphaned,
+            SimpleEvent::Adopted,
+            SimpleEvent::WrapUp,
+            SimpleEvent::Due,
+        ]
+        .map(H::Plain),
     );
-    let after = |(n, what)| Moment { after: Millis(1_000 * n), what };
+    let after = |(n, what)| HistoryEntry { after: Millis(1_000 * n), what };
     (0_u64..).zip(all).map(after).collect()
 }
 
 /// Returns a minimal history chunk and a fully populated one.
-pub(crate) fn passages() -> Vec<Passage> {
-    let first = Passage {
+pub(crate) fn history_chunks() -> Vec<HistoryChunk> {
+    let first = HistoryChunk {
         arrived: TIMESTAMP,
         origin: Origin { channel: Channel::Voice, site: site() },
         channel: Channel::Callback,
         is_question: false,
         earlier: 0,
         carried: CarryOver::at_arrival(queue(), Channel::Voice),
-        moments: moments(),
+        moments: history_events(),
         targets: vec![],
     };
     let target = ServiceTarget { percent: 80, within: Millis(1), short_abandon: Millis(2) };
-    let next = Passage {
+    let next = HistoryChunk {
         is_question: true,
         earlier: 32,
-        carried: passed().carried,
+        carried: chunk_summary().carried,
         targets: vec![target],
         ..first.clone()
     };
@@ -135,7 +151,7 @@ pub(crate) fn passages() -> Vec<Passage> {
 }
 
 /// Returns a summary of a long history's earlier chunks.
-fn passed() -> Passages {
+fn chunk_summary() -> ChunkSummary {
     let with = WithAgent {
         agent: agent(),
         site: site(),
@@ -159,7 +175,7 @@ fn passed() -> Passages {
         wrap_ups: vec![wrap_up],
     };
     let (queues, agents, sites) = (vec![queue()], vec![agent()], vec![site()]);
-    Passages { moments: 32, queues, agents, sites, carried }
+    ChunkSummary { moments: 32, queues, agents, sites, carried }
 }
 
 /// Returns a record of every agent state, some set by the agent and some by a supervisor.

@@ -8,14 +8,16 @@ use acd::record::Outcome;
 use acd::reply::Verdict;
 use acd::time::Millis;
 
-use super::by_chance::check_time;
-use super::{apart, centre, closed, come, cut, give_back, isolated, let_serve_alone};
+use super::randomised::check_time;
+use super::{
+    centre, closed, connect_site, enable_island_mode, fork_scene, isolated, merge, partition,
+};
+use crate::histories::restore;
 use crate::scene::*;
-use crate::ways::restore;
 
 /// Lesia in Lviv has accepted the call `c1` from Kyiv. Anna in Kyiv is logged out.
 fn accepted(mut s: Scene) -> (Scene, OfferToken) {
-    s.staff("lesia", "lviv", &[("billing", 1)]);
+    s.add_ready_agent("lesia", "lviv", &[("billing", 1)]);
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
@@ -40,12 +42,12 @@ fn is_in_other_call(s: &Scene) -> bool {
 #[test]
 fn conversation_survives_the_island_and_keeps_its_agent_busy() {
     // The second partition outlasts `orphan_after`.
-    for lasts in [seconds(30), Millis::minutes(30)] {
+    for duration in [seconds(30), Millis::minutes(30)] {
         let (mut s, token) = talking();
-        let (held, goes_on) = ([("c1", Some(token))], [Verdict::WithAgent(token)]);
+        let (held, verdicts) = ([("c1", Some(token))], [Verdict::WithAgent(token)]);
         let answered = s.now;
-        let mut island = cut(&mut s);
-        assert_eq!(come(&mut island, &[], &held), goes_on);
+        let mut island = partition(&mut s);
+        assert_eq!(connect_site(&mut island, &[], &held), verdicts);
         restore(&mut island);
         s.call("c2", "billing", "lviv");
         s.work("c1", |contact, token| WorkCommand::SetDisposition {
@@ -54,13 +56,13 @@ fn conversation_survives_the_island_and_keeps_its_agent_busy() {
             disposition: label("moving"),
             resolved: true,
         });
-        s.pass(lasts);
-        island.pass(lasts);
+        s.advance(duration);
+        island.advance(duration);
 
-        give_back(&mut s, &mut island);
-        assert_eq!(come(&mut s, &[], &held), goes_on);
+        merge(&mut s, &mut island);
+        assert_eq!(connect_site(&mut s, &[], &held), verdicts);
         assert_eq!((s.state("c1"), s.state("c2")), ("connected", "queued"));
-        s.pass(seconds(5));
+        s.advance(seconds(5));
         s.complete("c1");
         let record = s.record("c1");
         assert_eq!((record.outcome, &record.agent), (Outcome::Handled, &Some(agent("lesia"))));
@@ -74,16 +76,16 @@ fn conversation_survives_the_island_and_keeps_its_agent_busy() {
 #[test]
 fn conversation_that_ends_on_the_island_has_one_record_with_its_agent() {
     let (mut s, token) = talking();
-    let mut island = cut(&mut s);
-    come(&mut island, &[], &[("c1", Some(token))]);
-    island.pass(seconds(20));
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &[], &[("c1", Some(token))]);
+    island.advance(seconds(20));
     island.hang_up("c1", "kyiv");
-    s.pass(seconds(29));
-    s.must("edge-lviv", end(token));
-    s.pass(Millis::minutes(1));
+    s.advance(seconds(29));
+    s.apply_ok("edge-lviv", end(token));
+    s.advance(Millis::minutes(1));
     assert_eq!(*s.presence("lesia"), Presence::Ready, "the agent's connector saw the call end");
 
-    give_back(&mut s, &mut island);
+    merge(&mut s, &mut island);
     assert_eq!(closed(&s), ["c1"]);
     let record = s.record("c1");
     assert_eq!((record.outcome, &record.agent), (Outcome::Handled, &Some(agent("lesia"))));
@@ -95,22 +97,24 @@ fn caller_keeps_their_place_when_the_trunk_fails() {
     // A connector that was restarted meanwhile only knows that the agent's line is gone.
     for was_restarted in [false, true] {
         let (mut s, token) = talking();
-        s.pass(seconds(1));
+        s.advance(seconds(1));
         s.call("later", "billing", "kyiv");
         let place = s.contact("c1").place();
-        let mut island = cut(&mut s);
+        let mut island = partition(&mut s);
         let held = [("c1", (!was_restarted).then_some(token)), ("later", None)];
-        come(&mut island, &["anna"], &held);
+        connect_site(&mut island, &["anna"], &held);
         let id = contact("c1");
         match was_restarted {
-            true => island.must("edge-kyiv", ContactCommand::BridgeFailed { contact: id, token }),
+            true => {
+                island.apply_ok("edge-kyiv", ContactCommand::BridgeFailed { contact: id, token })
+            }
             false => {
                 let to = to_queue("billing");
-                island.must("edge-kyiv", WorkCommand::Transfer { contact: id, token, to })
+                island.apply_ok("edge-kyiv", WorkCommand::Transfer { contact: id, token, to })
             }
         };
         assert_eq!(island.contact("c1").place(), place);
-        island.ready("anna");
+        island.set_ready("anna");
         assert_eq!(island.with("c1").as_deref(), Some("anna"));
         island.connect("c1");
         s.work("c1", |contact, token| WorkCommand::Complete {
@@ -121,8 +125,8 @@ fn caller_keeps_their_place_when_the_trunk_fails() {
         });
 
         let held = [("c1", Some(island.token("c1")))];
-        give_back(&mut s, &mut island);
-        come(&mut s, &["anna"], &held);
+        merge(&mut s, &mut island);
+        connect_site(&mut s, &["anna"], &held);
         s.complete("c1");
         assert_eq!(closed(&s), ["c1"]);
         assert_eq!(
@@ -137,18 +141,18 @@ fn caller_keeps_their_place_when_the_trunk_fails() {
 fn accepted_call_continues_only_if_it_was_bridged() {
     for is_bridged in [false, true] {
         let (mut s, token) = accepted(centre());
-        let mut island = cut(&mut s);
+        let mut island = partition(&mut s);
         let held = [("c1", is_bridged.then_some(token))];
         let verdict = if is_bridged { Verdict::WithAgent(token) } else { Verdict::Waiting };
-        assert_eq!(come(&mut island, &[], &held), [verdict]);
+        assert_eq!(connect_site(&mut island, &[], &held), [verdict]);
         if is_bridged {
             island.bridge("c1");
         }
-        s.pass(Millis::minutes(1));
+        s.advance(Millis::minutes(1));
         assert!(is_in_other_call(&s), "the cluster cannot know whether the agent is in a call");
 
-        give_back(&mut s, &mut island);
-        assert_eq!(come(&mut s, &[], &held), [verdict]);
+        merge(&mut s, &mut island);
+        assert_eq!(connect_site(&mut s, &[], &held), [verdict]);
         assert_eq!(
             is_in_other_call(&s),
             !is_bridged,
@@ -163,10 +167,10 @@ fn agent_who_leaves_the_call_at_the_desktop_gets_no_offer_while_the_line_is_up()
     let (_, token) = talking();
     for command in [end(token), WorkCommand::Transfer { contact: contact("c1"), token, to }] {
         let (mut s, _) = talking();
-        cut(&mut s);
+        partition(&mut s);
         s.call("c2", "billing", "lviv");
-        s.must("lesia", command);
-        s.pass(Millis::minutes(2));
+        s.apply_ok("lesia", command);
+        s.advance(Millis::minutes(2));
         assert!(is_in_other_call(&s));
         assert_eq!(s.state("c2"), "queued");
     }
@@ -175,24 +179,24 @@ fn agent_who_leaves_the_call_at_the_desktop_gets_no_offer_while_the_line_is_up()
 #[test]
 fn merge_does_not_log_out_an_unreachable_remote_agent() {
     let (mut s, token) = talking();
-    let mut island = cut(&mut s);
-    come(&mut island, &[], &[("c1", Some(token))]);
-    island.pass(seconds(20));
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &[], &[("c1", Some(token))]);
+    island.advance(seconds(20));
     s.lose_session("lesia");
-    give_back(&mut s, &mut island);
+    merge(&mut s, &mut island);
     s.log_in("lesia", "lviv");
     assert_eq!(*s.presence("lesia"), Presence::Ready);
 }
 
 #[test]
 fn level_4_still_parts_the_two_when_the_island_starts() {
-    let mut s = Scene::of_rules(3);
-    s.must("olena", ClusterCommand::RaiseVersion { to: 4 });
-    let_serve_alone(&mut s);
+    let mut s = Scene::at_level(3);
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: 4 });
+    enable_island_mode(&mut s);
     s.put_queue(queue_config("billing"));
     let (mut s, token) = accepted(s);
     s.bridge("c1");
-    let mut island = apart(&s);
-    island.must("node-1", isolated(7));
-    assert_eq!(come(&mut island, &[], &[("c1", Some(token))]), [Verdict::Closed]);
+    let mut island = fork_scene(&s);
+    island.apply_ok("node-1", isolated(7));
+    assert_eq!(connect_site(&mut island, &[], &[("c1", Some(token))]), [Verdict::Closed]);
 }

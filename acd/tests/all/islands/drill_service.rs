@@ -3,36 +3,36 @@
 use acd::command::{ClusterCommand, DrillCommand};
 use acd::drill::DrillPlan;
 
-use super::{centre, come, cut, give_back};
+use super::{centre, connect_site, merge, partition};
 use crate::scene::*;
 
 #[test]
 fn island_waits_count_in_the_phase_in_which_they_ended() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("before", "billing", "kyiv");
     s.connect("before");
     let held = [("before", Some(s.token("before")))];
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     let plan = DrillPlan { overload: true, duration: seconds(60), ..drill_of("kyiv") };
-    s.must("olena", DrillCommand::Isolate { plan, expected: None });
+    s.apply_ok("olena", DrillCommand::Isolate { plan, expected: None });
 
-    let mut island = cut(&mut s);
-    come(&mut island, &["anna"], &held);
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &["anna"], &held);
     for id in ["abandons", "talks-on", "abandons-after", "waits-on"] {
         island.call(id, "billing", "kyiv");
     }
-    island.pass(seconds(12));
+    island.advance(seconds(12));
     island.hang_up("abandons", "kyiv");
-    island.pass(seconds(13));
+    island.advance(seconds(13));
     island.complete("before");
     island.connect("talks-on");
-    island.pass(seconds(30));
+    island.advance(seconds(30));
     island.hang_up("abandons-after", "kyiv");
     let held = [("talks-on", Some(island.token("talks-on"))), ("waits-on", None)];
-    give_back(&mut s, &mut island);
-    come(&mut s, &["anna"], &held);
-    s.must("node-1", ClusterCommand::Tick);
+    merge(&mut s, &mut island);
+    connect_site(&mut s, &["anna"], &held);
+    s.apply_ok("node-1", ClusterCommand::Tick);
 
     let drill = s.centre.running_drill().expect("the drill is still running");
     let (during, after) = (drill.during, drill.after);

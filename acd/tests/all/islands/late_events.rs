@@ -6,7 +6,7 @@ use acd::limits;
 use acd::record::Outcome;
 use acd::time::{LogTime, Millis};
 
-use super::{centre, come, counted, cut, give_back};
+use super::{centre, connect_site, merge, offered_by_interval, partition};
 use crate::scene::*;
 
 /// Kyiv's connector reports an event that happened `age` ago.
@@ -29,29 +29,29 @@ fn hang_up(id: &str) -> ContactCommand {
 #[test]
 fn gap_before_an_island_is_recorded_as_the_callers_lived_it() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("talks", "billing", "kyiv");
     s.connect("talks");
     let token = s.token("talks");
-    let mut island = cut(&mut s);
-    come(&mut island, &[], &[("talks", Some(token))]);
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &[], &[("talks", Some(token))]);
     report(&mut island, 8, hang_up("talks"));
-    come(&mut island, &["anna"], &[]);
+    connect_site(&mut island, &["anna"], &[]);
     report(&mut island, 7, arrival("abandons"));
     report(&mut island, 6, arrival("waits"));
     report(&mut island, 3, hang_up("abandons"));
     island.connect("waits");
     island.complete("waits");
 
-    give_back(&mut s, &mut island);
+    merge(&mut s, &mut island);
     let [talks, abandons, waits] = ["talks", "abandons", "waits"].map(|id| s.record(id));
     assert_eq!(talks.talk, seconds(2));
     let waited = abandons.closed.since(abandons.arrived);
     assert_eq!((abandons.outcome, waited), (Outcome::Abandoned, seconds(4)));
     assert_eq!(waits.answered.map(|at| at.since(waits.arrived)), Some(seconds(6)));
     for record in [talks, abandons, waits] {
-        assert!(record.way.is_sorted_by_key(|moment| moment.after), "{record:?}");
-        assert!(record.way.iter().all(|moment| record.arrived.plus(moment.after) <= record.closed));
+        assert!(record.way.is_sorted_by_key(|event| event.after), "{record:?}");
+        assert!(record.way.iter().all(|event| record.arrived.plus(event.after) <= record.closed));
     }
 }
 
@@ -66,11 +66,11 @@ fn late_arrival_is_ahead_of_callers_who_came_after_it() {
 #[test]
 fn answer_hold_and_end_are_backdated() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
     let (id, token) = (|| contact("c1"), s.token("c1"));
-    s.pass(seconds(20));
+    s.advance(seconds(20));
     report(&mut s, 19, ContactCommand::Bridged { contact: id(), token });
     report(&mut s, 15, WorkCommand::Hold { contact: id(), token });
     report(&mut s, 12, WorkCommand::Retrieve { contact: id(), token });
@@ -84,12 +84,12 @@ fn answer_hold_and_end_are_backdated() {
 #[test]
 fn event_is_never_dated_before_the_previous_one_or_the_limit() {
     let mut s = centre();
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.submit(late(Millis::days(9), arrival("c1"))).expect("the command is applied");
     assert_eq!(LogTime(s.now).since(s.contact("c1").arrived), limits::EVENT_AGE_MAX);
     s.connect("c1");
     let answered = s.now;
-    s.pass(seconds(5));
+    s.advance(seconds(5));
     report(&mut s, 60, hang_up("c1"));
     s.complete("c1");
     let record = s.record("c1");
@@ -99,18 +99,18 @@ fn event_is_never_dated_before_the_previous_one_or_the_limit() {
 #[test]
 fn hang_up_from_before_the_current_tally_is_counted() {
     let mut s = centre();
-    s.pass(seconds(1));
+    s.advance(seconds(1));
     s.call("counted", "billing", "kyiv");
     s.hang_up("counted", "kyiv");
     s.call("c1", "billing", "kyiv");
-    s.pass(Millis::minutes(16));
+    s.advance(Millis::minutes(16));
     report(&mut s, 15 * 60, hang_up("c1"));
-    assert_eq!(counted(&s).iter().map(|(_, ended)| ended).sum::<u32>(), 2);
+    assert_eq!(offered_by_interval(&s).iter().map(|(_, ended)| ended).sum::<u32>(), 2);
 }
 
 #[test]
 fn level_4_ignores_the_age() {
-    let mut s = Scene::of_rules(4);
+    let mut s = Scene::at_level(4);
     s.put_queue(queue_config("billing"));
     let bytes = encode_submission(&late(seconds(5), arrival("c1")));
     s.centre.begin(s.index + 1, LogTime(s.now));

@@ -7,7 +7,7 @@ use acd::ids::{AgentId, NodeId, PrincipalId, SessionEpoch, SiteId};
 use acd::rejection::Rejection;
 use acd::reply::{Reply, WorkItem, WorkState};
 
-use super::things::{Presence, Session, Stage};
+use super::entities::{Presence, Session, Stage};
 use super::{Model, Outcome};
 
 impl Model {
@@ -16,7 +16,7 @@ impl Model {
             AgentCommand::LogIn { agent, node } => return self.log_in(who, &agent, node),
             AgentCommand::LogOut { agent, epoch } => {
                 self.own_session(who, &agent, epoch)?;
-                let wraps_up = !self.agents[&agent].passed_on.is_empty();
+                let wraps_up = !self.agents[&agent].transferred.is_empty();
                 if wraps_up || self.work_of(&agent).iter().any(|c| self.c(c).is_live()) {
                     return Err(Rejection::AgentBusy { agent: agent.as_str().into() });
                 }
@@ -29,27 +29,27 @@ impl Model {
             }
             AgentCommand::NotReady { agent, epoch, reason } => {
                 self.own_session(who, &agent, epoch)?;
-                self.ask_not_ready(&agent, NotReadyReason::Said(reason));
+                self.request_not_ready(&agent, NotReadyReason::Said(reason));
             }
             AgentCommand::OpenMedium { agent, epoch, medium } => {
                 self.own_session(who, &agent, epoch)?;
                 if self.agents[&agent].closed_media.contains(medium) {
                     let left = self.agents[&agent].closed_media.without(medium);
                     self.am(&agent).closed_media = left;
-                    self.tell_agent(&agent, AgentEvent::MediumOpened { medium });
+                    self.emit_agent_event(&agent, AgentEvent::MediumOpened { medium });
                 }
             }
             AgentCommand::SessionLost { agent, epoch } => {
-                self.session(&agent, Some(epoch))?;
+                self.check_session(&agent, Some(epoch))?;
                 self.lose_session(&agent);
             }
             AgentCommand::SetReady { agent } => {
-                self.session(&agent, None)?;
+                self.check_session(&agent, None)?;
                 self.set_ready(&agent);
             }
             AgentCommand::SetNotReady { agent, reason } => {
-                self.session(&agent, None)?;
-                self.ask_not_ready(&agent, NotReadyReason::Supervisor(reason));
+                self.check_session(&agent, None)?;
+                self.request_not_ready(&agent, NotReadyReason::Supervisor(reason));
             }
             AgentCommand::ForceLogOut { agent } => {
                 if self.find_agent(&agent)?.session.is_none() {
@@ -63,15 +63,19 @@ impl Model {
                 return self.use_phone(&agent, phone, alone);
             }
             AgentCommand::PhoneInUse { agent, in_use } => {
-                return self.phone_in_use(&agent, in_use);
+                return self.set_phone_in_use(&agent, in_use);
             }
-            AgentCommand::Call { .. } => return self.call_customer(who, command),
+            AgentCommand::Call { .. } => return self.place_outbound_call(who, command),
         }
         Ok(Reply::Done)
     }
 
     /// Checks that the agent has a connected session, with `epoch` if given.
-    pub fn session(&self, agent: &AgentId, epoch: Option<SessionEpoch>) -> Result<(), Rejection> {
+    pub fn check_session(
+        &self,
+        agent: &AgentId,
+        epoch: Option<SessionEpoch>,
+    ) -> Result<(), Rejection> {
         let found = self.find_agent(agent)?;
         let session = found.session.as_ref().filter(|_| found.works_at().is_some());
         if session.is_some_and(|s| epoch.is_none_or(|e| e.0 == s.epoch)) {
@@ -87,7 +91,7 @@ impl Model {
         epoch: SessionEpoch,
     ) -> Result<(), Rejection> {
         self.check_owner(who, agent.as_str())?;
-        self.session(agent, Some(epoch))
+        self.check_session(agent, Some(epoch))
     }
 
     fn log_in(&mut self, who: &PrincipalId, id: &AgentId, node: NodeId) -> Outcome {
@@ -97,42 +101,45 @@ impl Model {
         let own = own.or(self.phone_of(id).map(|phone| phone.site));
         let own = own.unwrap_or(self.agents[id].home_site().clone());
         let has_connector = self.ingresses.iter().any(|(ingress, nodes)| {
-            !nodes.is_empty() && self.connectors_city(ingress).as_ref() == Some(&own)
+            !nodes.is_empty() && self.connector_site(ingress).as_ref() == Some(&own)
         });
         let site = match has_connector && self.is_relay(node, &own) {
             true => own,
             false => self.find_host(node)?.site.clone(),
         };
         let epoch = self.next_seq();
-        self.account(id);
+        self.account_time(id);
         let before = self.agents[id].clone();
         let session = Session { epoch, node, site: site.clone() };
         self.change_phone(id, |agent| agent.session = Some(session));
         let instead_of = before.session.map(|s| SessionEpoch(s.epoch));
-        let told = SessionEpoch(epoch);
+        let session_epoch = SessionEpoch(epoch);
         self.am(id).presence = match before.presence.clone() {
             Presence::Offline => Presence::NotReady(NotReadyReason::LoggedIn),
             Presence::Unreachable { before: None, .. } => Presence::Ready,
             Presence::Unreachable { before: Some(reason), .. } => Presence::NotReady(reason),
             as_before => as_before,
         };
-        self.tell_agent(id, AgentEvent::LoggedIn { epoch: told, node, site, instead_of });
+        self.emit_agent_event(
+            id,
+            AgentEvent::LoggedIn { epoch: session_epoch, node, site, instead_of },
+        );
         match before.presence {
             Presence::Offline => self.am(id).closed_media = Media::NONE,
             Presence::Unreachable { before: Some(reason), .. } => {
-                self.tell_agent(id, AgentEvent::NotReady { reason });
+                self.emit_agent_event(id, AgentEvent::NotReady { reason });
             }
             Presence::Unreachable { before: None, .. } => {
-                self.tell_agent(id, AgentEvent::Ready);
-                let stretch = self.agents[id].stretch.as_ref();
-                if stretch.is_none_or(|stretch| stretch.since == stretch.began) {
+                self.emit_agent_event(id, AgentEvent::Ready);
+                let period = self.agents[id].period.as_ref();
+                if period.is_none_or(|period| period.since == period.began) {
                     self.become_idle(id);
                 }
             }
             Presence::Ready | Presence::NotReady(_) => {}
         }
         for contact in self.work_of(id) {
-            self.adopt(&contact);
+            self.restore_orphan(&contact);
         }
         let item = |contact: acd::ids::ContactId| {
             let contact = self.c(&contact);
@@ -146,23 +153,23 @@ impl Model {
             let token = contact.with.as_ref().expect("an agent").token;
             WorkItem { contact: contact.id.clone(), token, state }
         };
-        let passed_on = self.agents[id].passed_on.iter().map(|passed_on| WorkItem {
-            contact: passed_on.contact.clone(),
-            token: passed_on.token,
+        let transferred = self.agents[id].transferred.iter().map(|transferred| WorkItem {
+            contact: transferred.contact.clone(),
+            token: transferred.token,
             state: WorkState::WrapUp,
         });
-        let mut work: Vec<_> = self.work_of(id).into_iter().map(item).chain(passed_on).collect();
+        let mut work: Vec<_> = self.work_of(id).into_iter().map(item).chain(transferred).collect();
         work.sort_by_key(|item| item.token);
-        Ok(Reply::LoggedIn { epoch: told, work })
+        Ok(Reply::LoggedIn { epoch: session_epoch, work })
     }
 
     pub fn go_offline(&mut self, id: &AgentId, event: AgentEvent) {
-        self.account(id);
+        self.account_time(id);
         let agent = self.am(id);
         agent.presence = Presence::Offline;
         agent.pending = None;
         self.change_phone(id, |agent| (agent.session, agent.session_phone) = (None, None));
-        self.tell_agent(id, event);
+        self.emit_agent_event(id, event);
     }
 
     pub fn set_ready(&mut self, id: &AgentId) {
@@ -179,27 +186,27 @@ impl Model {
         if agent.presence == Presence::Ready && as_asked {
             return;
         }
-        self.account(id);
+        self.account_time(id);
         self.am(id).pending = None;
         self.am(id).presence = Presence::Ready;
         self.become_idle(id);
-        self.tell_agent(id, AgentEvent::Ready);
+        self.emit_agent_event(id, AgentEvent::Ready);
         if is_on_other_call {
-            self.ask_not_ready(id, other_call());
+            self.request_not_ready(id, other_call());
         }
     }
 
     /// Sets the agent not ready: immediately if idle, otherwise once free.
-    pub fn ask_not_ready(&mut self, id: &AgentId, reason: NotReadyReason) {
+    pub fn request_not_ready(&mut self, id: &AgentId, reason: NotReadyReason) {
         if !self.is_busy(id) {
             return self.set_not_ready(id, reason);
         }
         self.am(id).pending = Some(reason.clone());
-        self.tell_agent(id, AgentEvent::NotReadyWhenFree { reason });
+        self.emit_agent_event(id, AgentEvent::NotReadyWhenFree { reason });
     }
 
     pub fn set_not_ready(&mut self, id: &AgentId, reason: NotReadyReason) {
-        self.account(id);
+        self.account_time(id);
         let agent = self.am(id);
         agent.pending = None;
         match &mut agent.presence {
@@ -207,14 +214,14 @@ impl Model {
             Presence::Unreachable { before, .. } => *before = Some(reason),
             Presence::Ready | Presence::NotReady(_) => {
                 agent.presence = Presence::NotReady(reason.clone());
-                self.tell_agent(id, AgentEvent::NotReady { reason });
+                self.emit_agent_event(id, AgentEvent::NotReady { reason });
             }
         }
     }
 
     /// Handles a lost session: offers are requeued immediately, and conversations continue.
     pub fn lose_session(&mut self, id: &AgentId) {
-        self.account(id);
+        self.account_time(id);
         let deadline = self.attended_in(self.settings.unreachable_for);
         let agent = self.am(id);
         let before = match (agent.presence.clone(), agent.pending.take()) {
@@ -223,7 +230,7 @@ impl Model {
             (_, None) => None,
         };
         agent.presence = Presence::Unreachable { deadline, before };
-        self.tell_agent(id, AgentEvent::Unreachable);
+        self.emit_agent_event(id, AgentEvent::Unreachable);
         self.lose_work(id, self.has_phone_left(id));
     }
 
@@ -233,7 +240,7 @@ impl Model {
         for id in self.agents_by_seq() {
             let agent = &self.agents[&id];
             let was_there = agent.session.as_ref().is_some_and(|session| session.site == *site);
-            if self.version >= 3 && was_there && agent.works_at().is_none() {
+            if self.feature_level >= 3 && was_there && agent.works_at().is_none() {
                 self.lose_work(&id, false);
             }
         }

@@ -9,8 +9,8 @@ use acd::metrics::QueueCounters;
 use acd::record::Outcome as Ending;
 use acd::reply::Reply;
 
-use super::metrics::answered;
-use super::things::{Stage, With};
+use super::entities::{Engagement, Stage};
+use super::metrics::count_answered;
 use super::{Model, Outcome};
 
 impl Model {
@@ -22,34 +22,37 @@ impl Model {
         let config = self.queues[&contact.queue].config.clone();
         let waited = now.since(contact.entered_queue);
         let deadline = Some(self.attended_in(config.handle_max));
-        let add = |c: &mut QueueCounters| answered(c, waited, config.target.within);
+        let add = |c: &mut QueueCounters| count_answered(c, waited, config.target.within);
         if self.is_customer(id) {
             self.count_queue(&contact.queue, add);
             self.count_site(&with.site, add);
             self.count_drill(add);
             self.count_agent(&with.agent, |c| c.answered += 1);
-        } else if self.c(id).is_outgoing() && !self.c(id).asks_outside() {
-            self.count_outgoing(&contact.queue, &with.agent, |c| c.reached += 1);
+        } else if self.c(id).is_outbound() && !self.c(id).is_external_consultation() {
+            self.count_outbound(&contact.queue, &with.agent, |c| c.reached += 1);
         }
         let contact = self.cm(id);
         (contact.stage, contact.deadline) = (Stage::Connected, deadline);
         contact.answered = Some(now);
         (contact.talk_here, contact.hold_here) = (0, 0);
         contact.preferred = None;
-        if self.version >= 3 && self.c(id).channel == Channel::Callback {
+        if self.feature_level >= 3 && self.c(id).channel == Channel::Callback {
             let callback = self.cm(id).callback.get_or_insert_default();
             (callback.on_the_line, callback.called_until) = (true, Default::default());
         }
-        self.tell(id, ContactEvent::Connected { token: with.token, agent: with.agent, waited });
+        self.emit_contact_event(
+            id,
+            ContactEvent::Connected { token: with.token, agent: with.agent, waited },
+        );
     }
 
-    pub fn bridged(&mut self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> Outcome {
+    pub fn on_bridged(&mut self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> Outcome {
         if !self.own_contact(who, id)? {
             let same = self.find_closed(id).is_some_and(|c| c.token == Some(token));
             return if same { Ok(Reply::Done) } else { Err(self.closed_or_unknown(id)) };
         }
         if self.c(id).with.as_ref().is_none_or(|with| with.token != token) {
-            return Err(self.stale(id));
+            return Err(self.stale_token(id));
         }
         match self.c(id).stage {
             Stage::Accepted => self.connect(id),
@@ -61,7 +64,7 @@ impl Model {
 
     /// Adjusts a bridge failure: a phone at another site says nothing about the site where its
     /// agent works.
-    fn of_phone(
+    fn adjust_failure(
         &self,
         agent: &AgentId,
         works_at: &SiteId,
@@ -75,7 +78,7 @@ impl Model {
         if is_cut_off && is_elsewhere { Some(BridgeFailure::AgentPhoneOff) } else { why }
     }
 
-    pub fn bridge_failed(
+    pub fn on_bridge_failed(
         &mut self,
         who: &PrincipalId,
         id: &ContactId,
@@ -85,7 +88,7 @@ impl Model {
         if !self.own_contact(who, id)? {
             return Err(self.closed_or_unknown(id));
         }
-        if self.is_known_better(who, id, token) {
+        if self.is_foreign_report(who, id, token) {
             return Err(self.wrong_state(id));
         }
         let contact = self.c(id).clone();
@@ -94,7 +97,7 @@ impl Model {
             self.end_call(id, why);
             return Ok(Reply::Done);
         }
-        let is_by_phone = |with: &With| self.is_by_phone_alone(&with.agent);
+        let is_by_phone = |with: &Engagement| self.is_phone_only(&with.agent);
         let fails = match contact.stage {
             Stage::Accepted => present,
             Stage::Offered => present && contact.with.as_ref().is_some_and(is_by_phone),
@@ -107,68 +110,70 @@ impl Model {
             use BridgeFailure as F;
             let unreached =
                 matches!(why, Some(F::CustomerNoAnswer | F::CustomerBusy | F::CustomerWrongNumber));
-            let is_called = self.version >= 3 && contact.waits_as() == Channel::Callback;
+            let is_called =
+                self.feature_level >= 3 && contact.queueing_channel() == Channel::Callback;
             if is_called && (unreached || why.is_none()) {
-                self.call_in_vain(id);
+                self.count_failed_attempt(id);
                 return Ok(Reply::Done);
             }
             let with = contact.with.expect("an agent");
-            let why = self.of_phone(&with.agent, &with.site, why);
+            let why = self.adjust_failure(&with.agent, &with.site, why);
             let was_rung = self.was_rung(&with.agent);
             self.end_offer(id, OfferEnd::BridgeFailed);
             if is_called && why == Some(F::NoLine) && was_rung {
-                self.give_to_next_connector(id);
+                self.assign_next_connector(id);
                 self.schedule(id, self.now.plus(limits::NO_LINE_FOR));
                 return Ok(Reply::Done);
             }
             if why == Some(F::AgentNoAnswer) {
-                self.let_it_ring(&with.agent, contact.channel.medium(), &contact.queue);
+                self.on_missed_offer(&with.agent, contact.channel.medium(), &contact.queue);
             }
             if why == Some(F::AgentPhoneOff) {
-                self.ask_not_ready(&with.agent, NotReadyReason::PhoneOff);
+                self.request_not_ready(&with.agent, NotReadyReason::PhoneOff);
             }
             self.return_to_queue(id);
             if why == Some(F::AgentSiteUnreachable) {
-                self.cut_off(&contact.site, &with.site);
+                self.mark_link_down(&contact.site, &with.site);
             }
             return Ok(Reply::Done);
         }
         let rang = why == Some(BridgeFailure::AgentNoAnswer);
         if present && contact.stage == Stage::Offered {
             let with = contact.with.clone().expect("an agent");
-            if !self.is_by_phone_alone(&with.agent) {
-                return Err(self.stale(id));
+            if !self.is_phone_only(&with.agent) {
+                return Err(self.stale_token(id));
             }
-            let why = self.of_phone(&with.agent, &with.site, why);
+            let why = self.adjust_failure(&with.agent, &with.site, why);
             let was_rung = self.was_rung(&with.agent);
             self.end_offer(id, if rang { OfferEnd::Rona } else { OfferEnd::BridgeFailed });
-            let is_called = self.version >= 3 && contact.waits_as() == Channel::Callback;
+            let is_called =
+                self.feature_level >= 3 && contact.queueing_channel() == Channel::Callback;
             if is_called && why == Some(BridgeFailure::NoLine) && was_rung {
-                self.give_to_next_connector(id);
+                self.assign_next_connector(id);
                 self.schedule(id, self.now.plus(limits::NO_LINE_FOR));
                 return Ok(Reply::Done);
             }
             if rang {
-                self.let_it_ring(&with.agent, contact.channel.medium(), &contact.queue);
+                self.on_missed_offer(&with.agent, contact.channel.medium(), &contact.queue);
             }
             if why == Some(BridgeFailure::AgentPhoneOff) {
-                self.ask_not_ready(&with.agent, NotReadyReason::PhoneOff);
+                self.request_not_ready(&with.agent, NotReadyReason::PhoneOff);
             }
             self.return_to_queue(id);
             if why == Some(BridgeFailure::AgentSiteUnreachable) {
-                self.cut_off(&contact.site, &with.site);
+                self.mark_link_down(&contact.site, &with.site);
             }
             return Ok(Reply::Done);
         }
-        let is_called = self.version >= 3 && contact.waits_as() == Channel::Callback;
+        let is_called = self.feature_level >= 3 && contact.queueing_channel() == Channel::Callback;
         let Some(at) = contact.past_offers.iter().position(|o| o.token == token) else {
-            return Err(self.stale(id));
+            return Err(self.stale_token(id));
         };
         match contact.past_offers[at].end {
             OfferEnd::BridgeFailed => {}
-            OfferEnd::Rona if rang && self.version >= 3 => {}
+            OfferEnd::Rona if rang && self.feature_level >= 3 => {}
             // The call's result is now known.
-            OfferEnd::BridgeTimeout if self.version >= 3 => {
+            OfferEnd::BridgeTimeout if self.feature_level >= 3 => {
                 self.cm(id).past_offers[at].end = OfferEnd::BridgeFailed;
                 let is_latest = at + 1 == contact.past_offers.len();
                 if is_latest
@@ -177,22 +182,24 @@ impl Model {
                     && callback.called_until.0 > 0
                 {
                     callback.called_until = Default::default();
-                    self.may_have_hung_up(id);
+                    self.on_possible_hang_up(id);
                 }
                 use BridgeFailure as F;
                 let agent = &contact.past_offers[at].agent;
                 if let Some(found) = self.agents.get(agent) {
                     let session = found.session.clone();
                     let works_at = session.as_ref().map(|session| session.site.clone());
-                    match works_at.map_or(why, |site| self.of_phone(agent, &site, why)) {
+                    match works_at.map_or(why, |site| self.adjust_failure(agent, &site, why)) {
                         Some(F::AgentNoAnswer) => {
-                            self.let_it_ring(agent, contact.channel.medium(), &contact.queue)
+                            self.on_missed_offer(agent, contact.channel.medium(), &contact.queue)
                         }
                         Some(F::AgentPhoneOff) => {
-                            self.ask_not_ready(agent, NotReadyReason::PhoneOff);
+                            self.request_not_ready(agent, NotReadyReason::PhoneOff);
                         }
                         Some(F::AgentSiteUnreachable) => {
-                            session.iter().for_each(|s| self.cut_off(&contact.site, &s.site));
+                            session
+                                .iter()
+                                .for_each(|s| self.mark_link_down(&contact.site, &s.site));
                         }
                         _ => {}
                     }
@@ -200,7 +207,7 @@ impl Model {
                 let has_counted = contact.callback.is_some_and(|callback| callback.hung_up);
                 let pause = self.queues[&contact.queue].callbacks.pause;
                 let until = contact.past_offers[at].ended.plus(pause);
-                let again = contact.awaits_report().filter(|_| is_latest);
+                let again = contact.unreported_retry_time().filter(|_| is_latest);
                 if is_called
                     && !has_counted
                     && matches!(
@@ -222,7 +229,7 @@ impl Model {
                 }
                 let waits = again.is_some() || is_latest && contact.stage == Stage::Stranded;
                 if is_called && !has_counted && why == Some(F::NoLine) && waits {
-                    self.give_to_next_connector(id);
+                    self.assign_next_connector(id);
                     self.schedule(id, self.now.plus(limits::NO_LINE_FOR));
                 }
                 let of_agent =
@@ -235,7 +242,7 @@ impl Model {
                     self.review_contact(id);
                 }
             }
-            _ => return Err(self.stale(id)),
+            _ => return Err(self.stale_token(id)),
         }
         Ok(Reply::Done)
     }

@@ -6,7 +6,7 @@ use acd::contact::Callback;
 use acd::event::{ContactEvent, ObjectKind, OfferEnd, OverflowCause};
 use acd::ids::{ContactId, PrincipalId, QueueId, Revision, SiteId};
 use acd::limits;
-use acd::record::{Outcome as Ending, TurnedAway};
+use acd::record::{Outcome as Ending, RejectReason};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::roles::Role;
@@ -15,19 +15,19 @@ use acd::time::{LogTime, Millis};
 use prost::Message;
 use proto::stored::v1;
 
-use super::config::revision_is;
-use super::sites::is_out;
-use super::things::{Asked, Contact, Stage};
+use super::config::check_revision;
+use super::entities::{Contact, CreateRequest, Stage};
+use super::sites::is_out_of_service;
 use super::waiting::takes_callbacks;
-use super::{Model, Outcome, unknown};
+use super::{Model, Outcome, unknown_object};
 
 /// A queue's admission decision for an arriving contact.
 #[derive(Clone)]
-pub enum Door {
-    Open,
+pub enum Admission {
+    Admitted,
     Other(QueueId, OverflowCause),
     Callback(OverflowCause),
-    Shut,
+    Rejected,
 }
 
 impl Model {
@@ -40,7 +40,7 @@ impl Model {
     }
 
     /// Returns the first known instant at or after `from` at which the queue is open.
-    fn opens(&self, queue: &QueueId, from: LogTime) -> LogTime {
+    fn next_opening(&self, queue: &QueueId, from: LogTime) -> LogTime {
         let closed_until = self.queues[queue].closed_until;
         let mut instants = vec![from];
         instants.extend(closed_until);
@@ -58,10 +58,10 @@ impl Model {
     }
 
     /// For a pending callback, returns the end of the current opening hours.
-    pub fn last_call(&self, contact: &Contact) -> Option<LogTime> {
+    pub fn closing_time(&self, contact: &Contact) -> Option<LogTime> {
         let queue = &contact.queue;
-        if self.version < 3
-            || contact.waits_as() != Channel::Callback
+        if self.feature_level < 3
+            || contact.queueing_channel() != Channel::Callback
             || !self.has_hours_at(queue, self.now)
         {
             return None;
@@ -71,12 +71,12 @@ impl Model {
         ends.filter(|end| *end > self.now && !self.has_hours_at(queue, *end)).min()
     }
 
-    pub fn is_held(&mut self, id: &ContactId) -> bool {
+    pub fn hold_if_closed(&mut self, id: &ContactId) -> bool {
         let contact = self.c(id);
-        if self.version < 3 || contact.waits_as() != Channel::Callback {
+        if self.feature_level < 3 || contact.queueing_channel() != Channel::Callback {
             return false;
         }
-        let opens = self.opens(&contact.queue, self.now);
+        let opens = self.next_opening(&contact.queue, self.now);
         if opens == self.now {
             return false;
         }
@@ -86,13 +86,13 @@ impl Model {
     }
 
     pub fn review_callbacks(&mut self, queue: &QueueId) {
-        if self.version < 3 {
+        if self.feature_level < 3 {
             return;
         }
-        for contact in self.pick(|c| c.queue == *queue, Contact::place) {
+        for contact in self.pick(|c| c.queue == *queue, Contact::queue_position) {
             let found = self.c(&contact);
-            if found.stage == Stage::Queued && found.waits_as() == Channel::Callback {
-                self.wait(&contact);
+            if found.stage == Stage::Queued && found.queueing_channel() == Channel::Callback {
+                self.start_waiting(&contact);
             } else {
                 self.review_held(&contact);
             }
@@ -100,9 +100,9 @@ impl Model {
     }
 
     /// Migrates callbacks that predate feature level 3.
-    pub fn keep_wishes(&mut self) {
-        let wishes = self.contacts.values_mut().filter(|c| c.channel == Channel::Callback);
-        wishes.for_each(|contact| {
+    pub fn migrate_callbacks(&mut self) {
+        let callbacks = self.contacts.values_mut().filter(|c| c.channel == Channel::Callback);
+        callbacks.for_each(|contact| {
             let on_the_line = contact.is_live() || contact.consult_of.is_some();
             let callback = contact.callback.get_or_insert_default();
             (callback.had_called, callback.on_the_line) = (true, on_the_line);
@@ -111,15 +111,15 @@ impl Model {
         queues.sort_by_key(|queue| queue.seq);
         let queues: Vec<_> = queues.into_iter().map(|queue| queue.config.id.clone()).collect();
         queues.iter().for_each(|queue| self.review_callbacks(queue));
-        for id in self.pick(|c| c.stage == Stage::Stranded, Contact::place) {
+        for id in self.pick(|c| c.stage == Stage::Stranded, Contact::queue_position) {
             let Some(contact) = self.contacts.get(&id) else { continue };
-            if contact.waits_as() != Channel::Callback {
+            if contact.queueing_channel() != Channel::Callback {
                 continue;
             }
-            if self.is_gone(&contact.ingress.clone()) {
+            if self.is_ingress_lost(&contact.ingress.clone()) {
                 self.strand(&id);
             } else {
-                self.tell(&id, ContactEvent::Resumed);
+                self.emit_contact_event(&id, ContactEvent::Resumed);
                 self.return_to_queue(&id);
             }
         }
@@ -131,7 +131,7 @@ impl Model {
         if contact.callback.is_none_or(|callback| !callback.held) {
             return;
         }
-        let opens = self.opens(&contact.queue, self.now).max(self.now.plus(Millis(1)));
+        let opens = self.next_opening(&contact.queue, self.now).max(self.now.plus(Millis(1)));
         if opens != until {
             self.schedule(id, opens);
         }
@@ -139,10 +139,14 @@ impl Model {
 
     pub fn withdraw_callback(&mut self, who: &PrincipalId, id: &ContactId) -> Outcome {
         if !self.own_contact(who, id)? {
-            let known = self.find_closed(id).is_some();
-            return if known { Ok(Reply::Done) } else { Err(unknown("contact", id.as_str())) };
+            let existing = self.find_closed(id).is_some();
+            return if existing {
+                Ok(Reply::Done)
+            } else {
+                Err(unknown_object("contact", id.as_str()))
+            };
         }
-        if self.c(id).is_live() || self.c(id).waits_as() != Channel::Callback {
+        if self.c(id).is_live() || self.c(id).queueing_channel() != Channel::Callback {
             return Err(self.wrong_state(id));
         }
         self.close_before_answer(id, Ending::Withdrawn, OfferEnd::Abandoned);
@@ -150,15 +154,15 @@ impl Model {
     }
 
     /// Schedules a callback that an agent promises to the current customer.
-    pub fn promise(
+    pub fn schedule_agent_callback(
         &mut self,
         id: &ContactId,
         callback: ContactId,
         at: LogTime,
         number: Option<PhoneNumber>,
     ) -> Outcome {
-        let asked = Asked::Promise(id.clone(), at, number.clone());
-        if let Some(repeat) = self.repeated(&callback, &asked)? {
+        let request = CreateRequest::AgentCallback(id.clone(), at, number.clone());
+        if let Some(repeat) = self.retry_reply(&callback, &request)? {
             return Ok(repeat);
         }
         let customer = self.c(id).clone();
@@ -174,18 +178,19 @@ impl Model {
             let max = limits::DURATION_MAX.0;
             return Err(Rejection::OutOfRange { what: "time", value: wait, min: 0, max });
         }
-        if self.version >= 4 && at > self.now && self.opens(&customer.queue, at) != at {
-            return Err(self.shut(&customer.queue));
+        if self.feature_level >= 4 && at > self.now && self.next_opening(&customer.queue, at) != at
+        {
+            return Err(self.closed_rejection(&customer.queue));
         }
-        let mut known =
+        let mut existing =
             v1::Attributes::decode(customer.attributes.as_bytes()).expect("attributes").items;
         let was_called =
             |item: &&v1::Attribute| customer.channel == Channel::Outgoing && item.name == "to";
-        let called = known.iter().find(was_called).map(|item| item.value.clone());
+        let called = existing.iter().find(was_called).map(|item| item.value.clone());
         if let Some(value) = number.map(|number| number.as_str().to_owned()).or(called) {
-            known.insert(0, v1::Attribute { name: "callback".into(), value });
+            existing.insert(0, v1::Attribute { name: "callback".into(), value });
         }
-        let attributes = Attributes::new(&v1::Attributes { items: known }.encode_to_vec())?;
+        let attributes = Attributes::new(&v1::Attributes { items: existing }.encode_to_vec())?;
 
         let Contact { queue, site, ingress, priority, requirements, with, erased, .. } = customer;
         let agent = with.expect("an agent").agent;
@@ -194,61 +199,62 @@ impl Model {
             priority,
             requirements,
             attributes,
-            effective: self.now.0 as i64 - config.head_start(priority).0 as i64,
+            effective_arrival: self.now.0 as i64 - config.head_start(priority).0 as i64,
             preferred: Some((agent, from.plus(config.preferred_wait))),
             callback: Some(Callback { had_called: true, ..Callback::default() }),
             erased,
-            ..self.blank(callback.clone(), Channel::Callback, queue, site, ingress, asked)
+            ..self.blank_contact(callback.clone(), Channel::Callback, queue, site, ingress, request)
         });
         if at > self.now {
             self.schedule(&callback, at);
         } else if self.lacks_ingress(&callback) {
             self.strand(&callback);
         } else {
-            self.wait(&callback);
+            self.start_waiting(&callback);
         }
         Ok(reply)
     }
 
     /// Resumes callbacks when an ingress that can make calls is attached.
     pub fn resume_callbacks(&mut self, ingress: &PrincipalId) {
-        if self.version < 3 {
+        if self.feature_level < 3 {
             return;
         }
         let is_attached = self.ingresses.get(ingress).is_some_and(|nodes| !nodes.is_empty());
-        let city = self.connectors_city(ingress).filter(|_| is_attached);
+        let city = self.connector_site(ingress).filter(|_| is_attached);
         if city.is_some() {
-            self.call_again_soon(ingress);
+            self.expedite_callbacks(ingress);
         }
         let waits = |c: &Contact| {
-            let is_stranded = c.stage == Stage::Stranded && c.waits_as() == Channel::Callback;
+            let is_stranded =
+                c.stage == Stage::Stranded && c.queueing_channel() == Channel::Callback;
             let is_left = c.deadline.is_some_and(|deadline| deadline >= c.wait_deadline)
                 && self.attended() >= c.callback.unwrap_or_default().called_until
                 && self.is_replaceable(&c.ingress);
             is_stranded && (c.ingress == *ingress || city.is_some() && is_left)
         };
-        for id in self.pick(waits, Contact::place) {
+        for id in self.pick(waits, Contact::queue_position) {
             if !self.contacts.contains_key(&id) {
                 continue;
             }
             if self.c(&id).ingress != *ingress {
                 let site = city.clone().expect("the connector has a site");
-                self.give_to_connector(&id, ingress.clone(), site);
+                self.assign_connector(&id, ingress.clone(), site);
             }
-            self.tell(&id, ContactEvent::Resumed);
+            self.emit_contact_event(&id, ContactEvent::Resumed);
             self.return_to_queue(&id);
         }
     }
 
     /// Brings forward the callbacks that the connector was dialling when it was lost.
-    fn call_again_soon(&mut self, connector: &PrincipalId) {
+    fn expedite_callbacks(&mut self, connector: &PrincipalId) {
         let soon = self.now.plus(limits::NO_LINE_FOR);
         let waits = |c: &Contact| {
             let has_hung_up = c.callback.is_some_and(|callback| callback.hung_up);
-            let is_later = c.awaits_report().is_some_and(|until| until > soon);
+            let is_later = c.unreported_retry_time().is_some_and(|until| until > soon);
             c.ingress == *connector && !has_hung_up && is_later
         };
-        for id in self.pick(waits, Contact::place) {
+        for id in self.pick(waits, Contact::queue_position) {
             self.schedule(&id, soon);
         }
     }
@@ -258,38 +264,41 @@ impl Model {
     pub fn is_replaceable(&self, ingress: &PrincipalId) -> bool {
         let held = self.roles_of(ingress);
         let may_come_back = held.contains(Role::Ingress) || held.contains(Role::Gateway);
-        self.connectors_city(ingress).is_some() || !may_come_back
+        self.connector_site(ingress).is_some() || !may_come_back
     }
 
     /// Returns whether another connector may now take over a stranded callback.
-    pub fn leaves_its_connector(&self, id: &ContactId) -> bool {
+    pub fn can_change_connector(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
-        let is_callback = self.version >= 3 && contact.waits_as() == Channel::Callback;
+        let is_callback =
+            self.feature_level >= 3 && contact.queueing_channel() == Channel::Callback;
         is_callback && self.attended() < contact.wait_deadline
     }
 
     /// Applies an operator's assurance that these connectors have no calls in progress.
-    pub fn give_up_calls(&mut self, connectors: &[PrincipalId]) {
+    pub fn release_calls(&mut self, connectors: &[PrincipalId]) {
         let may_talk = |c: &Contact| {
             let called_until = c.callback.unwrap_or_default().called_until;
             connectors.contains(&c.ingress) && called_until.0 > 0
         };
-        for id in self.pick(may_talk, Contact::place) {
+        for id in self.pick(may_talk, Contact::queue_position) {
             let contact = self.c(&id).clone();
             let callback = self.cm(&id).callback.get_or_insert_default();
             callback.called_until = Default::default();
             let has_hung_up = callback.hung_up;
-            self.may_have_hung_up(&id);
+            self.on_possible_hang_up(&id);
             let is_called = match contact.stage {
                 Stage::Accepted | Stage::Stranded => true,
-                Stage::Scheduled { .. } => contact.awaits_report().is_some() && !has_hung_up,
+                Stage::Scheduled { .. } => {
+                    contact.unreported_retry_time().is_some() && !has_hung_up
+                }
                 _ => false,
             };
             if contact.stage == Stage::Accepted {
                 self.end_offer(&id, OfferEnd::IngressLost);
             }
             if is_called {
-                self.give_to_next_connector(&id);
+                self.assign_next_connector(&id);
                 self.schedule(&id, self.now.plus(limits::NO_LINE_FOR));
             }
         }
@@ -297,30 +306,30 @@ impl Model {
 
     /// Assigns a callback to the next connector, round-robin by name. Skips connectors at
     /// out-of-service sites if there are others.
-    pub fn give_to_next_connector(&mut self, id: &ContactId) -> bool {
+    pub fn assign_next_connector(&mut self, id: &ContactId) -> bool {
         let own = self.c(id).ingress.clone();
         if !self.is_replaceable(&own) {
             return false;
         }
         let attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
         let all: Vec<_> = attached
-            .filter_map(|(name, _)| Some((name.clone(), self.connectors_city(name)?)))
+            .filter_map(|(name, _)| Some((name.clone(), self.connector_site(name)?)))
             .collect();
         let (before, after): (Vec<_>, Vec<_>) = all.into_iter().partition(|(name, _)| *name < own);
         let circle: Vec<_> = after.into_iter().chain(before).filter(|(n, _)| *n != own).collect();
-        let in_service = circle.iter().find(|(_, site)| !is_out(self.sites[site].state));
+        let in_service = circle.iter().find(|(_, site)| !is_out_of_service(self.sites[site].state));
         let Some((next, site)) = in_service.or(circle.first()).cloned() else { return false };
-        self.give_to_connector(id, next, site);
+        self.assign_connector(id, next, site);
         true
     }
 
-    fn give_to_connector(&mut self, id: &ContactId, to: PrincipalId, site: SiteId) {
+    fn assign_connector(&mut self, id: &ContactId, to: PrincipalId, site: SiteId) {
         let contact = self.cm(id);
         (contact.ingress, contact.site) = (to, site);
     }
 
     /// Counts a failed callback attempt.
-    pub fn call_in_vain(&mut self, id: &ContactId) {
+    pub fn count_failed_attempt(&mut self, id: &ContactId) {
         self.end_offer(id, OfferEnd::BridgeFailed);
         let CallbackRules { attempts, pause } = self.queues[&self.c(id).queue].callbacks;
         let callback = self.cm(id).callback.get_or_insert_default();
@@ -339,70 +348,86 @@ impl Model {
         expected: Option<Revision>,
     ) -> Outcome {
         let rules = rules.normalise()?;
-        revision_is(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
+        check_revision(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
         let queue = self.qm(id);
         queue.callbacks = rules;
         queue.revision += 1;
         let revision = queue.revision;
-        self.revised(ObjectKind::Queue, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
     // -- Admission --------------------------------------------------------------------------------
 
     /// Returns a queue's admission decision for a contact that is not yet waiting.
-    pub fn door(&self, queue: &QueueId, channel: Channel) -> Door {
-        let Some(why) = self.obstacle(queue) else { return Door::Open };
+    pub fn admit(&self, queue: &QueueId, channel: Channel) -> Admission {
+        let Some(why) = self.rejection_cause(queue) else { return Admission::Admitted };
         let config = &self.queues[queue].config;
         let (rule, cause) = match why {
-            TurnedAway::Closed => (&config.closed, OverflowCause::Closed),
-            TurnedAway::Full => (&config.overflow, OverflowCause::Full),
+            RejectReason::Closed => (&config.closed, OverflowCause::Closed),
+            RejectReason::Full => (&config.overflow, OverflowCause::Full),
         };
         match rule {
-            _ if self.version >= 3 && why == TurnedAway::Closed && channel == Channel::Callback => {
-                Door::Open
+            _ if self.feature_level >= 3
+                && why == RejectReason::Closed
+                && channel == Channel::Callback =>
+            {
+                Admission::Admitted
             }
-            Overflow::Callback if channel == Channel::Callback => Door::Open,
-            Overflow::Callback if takes_callbacks(config, channel) => Door::Callback(cause),
+            Overflow::Callback if channel == Channel::Callback => Admission::Admitted,
+            Overflow::Callback if takes_callbacks(config, channel) => Admission::Callback(cause),
             Overflow::Queue(other) if self.has_room(other, channel) => {
-                Door::Other(other.clone(), cause)
+                Admission::Other(other.clone(), cause)
             }
-            _ => Door::Shut,
+            _ => Admission::Rejected,
         }
     }
 
     /// Returns a queue's admission decision for a contact coming from another queue, which is
     /// admitted even if the queue is full.
-    pub fn door_from(&self, from: &QueueId, to: &QueueId, channel: Channel) -> Door {
-        let is_closed = self.obstacle(to) == Some(TurnedAway::Closed);
-        if self.version < 3 || !is_closed {
-            return Door::Open;
+    pub fn admit_from(&self, from: &QueueId, to: &QueueId, channel: Channel) -> Admission {
+        let is_closed = self.rejection_cause(to) == Some(RejectReason::Closed);
+        if self.feature_level < 3 || !is_closed {
+            return Admission::Admitted;
         }
-        match self.door(to, channel) {
-            Door::Other(other, _) if other == *from => Door::Shut,
-            door => door,
+        match self.admit(to, channel) {
+            Admission::Other(other, _) if other == *from => Admission::Rejected,
+            admission => admission,
         }
     }
 
-    pub fn go_through(&mut self, id: &ContactId, to: &QueueId, cause: OverflowCause, door: Door) {
-        match door {
-            Door::Open => self.overflow_to(id, to, cause),
-            Door::Other(other, why) => self.overflow_to(id, &other, why),
-            Door::Callback(why) => {
+    pub fn apply_admission(
+        &mut self,
+        id: &ContactId,
+        to: &QueueId,
+        cause: OverflowCause,
+        admission: Admission,
+    ) {
+        match admission {
+            Admission::Admitted => self.overflow_to(id, to, cause),
+            Admission::Other(other, why) => self.overflow_to(id, &other, why),
+            Admission::Callback(why) => {
                 self.overflow_to(id, to, cause);
                 self.become_callback(id, Some(why));
             }
-            Door::Shut => panic!("no contact passes a shut door"),
+            Admission::Rejected => panic!("no contact passes a shut door"),
         }
     }
 
     /// Moves an unanswered contact, in any stage, to the queue `to`.
-    pub fn bring(&mut self, id: &ContactId, to: &QueueId, cause: OverflowCause, door: Door) {
+    pub fn move_unanswered(
+        &mut self,
+        id: &ContactId,
+        to: &QueueId,
+        cause: OverflowCause,
+        admission: Admission,
+    ) {
         let stage = self.c(id).stage;
         if self.c(id).is_before_answer() {
             self.end_offer(id, OfferEnd::Withdrawn);
         }
-        self.go_through(id, to, cause, door);
-        let is_callback = self.version >= 3 && self.c(id).waits_as() == Channel::Callback;
+        self.apply_admission(id, to, cause, admission);
+        let is_callback =
+            self.feature_level >= 3 && self.c(id).queueing_channel() == Channel::Callback;
         let stays = match stage {
             Stage::Scheduled { .. } => true,
             Stage::Stranded => !is_callback,
@@ -419,8 +444,8 @@ impl Model {
     pub fn limit_wait(&mut self, id: &ContactId) {
         let queue = self.c(id).queue.clone();
         let is_written = matches!(self.c(id).channel, Channel::Email | Channel::Message);
-        let is_closed = self.obstacle(&queue) == Some(TurnedAway::Closed);
-        if self.version >= 3 && is_closed && !is_written {
+        let is_closed = self.rejection_cause(&queue) == Some(RejectReason::Closed);
+        if self.feature_level >= 3 && is_closed && !is_written {
             let config = &self.queues[&queue].config;
             let longest = Millis(config.preferred_wait.0 + config.offer_timeout.0);
             let deadline = self.attended_in(longest).min(self.c(id).wait_deadline);
@@ -428,7 +453,7 @@ impl Model {
         }
     }
 
-    pub fn shut(&self, queue: &QueueId) -> Rejection {
+    pub fn closed_rejection(&self, queue: &QueueId) -> Rejection {
         Rejection::QueueClosed { queue: queue.as_str().into() }
     }
 }

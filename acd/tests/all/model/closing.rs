@@ -8,9 +8,9 @@ use acd::record::{ContactRecord, Outcome as Ending};
 use acd::rejection::{ContactNow, Rejection};
 use acd::time::Millis;
 
-use super::metrics::{Unserved, abandoned, unserved};
-use super::things::{Closed, Stage};
-use super::{Model, unknown};
+use super::entities::{ClosedEntry, Stage};
+use super::metrics::{WaitEnd, count_abandoned, count_unserved};
+use super::{Model, unknown_object};
 
 impl Model {
     pub fn close(&mut self, id: &ContactId, outcome: Ending) {
@@ -22,28 +22,28 @@ impl Model {
         let with = self.c(id).with.clone();
         if with.is_some() {
             self.count_handled(id, wrap_up);
-            self.leave_desk(id);
+            self.release(id);
         }
         // End the contact's consultations, unless they are connected.
-        self.take_questions_back(id);
+        self.withdraw_consultations(id);
         let contact = self.contacts.remove(id).expect("a live contact");
         if let Some(parent) = contact.consult_of.as_ref().and_then(|p| self.contacts.get_mut(p)) {
             parent.consults.retain(|consult| consult != id);
         }
         let customer = contact.clone();
-        let is_passed_out = contact.passed_out && outcome == Ending::Handled;
+        let is_passed_out = contact.transferred_out && outcome == Ending::Handled;
         let outcome = if is_passed_out { Ending::PassedOut } else { outcome };
         let agent = with.as_ref().map(|w| w.agent.clone());
         let token = with.as_ref().map(|w| w.token);
         let written = contact.all_notes().written();
-        let passages = contact.passages().map(Box::new);
-        self.closed.push(Closed {
+        let chunks = contact.chunk_summary().map(Box::new);
+        self.closed.push(ClosedEntry {
             id: id.clone(),
             seq: contact.seq,
             ingress: contact.ingress.clone(),
             arrived: contact.arrived,
             closed: now,
-            asked: contact.asked,
+            request: contact.request,
             channel: contact.channel,
             outcome,
             token,
@@ -56,9 +56,9 @@ impl Model {
         let disposition = notes.iter().filter_map(|note| note.0.clone()).next_back();
         let resolved = notes.iter().filter_map(|note| note.1).next_back();
         let spent = contact.earlier.iter().map(|earlier| {
-            let mut all = self.agents.values().flat_map(|agent| &agent.passed_on);
-            let goes_on = all.find(|passed_on| passed_on.token == earlier.token);
-            goes_on.map_or(earlier.wrap_up.0, |passed_on| now.since(passed_on.since).0)
+            let mut all = self.agents.values().flat_map(|agent| &agent.transferred);
+            let ongoing = all.find(|transferred| transferred.token == earlier.token);
+            ongoing.map_or(earlier.wrap_up.0, |transferred| now.since(transferred.since).0)
         });
         let wrap_up = Millis(wrap_up.0 + spent.sum::<u64>());
         let mut record = ContactRecord {
@@ -87,37 +87,37 @@ impl Model {
             recording: contact.recording,
             consult_of: contact.consult_of,
             attributes: contact.attributes,
-            passages,
-            way: contact.way[contact.recorded..].to_vec(),
+            passages: chunks,
+            way: contact.history[contact.recorded..].to_vec(),
             notes: written,
             origin: contact.origin,
             targets: Vec::new(),
             about: contact.about,
         };
         if let Some(who) = contact.erased {
-            self.make_nameless(&mut record, who);
+            self.anonymise(&mut record, who);
         }
-        if self.version >= 3 {
+        if self.feature_level >= 3 {
             // A deleted queue gets a target that cannot be met.
             let (within, short_abandon) = (Millis::ZERO, Millis::ZERO);
             let gone = ServiceTarget { percent: 1, within, short_abandon };
             let target = |id: &QueueId| self.queues.get(id).map_or(gone, |q| q.config.target);
             record.targets = record.queues().into_iter().map(target).collect();
         }
-        self.tell(id, ContactEvent::Closed(Box::new(record)));
-        for (said, was_resolved) in notes {
-            let other_subject = said.is_some() && said != disposition;
+        self.emit_contact_event(id, ContactEvent::Closed(Box::new(record)));
+        for (code, was_resolved) in notes {
+            let other_subject = code.is_some() && code != disposition;
             if other_subject || was_resolved.is_some() && was_resolved != resolved {
-                self.tell_note(id, said, was_resolved);
+                self.emit_disposition(id, code, was_resolved);
             }
         }
-        self.call_held(&customer);
+        self.release_callbacks(&customer);
     }
 
     /// Cancels a contact's unanswered consultations.
-    pub fn take_questions_back(&mut self, id: &ContactId) {
+    pub fn withdraw_consultations(&mut self, id: &ContactId) {
         for consult in self.c(id).consults.clone() {
-            self.end_question(&consult);
+            self.end_consultation(&consult);
         }
     }
 
@@ -126,17 +126,17 @@ impl Model {
         let (queue, site) = (contact.queue.clone(), contact.site.clone());
         let target = self.queues[&queue].config.target;
         let waited = self.now.since(contact.entered_queue);
-        let knows_closed = self.version >= 4;
+        let knows_closed = self.feature_level >= 4;
         let add = |c: &mut QueueCounters| match outcome {
-            Ending::Abandoned => abandoned(c, waited, target.within, target.short_abandon),
+            Ending::Abandoned => count_abandoned(c, waited, target.within, target.short_abandon),
             Ending::WaitedTooLong | Ending::TurnedAwayFull => {
-                unserved(c, waited, Unserved::Rejected);
+                count_unserved(c, waited, WaitEnd::Rejected);
             }
             Ending::TurnedAwayClosed | Ending::Flushed => {
-                unserved(c, waited, Unserved::Rejected);
+                count_unserved(c, waited, WaitEnd::Rejected);
                 c.closed += u32::from(knows_closed);
             }
-            _ => unserved(c, waited, Unserved::Lost),
+            _ => count_unserved(c, waited, WaitEnd::Lost),
         };
         if self.is_customer(id) {
             self.count_queue(&queue, add);
@@ -156,11 +156,11 @@ impl Model {
 
     /// Counts the agent's handling of a contact.
     pub fn count_handled(&mut self, id: &ContactId, wrap_up: Millis) {
-        if self.c(id).is_outgoing() && !self.c(id).asks_outside() {
+        if self.c(id).is_outbound() && !self.c(id).is_external_consultation() {
             let contact = self.c(id).clone();
             let spent = contact.talk_here + contact.hold_here + wrap_up.0;
             let agent = contact.with.expect("an agent").agent;
-            return self.count_outgoing(&contact.queue, &agent, |c| {
+            return self.count_outbound(&contact.queue, &agent, |c| {
                 c.handling_ms += spent;
                 c.talk_ms += contact.talk_here;
             });
@@ -189,7 +189,7 @@ impl Model {
 
     /// Checks that `who` owns or owned the contact, and returns whether it is live.
     pub fn own_contact(&mut self, who: &PrincipalId, id: &ContactId) -> Result<bool, Rejection> {
-        self.fire_left_over_of_contact(id);
+        self.fire_overdue_contact(id);
         if let Some(contact) = self.contacts.get(id) {
             self.check_owner(who, contact.ingress.as_str())?;
             return Ok(true);
@@ -203,7 +203,7 @@ impl Model {
     pub fn closed_or_unknown(&self, id: &ContactId) -> Rejection {
         match self.find_closed(id) {
             Some(_) => Rejection::StaleToken { contact: id.clone(), now: ContactNow::Closed },
-            None => unknown("contact", id.as_str()),
+            None => unknown_object("contact", id.as_str()),
         }
     }
 }

@@ -17,11 +17,15 @@ use acd::roles::{Role, Roles};
 use acd::scope::Scope;
 use acd::time::Millis;
 
-use super::things::{Agent, CalendarEntry, Moved, Presence, Principal};
-use super::{Model, Outcome, unknown};
+use super::entities::{Agent, CalendarEntry, Presence, Principal, TemporaryMove};
+use super::{Model, Outcome, unknown_object};
 
 /// Checks the expected revision. A missing object has revision 0.
-pub fn revision_is(id: &str, expected: Option<Revision>, is: Option<u64>) -> Result<(), Rejection> {
+pub fn check_revision(
+    id: &str,
+    expected: Option<Revision>,
+    is: Option<u64>,
+) -> Result<(), Rejection> {
     let actual = Revision(is.unwrap_or(0));
     match expected {
         Some(expected) if expected != actual => {
@@ -31,7 +35,7 @@ pub fn revision_is(id: &str, expected: Option<Revision>, is: Option<u64>) -> Res
     }
 }
 
-pub fn in_use(id: &str, used: bool) -> Result<(), Rejection> {
+pub fn check_unused(id: &str, used: bool) -> Result<(), Rejection> {
     if used { Err(Rejection::InUse { id: id.into(), by: String::new() }) } else { Ok(()) }
 }
 
@@ -60,13 +64,13 @@ pub fn merged(queues: &[Assignment], from: &QueueId, to: &QueueId) -> Vec<Assign
 }
 
 impl Model {
-    pub fn revised(&mut self, kind: ObjectKind, id: &str, revision: u64) -> Outcome {
+    pub fn emit_revised(&mut self, kind: ObjectKind, id: &str, revision: u64) -> Outcome {
         let revision = Revision(revision);
         self.events.push(Event::Config { kind, id: id.into(), revision: Some(revision) });
         Ok(Reply::Revised { revision })
     }
 
-    pub fn deleted(&mut self, kind: ObjectKind, id: &str) -> Outcome {
+    pub fn emit_deleted(&mut self, kind: ObjectKind, id: &str) -> Outcome {
         self.events.push(Event::Config { kind, id: id.into(), revision: None });
         Ok(Reply::Done)
     }
@@ -84,7 +88,7 @@ impl Model {
             }
             C::ReopenQueue { queue, expected } => {
                 let revision = self.find_queue(&queue)?.revision;
-                revision_is(queue.as_str(), expected, Some(revision))?;
+                check_revision(queue.as_str(), expected, Some(revision))?;
                 self.reopen(&queue);
                 Ok(Reply::Revised { revision: Revision(self.queues[&queue].revision) })
             }
@@ -92,43 +96,43 @@ impl Model {
                 let config = config.normalise()?;
                 let id = config.id.clone();
                 let old = self.calendars.get(&id).map(|c| (c.seq, c.revision));
-                revision_is(id.as_str(), expected, old.map(|(_, revision)| revision))?;
+                check_revision(id.as_str(), expected, old.map(|(_, revision)| revision))?;
                 let seq = old.map_or_else(|| self.next_seq(), |(seq, _)| seq);
                 let revision = old.map_or(0, |(_, revision)| revision) + 1;
                 let alarm = self.alarm_of(config.covers_until);
                 let entry = CalendarEntry { config, seq, revision, alarm };
                 let same = |old: &CalendarEntry| self.has_same_hours(&old.config, &entry.config);
                 if !self.calendars.get(&id).is_none_or(same) {
-                    self.no_longer_by_rules(Some(id.clone()));
+                    self.mark_outdated(Some(id.clone()));
                 }
                 self.calendars.insert(id.clone(), entry);
                 self.review_calendar(&id);
-                self.revised(ObjectKind::Calendar, id.as_str(), revision)
+                self.emit_revised(ObjectKind::Calendar, id.as_str(), revision)
             }
             C::DeleteCalendar { calendar, expected } => {
                 let Some(entry) = self.calendars.get(&calendar) else {
-                    return Err(unknown("calendar", calendar.as_str()));
+                    return Err(unknown_object("calendar", calendar.as_str()));
                 };
-                revision_is(calendar.as_str(), expected, Some(entry.revision))?;
+                check_revision(calendar.as_str(), expected, Some(entry.revision))?;
                 let mut queues = self.queues.values();
                 let used = queues.any(|q| q.config.calendar.as_ref() == Some(&calendar));
-                in_use(calendar.as_str(), used)?;
+                check_unused(calendar.as_str(), used)?;
                 self.calendars.remove(&calendar);
                 self.timetables.remove(&Some(calendar.clone()));
-                self.deleted(ObjectKind::Calendar, calendar.as_str())
+                self.emit_deleted(ObjectKind::Calendar, calendar.as_str())
             }
             C::PutSkill { skill, name, expected } => {
                 let old = self.skills.get(&skill).map(|(_, revision)| *revision);
-                revision_is(skill.as_str(), expected, old)?;
+                check_revision(skill.as_str(), expected, old)?;
                 let revision = old.unwrap_or(0) + 1;
                 self.skills.insert(skill.clone(), (name, revision));
-                self.revised(ObjectKind::Skill, skill.as_str(), revision)
+                self.emit_revised(ObjectKind::Skill, skill.as_str(), revision)
             }
             C::DeleteSkill { skill, expected } => {
                 let Some((_, revision)) = self.skills.get(&skill) else {
-                    return Err(unknown("skill", skill.as_str()));
+                    return Err(unknown_object("skill", skill.as_str()));
                 };
-                revision_is(skill.as_str(), expected, Some(*revision))?;
+                check_revision(skill.as_str(), expected, Some(*revision))?;
                 let used = self.agents.values().any(|a| a.level(&skill).is_some())
                     || self.queues.values().any(|q| {
                         q.config.steps.iter().any(|s| s.skills.iter().any(|r| r.skill == skill))
@@ -137,29 +141,29 @@ impl Model {
                         .contacts
                         .values()
                         .any(|c| c.requirements.iter().any(|r| r.skill == skill));
-                in_use(skill.as_str(), used)?;
+                check_unused(skill.as_str(), used)?;
                 self.skills.remove(&skill);
-                self.deleted(ObjectKind::Skill, skill.as_str())
+                self.emit_deleted(ObjectKind::Skill, skill.as_str())
             }
             C::PutAgent { config, expected } => self.put_agent(config, expected),
             C::DeleteAgent { agent, expected } => {
                 let found = self.find_agent(&agent)?;
-                revision_is(agent.as_str(), expected, Some(found.revision))?;
+                check_revision(agent.as_str(), expected, Some(found.revision))?;
                 if found.presence != Presence::Offline || self.is_busy(&agent) {
                     return Err(Rejection::AgentBusy { agent: agent.as_str().into() });
                 }
                 self.agents.remove(&agent);
                 if let Ok(principal) = PrincipalId::new(agent.as_str()) {
-                    self.forget_if_nobody(&principal);
+                    self.prune_if_roleless(&principal);
                 }
-                self.deleted(ObjectKind::Agent, agent.as_str())
+                self.emit_deleted(ObjectKind::Agent, agent.as_str())
             }
             C::MoveAgent { agent, queues, home_site, duration, expected } => {
                 self.move_agent(&agent, queues, home_site, duration, expected)
             }
             C::EndMove { agent, expected } => {
                 let found = self.find_agent(&agent)?;
-                revision_is(agent.as_str(), expected, Some(found.revision))?;
+                check_revision(agent.as_str(), expected, Some(found.revision))?;
                 if found.moved.is_none() {
                     return Err(Rejection::InvalidConfig { what: "not moved for a while" });
                 }
@@ -171,52 +175,50 @@ impl Model {
             }
             C::PutScope { principal, scope, expected } => {
                 let Some(found) = self.principals.get(&principal) else {
-                    return Err(unknown("principal", principal.as_str()));
+                    return Err(unknown_object("principal", principal.as_str()));
                 };
-                revision_is(principal.as_str(), expected, Some(found.revision))?;
+                check_revision(principal.as_str(), expected, Some(found.revision))?;
                 let scope = self.limit(found.roles, scope)?;
                 let revision = self.principals[&principal].revision + 1;
                 let found = self.principals.get_mut(&principal).expect("the entry exists");
                 (found.scope, found.revision) = (scope, revision);
-                self.revised(ObjectKind::Principal, principal.as_str(), revision)
+                self.emit_revised(ObjectKind::Principal, principal.as_str(), revision)
             }
             C::DeletePrincipal { principal, expected } => {
                 let Some(found) = self.principals.get(&principal) else {
-                    return Err(unknown("principal", principal.as_str()));
+                    return Err(unknown_object("principal", principal.as_str()));
                 };
-                revision_is(principal.as_str(), expected, Some(found.revision))?;
-                self.an_admin_is_left(&principal, Roles::NONE)?;
+                check_revision(principal.as_str(), expected, Some(found.revision))?;
+                self.check_admin_remains(&principal, Roles::NONE)?;
                 let used = self.contacts.values().any(|c| c.ingress == principal);
-                in_use(principal.as_str(), used)?;
+                check_unused(principal.as_str(), used)?;
                 self.principals.remove(&principal);
-                if self.is_gone(&principal) {
+                if self.is_ingress_lost(&principal) {
                     self.ingresses.remove(&principal);
                 }
-                self.forget_if_nobody(&principal);
-                self.deleted(ObjectKind::Principal, principal.as_str())
+                self.prune_if_roleless(&principal);
+                self.emit_deleted(ObjectKind::Principal, principal.as_str())
             }
             C::PutTimetable { of, rules } => {
                 if let Some(id) = of.as_ref().filter(|id| !self.calendars.contains_key(id)) {
-                    return Err(unknown("calendar", id.as_str()));
+                    return Err(unknown_object("calendar", id.as_str()));
                 }
                 self.timetables.remove(&of);
                 self.timetables.extend(rules.map(|rules| (of, (rules, true))));
                 Ok(Reply::Done)
             }
-            C::PutChoice { config, expected } => self.put_choice(config, expected),
-            C::DeleteChoice { list, choice, expected } => {
-                self.delete_choice(list, choice, expected)
-            }
+            C::PutChoice { config, expected } => self.put_code(config, expected),
+            C::DeleteChoice { list, choice, expected } => self.delete_code(list, choice, expected),
             C::PutCallbacks { queue, rules, expected } => {
                 self.put_callbacks(&queue, rules, expected)
             }
             C::PutRecording { queue, rules, expected } => {
                 self.put_recording(&queue, rules, expected)
             }
-            C::PutCard { queue, rules, expected } => self.put_card(&queue, rules, expected),
+            C::PutCard { queue, rules, expected } => self.put_screen_pop(&queue, rules, expected),
             C::PutPhone { agent, phone, expected } => self.put_phone(&agent, phone, expected),
             C::PutTeams { agent, teams, expected } => {
-                revision_is(agent.as_str(), expected, Some(self.find_agent(&agent)?.revision))?;
+                check_revision(agent.as_str(), expected, Some(self.find_agent(&agent)?.revision))?;
                 let once: BTreeSet<_> = teams.iter().cloned().collect();
                 if teams.len() > limits::TEAMS_PER_AGENT_MAX {
                     let max = limits::TEAMS_PER_AGENT_MAX as u64;
@@ -229,7 +231,7 @@ impl Model {
                 found.teams = once.into_iter().collect();
                 found.revision += 1;
                 let revision = found.revision;
-                self.revised(ObjectKind::Agent, agent.as_str(), revision)
+                self.emit_revised(ObjectKind::Agent, agent.as_str(), revision)
             }
             C::PutWebhook { config, secret, expected } => {
                 self.put_webhook(config, secret, expected)
@@ -239,32 +241,32 @@ impl Model {
                 self.report_webhook(&webhook, sender, progress)
             }
             C::PutRetention { keep, expected } => {
-                revision_is("settings", expected, Some(self.settings_revision))?;
+                check_revision("settings", expected, Some(self.settings_revision))?;
                 keep.normalise()?;
                 self.settings_revision += 1;
-                self.revised(ObjectKind::Settings, "settings", self.settings_revision)
+                self.emit_revised(ObjectKind::Settings, "settings", self.settings_revision)
             }
             C::PutProvider { provider, expected } => {
-                revision_is("settings", expected, Some(self.settings_revision))?;
-                self.provider = self.known_provider(provider)?;
+                check_revision("settings", expected, Some(self.settings_revision))?;
+                self.provider = self.checked_provider(provider)?;
                 self.settings_revision += 1;
-                self.revised(ObjectKind::Settings, "settings", self.settings_revision)
+                self.emit_revised(ObjectKind::Settings, "settings", self.settings_revision)
             }
             C::PutCustomerAttributes { attributes, expected } => {
-                revision_is("settings", expected, Some(self.settings_revision))?;
+                check_revision("settings", expected, Some(self.settings_revision))?;
                 self.customer_attributes = normalise_customer_attributes(attributes)?;
                 self.settings_revision += 1;
-                self.revised(ObjectKind::Settings, "settings", self.settings_revision)
+                self.emit_revised(ObjectKind::Settings, "settings", self.settings_revision)
             }
             C::PutSettings { settings, expected } => {
-                revision_is("settings", expected, Some(self.settings_revision))?;
+                check_revision("settings", expected, Some(self.settings_revision))?;
                 let settings = settings.normalise()?;
                 if !self.has_same_days(&settings) {
-                    self.no_longer_by_rules(None);
+                    self.mark_outdated(None);
                 }
                 self.settings = settings;
                 self.settings_revision += 1;
-                self.revised(ObjectKind::Settings, "settings", self.settings_revision)
+                self.emit_revised(ObjectKind::Settings, "settings", self.settings_revision)
             }
         }
     }
@@ -277,19 +279,19 @@ impl Model {
         if roles.contains(Role::Admin) || roles.contains(Role::Gateway) {
             return Err(Rejection::InvalidConfig { what: "no limits" });
         }
-        self.names_are_known(&scope)?;
+        self.check_scope_names(&scope)?;
         Ok(Some(scope))
     }
 
-    fn names_are_known(&self, scope: &Scope) -> Result<(), Rejection> {
+    fn check_scope_names(&self, scope: &Scope) -> Result<(), Rejection> {
         scope.queues.iter().try_for_each(|queue| self.find_queue(queue).map(drop))?;
         scope.sites.iter().try_for_each(|site| self.find_site(site).map(drop))
     }
 
-    fn known_provider(&self, provider: Option<Provider>) -> Result<Option<Provider>, Rejection> {
+    fn checked_provider(&self, provider: Option<Provider>) -> Result<Option<Provider>, Rejection> {
         let provider = provider.map(Provider::normalise).transpose()?;
         let groups = provider.iter().flat_map(|provider| &provider.roles);
-        groups.filter_map(|of| of.scope.as_ref()).try_for_each(|of| self.names_are_known(of))?;
+        groups.filter_map(|of| of.scope.as_ref()).try_for_each(|of| self.check_scope_names(of))?;
         Ok(provider)
     }
 
@@ -298,15 +300,15 @@ impl Model {
         use ConfigCommand as C;
         match object {
             Object::Queue(queue) => {
-                let WholeQueue { config, callbacks, recording, card, options } = *queue;
+                let WholeQueue { config, callbacks, recording, card: screen_pop, options } = *queue;
                 callbacks.normalise()?;
                 recording.map(RecordingRules::normalise).transpose()?;
-                let card = card.normalise()?;
+                let screen_pop = screen_pop.normalise()?;
                 let id = config.id.clone();
                 let reply = self.put_queue(config, expected)?;
                 let queue = self.qm(&id);
                 (queue.callbacks, queue.recording, queue.options) = (callbacks, recording, options);
-                queue.card = card;
+                queue.screen_pop = screen_pop;
                 Ok(reply)
             }
             Object::Agent(agent) => {
@@ -332,7 +334,7 @@ impl Model {
             }
             Object::Choice(choice) => {
                 let WholeChoice { config, options: _ } = *choice;
-                self.put_choice(config, expected)
+                self.put_code(config, expected)
             }
             Object::Calendar(calendar) => {
                 let WholeCalendar { config, rules, options: _ } = *calendar;
@@ -354,7 +356,7 @@ impl Model {
                 let config = config.normalise()?;
                 keep.normalise()?;
                 let customer_attributes = normalise_customer_attributes(customer_attributes)?;
-                let provider = self.known_provider(provider)?;
+                let provider = self.checked_provider(provider)?;
                 let reply = self.config_command(C::PutSettings { settings: config, expected })?;
                 self.config_command(C::PutTimetable { of: None, rules: days })?;
                 (self.provider, self.customer_attributes) = (provider, customer_attributes);
@@ -367,14 +369,14 @@ impl Model {
         let config = config.normalise()?;
         self.find_site(&config.home_site)?;
         if let Some((skill, _)) = config.skills.iter().find(|(s, _)| !self.skills.contains_key(s)) {
-            return Err(unknown("skill", skill.as_str()));
+            return Err(unknown_object("skill", skill.as_str()));
         }
         for assignment in &config.queues {
             self.find_queue(&assignment.queue)?;
         }
         let id = config.id.clone();
         let old = self.agents.get(&id).map(|a| a.revision);
-        revision_is(id.as_str(), expected, old)?;
+        check_revision(id.as_str(), expected, old)?;
         let revision = old.unwrap_or(0) + 1;
         if old.is_some() {
             let agent = self.am(&id);
@@ -384,7 +386,7 @@ impl Model {
             let seq = self.next_seq();
             self.agents.insert(id.clone(), Agent::new(config, seq, self.now));
         }
-        self.revised(ObjectKind::Agent, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
     fn move_agent(
@@ -395,7 +397,7 @@ impl Model {
         duration: Option<Millis>,
         expected: Option<Revision>,
     ) -> Outcome {
-        revision_is(id.as_str(), expected, Some(self.find_agent(id)?.revision))?;
+        check_revision(id.as_str(), expected, Some(self.find_agent(id)?.revision))?;
         queues.sort();
         if queues.len() > limits::QUEUES_PER_AGENT_MAX {
             let max = limits::QUEUES_PER_AGENT_MAX as u64;
@@ -419,7 +421,7 @@ impl Model {
         match until {
             Some(until) => {
                 let home_site = home_site.unwrap_or(agent.home_site().clone());
-                agent.moved = Some(Moved { queues, home_site, until });
+                agent.moved = Some(TemporaryMove { queues, home_site, until });
             }
             None => {
                 agent.config.queues = queues;
@@ -429,8 +431,8 @@ impl Model {
         }
         agent.revision += 1;
         let revision = agent.revision;
-        self.tell_agent(id, AgentEvent::Moved { until });
-        self.revised(ObjectKind::Agent, id.as_str(), revision)
+        self.emit_agent_event(id, AgentEvent::Moved { until });
+        self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
     pub fn end_move(&mut self, id: &AgentId) {
@@ -438,7 +440,7 @@ impl Model {
         agent.moved = None;
         agent.revision += 1;
         let revision = Some(Revision(agent.revision));
-        self.tell_agent(id, AgentEvent::MoveEnded);
+        self.emit_agent_event(id, AgentEvent::MoveEnded);
         let (kind, id) = (ObjectKind::Agent, id.as_str().into());
         self.events.push(Event::Config { kind, id, revision });
     }
@@ -460,18 +462,18 @@ impl Model {
             self.find_site(site)?;
         }
         let old = self.principals.get(&id).map(|p| p.revision);
-        revision_is(id.as_str(), expected, old)?;
+        check_revision(id.as_str(), expected, old)?;
         if old.is_some() {
-            self.an_admin_is_left(&id, roles)?;
+            self.check_admin_remains(&id, roles)?;
         }
         let revision = old.unwrap_or(0) + 1;
-        let scope = self.principals.get(&id).and_then(|known| known.scope.clone());
+        let scope = self.principals.get(&id).and_then(|existing| existing.scope.clone());
         self.principals.insert(id.clone(), Principal { roles, site, revision, scope });
-        self.revised(ObjectKind::Principal, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
-    fn an_admin_is_left(&self, but: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
-        if roles.contains(Role::Admin) || self.other_admin_can_act(but) {
+    fn check_admin_remains(&self, except: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
+        if roles.contains(Role::Admin) || self.other_admin_can_act(except) {
             return Ok(());
         }
         Err(Rejection::InvalidConfig { what: "the last admin stays admin" })

@@ -4,21 +4,21 @@ use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
 use acd::config::Overflow;
 use acd::event::{ContactEvent, Event, OfferEnd, OverflowCause};
+use acd::event_history::{HistoryEvent, SimpleEvent};
 use acd::ids::{ContactId, OfferToken, PrincipalId, QueueId};
 use acd::limits;
-use acd::record::{Outcome as Ending, TurnedAway};
+use acd::record::{Outcome as Ending, RejectReason};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::text::{Attributes, Label};
 use acd::time::{LogTime, Millis};
-use acd::way::{Happened, Plain};
 use prost::Message;
 use proto::stored::v1;
 
-use super::callbacks::Door;
-use super::things::{Asked, Contact, Stage};
+use super::callbacks::Admission;
+use super::entities::{Contact, CreateRequest, Stage};
 use super::waiting::takes_callbacks;
-use super::{Model, Outcome, unknown};
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn contact_command(
@@ -30,12 +30,12 @@ impl Model {
         match command {
             ContactCommand::Enqueue(enqueue) => self.enqueue(who, enqueue),
             ContactCommand::HangUp { contact } => self.hang_up(who, &contact),
-            ContactCommand::Bridged { contact, token } => self.bridged(who, &contact, token),
+            ContactCommand::Bridged { contact, token } => self.on_bridged(who, &contact, token),
             ContactCommand::BridgeFailed { contact, token } => {
-                self.bridge_failed(who, &contact, token, None)
+                self.on_bridge_failed(who, &contact, token, None)
             }
             ContactCommand::BridgeFailedBecause { contact, token, why } => {
-                self.bridge_failed(who, &contact, token, Some(why))
+                self.on_bridge_failed(who, &contact, token, Some(why))
             }
             ContactCommand::WithdrawCallback { contact } => self.withdraw_callback(who, &contact),
             ContactCommand::RequestCallback { contact, not_before } => {
@@ -46,12 +46,12 @@ impl Model {
                 match self.own_contact(who, &contact)? {
                     true if self.is_called_by_another(who, &contact) => return Ok(Reply::Done),
                     true => {}
-                    false if self.version >= 3 => {
+                    false if self.feature_level >= 3 => {
                         let erased = self.erased.1.values_mut();
                         let mut erased: Vec<_> =
                             erased.filter(|(_, _, contacts)| contacts.contains(&contact)).collect();
                         for (_, recordings, _) in &mut erased {
-                            recordings.retain(|known| *known != reference);
+                            recordings.retain(|existing| *existing != reference);
                             recordings.insert(0, reference.clone());
                         }
                         if !erased.is_empty() {
@@ -63,7 +63,7 @@ impl Model {
                     false => return Err(self.closed_or_unknown(&contact)),
                 }
                 self.cm(&contact).recording = Some(reference);
-                self.tell(&contact, what);
+                self.emit_contact_event(&contact, what);
                 Ok(Reply::Done)
             }
             ContactCommand::RecordCsat { score, .. } if score > 100 => {
@@ -79,38 +79,38 @@ impl Model {
             }
             ContactCommand::Attach { ingress, node } => self.attach(who, ingress, node),
             ContactCommand::Detach { ingress, node } => {
-                self.may_speak_for(who, &ingress)?;
+                self.check_stream(who, &ingress)?;
                 self.lose_stream(&ingress, node);
                 Ok(Reply::Done)
             }
             ContactCommand::Reattach { contacts } => self.reattach(who, &contacts),
             ContactCommand::Move { contact, to } => self.move_contact(&contact, &to),
             ContactCommand::Remove { contact } => {
-                self.fire_left_over_of_contact(&contact);
-                self.waiting_contact(&contact)?;
+                self.fire_overdue_contact(&contact);
+                self.check_waiting(&contact)?;
                 self.close_before_answer(&contact, Ending::Removed, OfferEnd::Withdrawn);
                 Ok(Reply::Done)
             }
             ContactCommand::Overhear { contact, phone, how } => {
-                self.overhear(who, reason, &contact, phone, how)
+                self.monitor(who, reason, &contact, phone, how)
             }
             ContactCommand::PlayRecording { contact, recording, phone } => {
                 self.play_recording(who, reason, contact, recording, phone)
             }
             ContactCommand::ListenerCalled { contact, phone, outcome } => {
                 self.find_site(&phone.site)?;
-                self.tell(&contact, ContactEvent::ListenerCalled { phone, outcome });
+                self.emit_contact_event(&contact, ContactEvent::ListenerCalled { phone, outcome });
                 Ok(Reply::Done)
             }
             ContactCommand::OnTheLine { contact, number, stays } => {
-                self.note_line(contact, number.as_str().to_owned(), stays);
+                self.update_call_lease(contact, number.as_str().to_owned(), stays);
                 Ok(Reply::Done)
             }
         }
     }
 
     fn enqueue(&mut self, who: &PrincipalId, command: Enqueue) -> Outcome {
-        let what = match command.asked_for.filter(|_| self.version >= 3) {
+        let what = match command.asked_for.filter(|_| self.feature_level >= 3) {
             // Only this field identifies the request.
             Some(asked_for) => {
                 let any = QueueId::new("any").expect("a slug");
@@ -119,8 +119,8 @@ impl Model {
             }
             None => Enqueue { asked_for: None, ..command.clone() },
         };
-        let asked = Asked::Enqueue(who.clone(), what);
-        if let Some(repeat) = self.repeated(&command.contact, &asked)? {
+        let request = CreateRequest::Enqueue(who.clone(), what);
+        if let Some(repeat) = self.retry_reply(&command.contact, &request)? {
             return Ok(repeat);
         }
         let Enqueue { contact: id, queue, channel, priority, preferred, .. } = command;
@@ -142,7 +142,7 @@ impl Model {
             return Err(Rejection::NamedTwice { what: "skill", id });
         }
         if let Some(r) = requirements.iter().find(|r| !self.skills.contains_key(&r.skill)) {
-            return Err(unknown("skill", r.skill.as_str()));
+            return Err(unknown_object("skill", r.skill.as_str()));
         }
         if let Some(agent) = &preferred {
             self.find_agent(agent)?;
@@ -166,23 +166,23 @@ impl Model {
             }
         }
         // A callback waits for a closed queue to open.
-        let waits_for = |why: &TurnedAway| {
-            self.version < 3 || channel != Channel::Callback || *why != TurnedAway::Closed
+        let waits_for = |why: &RejectReason| {
+            self.feature_level < 3 || channel != Channel::Callback || *why != RejectReason::Closed
         };
-        let obstacle = self.obstacle(&queue).filter(waits_for).filter(|_| later.is_none());
-        self.hear(who);
+        let obstacle = self.rejection_cause(&queue).filter(waits_for).filter(|_| later.is_none());
+        self.on_ingress_seen(who);
         let head_start = config.head_start(priority);
         let reply = self.create(Contact {
             requirements,
             attributes: command.attributes,
             priority,
-            effective: self.now.0 as i64 - head_start.0 as i64,
-            ..self.blank(id.clone(), channel, queue.clone(), site, who.clone(), asked)
+            effective_arrival: self.now.0 as i64 - head_start.0 as i64,
+            ..self.blank_contact(id.clone(), channel, queue.clone(), site, who.clone(), request)
         });
         if let Some(why) = obstacle {
             let (overflow, cause) = match why {
-                TurnedAway::Closed => (config.closed.clone(), OverflowCause::Closed),
-                TurnedAway::Full => (config.overflow.clone(), OverflowCause::Full),
+                RejectReason::Closed => (config.closed.clone(), OverflowCause::Closed),
+                RejectReason::Full => (config.overflow.clone(), OverflowCause::Full),
             };
             let turned_away = match overflow {
                 Overflow::Callback if channel == Channel::Callback => false,
@@ -199,8 +199,8 @@ impl Model {
             };
             if turned_away {
                 let outcome = match why {
-                    TurnedAway::Closed => Ending::TurnedAwayClosed,
-                    TurnedAway::Full => Ending::TurnedAwayFull,
+                    RejectReason::Closed => Ending::TurnedAwayClosed,
+                    RejectReason::Full => Ending::TurnedAwayFull,
                 };
                 self.close_unanswered(&id, outcome);
                 return Ok(Reply::TurnedAway { why });
@@ -210,20 +210,21 @@ impl Model {
             let wait = command.preferred_wait.unwrap_or(config.preferred_wait);
             self.cm(&id).preferred = Some((agent, later.unwrap_or(self.now).plus(wait)));
         }
-        self.comes_on_line(&id);
+        self.on_customer_connected(&id);
         match later {
             Some(until) => self.schedule(&id, until),
-            None => self.wait(&id),
+            None => self.start_waiting(&id),
         }
         Ok(reply)
     }
 
     pub fn has_room(&self, queue: &QueueId, channel: Channel) -> bool {
-        let takes = self.queues.get(queue).is_some_and(|q| q.config.channels.contains(channel));
-        takes && self.obstacle(queue).is_none()
+        let accepts_channel =
+            self.queues.get(queue).is_some_and(|q| q.config.channels.contains(channel));
+        accepts_channel && self.rejection_cause(queue).is_none()
     }
 
-    pub fn obstacle(&self, id: &QueueId) -> Option<TurnedAway> {
+    pub fn rejection_cause(&self, id: &QueueId) -> Option<RejectReason> {
         let queue = &self.queues[id];
         let now = self.now;
         let out_of_hours = queue.config.calendar.as_ref().is_some_and(|calendar| {
@@ -232,56 +233,60 @@ impl Model {
                 && !calendar.open.iter().any(|i| i.start <= now && now < i.end)
         });
         if out_of_hours || queue.closed_until.is_some() {
-            return Some(TurnedAway::Closed);
+            return Some(RejectReason::Closed);
         }
-        (self.length_of(id) >= queue.config.length_max).then_some(TurnedAway::Full)
+        (self.length_of(id) >= queue.config.length_max).then_some(RejectReason::Full)
     }
 
     /// Returns the reply to a repeated enqueue, or an error if the id belongs to another contact.
-    pub fn repeated(&self, id: &ContactId, asked: &Asked) -> Result<Option<Reply>, Rejection> {
+    pub fn retry_reply(
+        &self,
+        id: &ContactId,
+        request: &CreateRequest,
+    ) -> Result<Option<Reply>, Rejection> {
         let reply = |seq, arrived| Reply::Enqueued { seq: acd::ids::Seq(seq), arrived };
         let (first, answer) = if let Some(live) = self.contacts.get(id) {
-            (&live.asked, reply(live.seq, live.arrived))
+            (&live.request, reply(live.seq, live.arrived))
         } else if let Some(closed) = self.find_closed(id) {
             let answer = match closed.outcome {
-                Ending::TurnedAwayClosed => Reply::TurnedAway { why: TurnedAway::Closed },
-                Ending::TurnedAwayFull => Reply::TurnedAway { why: TurnedAway::Full },
+                Ending::TurnedAwayClosed => Reply::TurnedAway { why: RejectReason::Closed },
+                Ending::TurnedAwayFull => Reply::TurnedAway { why: RejectReason::Full },
                 _ => reply(closed.seq, closed.arrived),
             };
-            (&closed.asked, answer)
+            (&closed.request, answer)
         } else {
             return Ok(None);
         };
-        if first == asked {
+        if first == request {
             return Ok(Some(answer));
         }
         Err(Rejection::ContactIdReused { contact: id.clone() })
     }
 
     /// Returns a contact with default fields that is not yet enqueued.
-    pub fn blank(
+    pub fn blank_contact(
         &self,
         id: ContactId,
         channel: Channel,
         queue: QueueId,
         site: acd::ids::SiteId,
         ingress: PrincipalId,
-        asked: Asked,
+        request: CreateRequest,
     ) -> Contact {
         Contact {
             id,
             seq: 0,
             channel,
             priority: acd::config::Priority::default(),
-            wait_deadline: self.longest_wait(&queue, channel),
+            wait_deadline: self.wait_deadline(&queue, channel),
             queue,
             site,
             ingress,
             requirements: Vec::new(),
             attributes: Attributes::default(),
-            asked,
+            request,
             arrived: self.now,
-            effective: self.now.0 as i64,
+            effective_arrival: self.now.0 as i64,
             entered_queue: self.now,
             step: 0,
             spilled: false,
@@ -308,23 +313,23 @@ impl Model {
             earlier: Vec::new(),
             muted: false,
             in_conference: false,
-            passed_out: false,
+            transferred_out: false,
             notes: None,
             origin: None,
             about: Attributes::default(),
             erased: None,
-            way: Vec::new(),
+            history: Vec::new(),
             recorded: 0,
         }
     }
 
     pub fn create(&mut self, mut contact: Contact) -> Reply {
         for (_, _, of_erased) in self.erased.1.values_mut() {
-            of_erased.retain(|known| *known != contact.id);
+            of_erased.retain(|existing| *existing != contact.id);
         }
         contact.seq = self.next_seq();
         let customer = contact.consult_of.as_ref().and_then(|customer| self.contacts.get(customer));
-        if let Some(customer) = customer.filter(|_| self.version >= 3) {
+        if let Some(customer) = customer.filter(|_| self.feature_level >= 3) {
             (contact.about, contact.erased) = (customer.named(), customer.erased);
         }
         if contact.consult_of.is_none() {
@@ -335,12 +340,12 @@ impl Model {
             queue: contact.queue.clone(),
             channel: contact.channel,
             priority: contact.priority,
-            effective: contact.effective,
+            effective: contact.effective_arrival,
             site: contact.site.clone(),
             ingress: contact.ingress.clone(),
         };
         self.contacts.insert(id.clone(), contact);
-        self.tell(&id, event);
+        self.emit_contact_event(&id, event);
         Reply::Enqueued { seq, arrived: self.now }
     }
 
@@ -363,40 +368,46 @@ impl Model {
         contact.stage = Stage::Scheduled { until };
         contact.deadline = None;
         contact.review = Some(until);
-        self.tell(id, ContactEvent::Scheduled { until });
+        self.emit_contact_event(id, ContactEvent::Scheduled { until });
     }
 
     /// Returns whether `who` is a connector reporting on a callback that another connector owns.
     fn is_called_by_another(&self, who: &PrincipalId, id: &ContactId) -> bool {
-        let is_connector = self.version >= 3 && self.connectors_city(who).is_some();
+        let is_connector = self.feature_level >= 3 && self.connector_site(who).is_some();
         let contact = self.c(id);
         is_connector && contact.channel == Channel::Callback && contact.ingress != *who
     }
 
     /// Returns whether `who` reports on the latest attempt of another connector's callback while
     /// that connector is attached to report it.
-    pub fn is_known_better(&self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> bool {
+    pub fn is_foreign_report(&self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> bool {
         let contact = self.c(id);
         let latest = match contact.stage {
             Stage::Accepted => contact.with.as_ref().map(|with| with.token),
-            _ if contact.awaits_report().is_some() => contact.past_offers.last().map(|o| o.token),
+            _ if contact.unreported_retry_time().is_some() => {
+                contact.past_offers.last().map(|o| o.token)
+            }
             _ => None,
         };
-        let is_there = !self.is_gone(&contact.ingress);
-        latest == Some(token) && is_there && self.is_called_by_another(who, id)
+        let is_attached = !self.is_ingress_lost(&contact.ingress);
+        latest == Some(token) && is_attached && self.is_called_by_another(who, id)
     }
 
     fn hang_up(&mut self, who: &PrincipalId, id: &ContactId) -> Outcome {
         if !self.own_contact(who, id)? {
-            let known = self.find_closed(id).is_some();
-            return if known { Ok(Reply::Done) } else { Err(unknown("contact", id.as_str())) };
+            let existing = self.find_closed(id).is_some();
+            return if existing {
+                Ok(Reply::Done)
+            } else {
+                Err(unknown_object("contact", id.as_str()))
+            };
         }
         if self.is_called_by_another(who, id) {
             return Ok(Reply::Done);
         }
         if self.c(id).is_live() {
             if self.c(id).is_talking() {
-                self.remember(id, Happened::Plain(Plain::HungUp));
+                self.append_history(id, HistoryEvent::Plain(SimpleEvent::HungUp));
             }
             return self.end_conversation(id);
         }
@@ -404,7 +415,7 @@ impl Model {
             self.end_call(id, None);
             return Ok(Reply::Done);
         }
-        let waits_for_call = self.c(id).waits_as() == Channel::Callback;
+        let waits_for_call = self.c(id).queueing_channel() == Channel::Callback;
         if waits_for_call && self.c(id).callback.is_some_and(|callback| callback.had_called) {
             if self.c(id).stage == Stage::Accepted {
                 self.cm(id).callback.get_or_insert_default().hung_up = true;
@@ -426,7 +437,7 @@ impl Model {
         }
         let contact = self.c(id);
         let was_called = contact.channel == Channel::Callback && contact.is_live();
-        if was_called || contact.waits_as() == Channel::Callback {
+        if was_called || contact.queueing_channel() == Channel::Callback {
             return Ok(Reply::Done);
         }
         if !self.may_become_callback(id) {
@@ -443,16 +454,16 @@ impl Model {
             return Err(Rejection::OutOfRange { what: "time", value: wait, min: 0, max });
         }
         let was_stranded = contact.stage == Stage::Stranded;
-        self.call_back_instead(id, None);
+        self.convert_to_callback(id, None);
         match later {
             Some(until) => self.schedule(id, until),
-            None if was_stranded && self.version < 3 => self.strand(id),
+            None if was_stranded && self.feature_level < 3 => self.strand(id),
             None => self.return_to_queue(id),
         }
         Ok(Reply::Done)
     }
 
-    pub fn call_back_instead(&mut self, id: &ContactId, cause: Option<OverflowCause>) {
+    pub fn convert_to_callback(&mut self, id: &ContactId, cause: Option<OverflowCause>) {
         if self.c(id).is_before_answer() {
             self.end_offer(id, OfferEnd::Withdrawn);
         }
@@ -461,7 +472,7 @@ impl Model {
     }
 
     /// Checks that the contact is waiting or offered.
-    fn waiting_contact(&self, id: &ContactId) -> Result<(), Rejection> {
+    fn check_waiting(&self, id: &ContactId) -> Result<(), Rejection> {
         match self.contacts.get(id) {
             None => Err(self.closed_or_unknown(id)),
             Some(contact) if contact.is_live() => Err(self.wrong_state(id)),
@@ -471,25 +482,25 @@ impl Model {
 
     fn move_contact(&mut self, id: &ContactId, to: &QueueId) -> Outcome {
         let config = self.find_queue(to)?.config.clone();
-        self.fire_left_over_of_contact(id);
+        self.fire_overdue_contact(id);
         let Some(contact) = self.contacts.get(id) else {
             return Err(self.closed_or_unknown(id));
         };
-        if !contact.is_taken_by(&config) {
+        if !contact.is_accepted_by(&config) {
             return Err(Rejection::ChannelNotTaken { queue: to.as_str().into() });
         }
-        self.waiting_contact(id)?;
+        self.check_waiting(id)?;
         if self.is_calling(id) {
             return Err(self.wrong_state(id));
         }
         if contact.queue == *to {
             return Ok(Reply::Done);
         }
-        let door = self.door_from(&contact.queue, to, contact.waits_as());
-        if let Door::Shut = door {
-            return Err(self.shut(to));
+        let admission = self.admit_from(&contact.queue, to, contact.queueing_channel());
+        if let Admission::Rejected = admission {
+            return Err(self.closed_rejection(to));
         }
-        self.bring(id, to, OverflowCause::Moved, door);
+        self.move_unanswered(id, to, OverflowCause::Moved, admission);
         Ok(Reply::Done)
     }
 }

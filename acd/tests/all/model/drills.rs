@@ -1,11 +1,11 @@
 //! Reference model of drills: preconditions, and measurements derived from events.
 
 use acd::command::DrillCommand;
-use acd::drill::{Aborted, Drill, DrillPlan, Facts, NewLeader};
+use acd::drill::{Aborted, Drill, DrillMeasurements, DrillPlan, NewLeader};
 use acd::event::{AgentEvent, ContactEvent, Event, OfferEnd, SiteState};
 use acd::ids::{AgentId, DrillId, NodeId, PrincipalId, Revision, SiteId};
 use acd::limits;
-use acd::members::{Seat, spread};
+use acd::members::{VoterCandidate, spread};
 use acd::metrics::QueueCounters;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
@@ -13,10 +13,10 @@ use acd::site::NodeRole;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 
-use super::config::{revision_is, within};
-use super::metrics::lately;
-use super::things::{Agent, Presence, Queue, Stage};
-use super::{Model, Outcome, unknown};
+use super::config::{check_revision, within};
+use super::entities::{Agent, Presence, Queue, Stage};
+use super::metrics::recent;
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn drill_command(
@@ -28,12 +28,12 @@ impl Model {
         let now = self.now;
         match command {
             DrillCommand::Start { plan, expected } => {
-                self.may_drill(&plan, expected)?;
+                self.check_drill(&plan, expected)?;
                 self.start_drill(principal, reason, plan)
             }
             DrillCommand::Isolate { .. } => unreachable!("islands are tested separately"),
             DrillCommand::Abort { drill, why } => {
-                let found = self.found(drill)?;
+                let found = self.find_drill(drill)?;
                 if found.ended.is_some() || found.aborted.is_some() || now >= found.until {
                     return Err(Rejection::DrillOver { drill });
                 }
@@ -42,7 +42,7 @@ impl Model {
                 Ok(Reply::Done)
             }
             DrillCommand::End { drill, logs } => {
-                let found = self.found(drill)?;
+                let found = self.find_drill(drill)?;
                 if found.ended.is_some() {
                     return Ok(Reply::Done);
                 }
@@ -57,7 +57,7 @@ impl Model {
     }
 
     /// Rejects the command if a drill is running.
-    pub fn no_drill(&self) -> Result<(), Rejection> {
+    pub fn check_no_drill(&self) -> Result<(), Rejection> {
         match self.drills.iter().find(|d| d.ended.is_none()) {
             Some(drill) => Err(Rejection::DrillRunning { drill: drill.id }),
             None => Ok(()),
@@ -65,7 +65,7 @@ impl Model {
     }
 
     /// Rejects the command during a drill's simulated failure.
-    pub fn no_city_is_lost_on_purpose(&self) -> Result<(), Rejection> {
+    pub fn check_no_simulated_failure(&self) -> Result<(), Rejection> {
         let fails = |d: &&Drill| d.ended.is_none() && d.aborted.is_none() && self.now < d.until;
         match self.drills.iter().find(fails) {
             Some(drill) => Err(Rejection::DrillRunning { drill: drill.id }),
@@ -74,7 +74,7 @@ impl Model {
     }
 
     /// Ends a drill from a previous cluster epoch.
-    pub fn drill_is_void(&mut self, node: NodeId) {
+    pub fn void_drill(&mut self, node: NodeId) {
         let now = self.now;
         let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none()) else { return };
         if drill.aborted.is_none() && now < drill.until {
@@ -87,12 +87,12 @@ impl Model {
         self.events.push(Event::DrillEnded { drill: drill.id });
     }
 
-    fn found(&mut self, drill: DrillId) -> Result<&mut Drill, Rejection> {
+    fn find_drill(&mut self, drill: DrillId) -> Result<&mut Drill, Rejection> {
         let found = self.drills.iter_mut().find(|d| d.id == drill);
-        found.ok_or_else(|| unknown("drill", &drill.0.to_string()))
+        found.ok_or_else(|| unknown_object("drill", &drill.0.to_string()))
     }
 
-    fn may_drill(&self, plan: &DrillPlan, expected: Option<Revision>) -> Result<(), Rejection> {
+    fn check_drill(&self, plan: &DrillPlan, expected: Option<Revision>) -> Result<(), Rejection> {
         let site = plan.site();
         let (min, max) = (10_000, 3_600_000);
         if plan.duration.0 < min || plan.duration.0 > max {
@@ -105,9 +105,9 @@ impl Model {
         if plan.stop.service_level.is_some_and(|percent| percent == 0 || percent > 100) {
             return Err(Rejection::OutOfRange { what: "percent", value: 0, min: 1, max: 100 });
         }
-        self.no_drill()?;
+        self.check_no_drill()?;
         let revision = self.find_site(site)?.revision;
-        revision_is(site.as_str(), expected, Some(revision))?;
+        check_revision(site.as_str(), expected, Some(revision))?;
         for (id, other) in &self.sites {
             if other.state != SiteState::Active || other.silent {
                 let state = if other.silent { "silent" } else { other.state.word() };
@@ -127,9 +127,10 @@ impl Model {
         if self.nodes.values().all(|n| n.site == *site || n.role == NodeRole::Witness) {
             return outage("people");
         }
-        let seats = self.nodes.iter().filter(|(_, n)| n.role != NodeRole::Learner);
-        let seats = seats.map(|(node, n)| Seat { node: *node, site: &n.site, votes: true });
-        let voters: Vec<NodeId> = spread(&seats.collect::<Vec<_>>());
+        let candidates = self.nodes.iter().filter(|(_, n)| n.role != NodeRole::Learner);
+        let candidates =
+            candidates.map(|(node, n)| VoterCandidate { node: *node, site: &n.site, votes: true });
+        let voters: Vec<NodeId> = spread(&candidates.collect::<Vec<_>>());
         let left = voters.iter().filter(|v| self.nodes[v].site != *site).count();
         if left < voters.len() / 2 + 1 {
             return outage("majority");
@@ -137,34 +138,34 @@ impl Model {
         if plan.overload {
             return Ok(());
         }
-        match self.queues.values().find(|queue| self.falls_short(queue, site)) {
+        match self.queues.values().find(|queue| self.would_overload(queue, site)) {
             Some(queue) => Err(Rejection::DrillOverload { queue: queue.config.id.to_string() }),
             None => Ok(()),
         }
     }
 
     /// Returns whether losing `site` would leave an affected queue overloaded or unstaffed.
-    fn falls_short(&self, queue: &Queue, site: &SiteId) -> bool {
+    fn would_overload(&self, queue: &Queue, site: &SiteId) -> bool {
         let id = &queue.config.id;
         let has_session = |a: &&Agent| a.session.is_some() && a.presence != Presence::Offline;
         let serving: Vec<&Agent> =
             self.agents.values().filter(has_session).filter(|a| a.grade(id).is_some()).collect();
-        let is_there = |a: &Agent| a.session.as_ref().is_some_and(|s| s.site == *site);
+        let is_at_site = |a: &Agent| a.session.as_ref().is_some_and(|s| s.site == *site);
         let contacts: Vec<_> = self.contacts.values().filter(|c| c.queue == *id).collect();
         let handled_there =
             contacts.iter().any(|c| c.with.as_ref().is_some_and(|with| with.site == *site));
-        let (there, elsewhere): (Vec<&Agent>, Vec<&Agent>) =
-            serving.into_iter().partition(|a| is_there(a));
-        if there.is_empty() && !handled_there {
+        let (at_site, elsewhere): (Vec<&Agent>, Vec<&Agent>) =
+            serving.into_iter().partition(|a| is_at_site(a));
+        if at_site.is_empty() && !handled_there {
             return false;
         }
         let is_here = |a: &&Agent| !matches!(a.presence, Presence::Unreachable { .. });
-        if there.iter().any(&is_here) && !elsewhere.iter().any(is_here) {
+        if at_site.iter().any(&is_here) && !elsewhere.iter().any(is_here) {
             return true;
         }
         let mut load = 0;
         for medium in 0..4 {
-            let is_work = |c: &&&super::things::Contact| {
+            let is_work = |c: &&&super::entities::Contact| {
                 let is_of_it = c.channel.medium() as usize == medium;
                 // A consultation counts as work only once it is assigned.
                 let waits = c.stage == Stage::Queued && self.is_customer(&c.id);
@@ -172,8 +173,8 @@ impl Model {
             };
             let work = contacts.iter().filter(is_work).count() as u64;
             let takes_more = |a: &&&Agent| a.presence == Presence::Ready && a.pending.is_none();
-            let hands = elsewhere.iter().filter(takes_more);
-            let room: u64 = hands.map(|a| u64::from(a.config.capacity.max[medium])).sum();
+            let with_capacity = elsewhere.iter().filter(takes_more);
+            let room: u64 = with_capacity.map(|a| u64::from(a.config.capacity.max[medium])).sum();
             match (work, room) {
                 (0, _) => {}
                 (_, 0) => return true,
@@ -189,20 +190,20 @@ impl Model {
         reason: Option<Label>,
         plan: DrillPlan,
     ) -> Outcome {
-        let (id, now) = (DrillId(self.drilled + 1), self.now);
-        self.drilled += 1;
+        let (id, now) = (DrillId(self.drill_count + 1), self.now);
+        self.drill_count += 1;
         let until = LogTime(now.0 + plan.duration.0);
         let site = plan.site().clone();
-        let there = self.nodes.iter().filter(|(_, n)| n.site == site).map(|(node, _)| *node);
-        let nodes = there.collect();
+        let at_site = self.nodes.iter().filter(|(_, n)| n.site == site).map(|(node, _)| *node);
+        let nodes = at_site.collect();
         let mut before = QueueCounters::default();
         for queue in self.queues.values() {
-            for counters in lately(&queue.metrics, now, &self.settings) {
+            for counters in recent(&queue.metrics, now, &self.settings) {
                 sum(&mut before, &counters);
             }
         }
         let (aborted, ended, logs) = (None, None, Vec::new());
-        let facts = Facts { stillness_from: now, ..Facts::default() };
+        let facts = DrillMeasurements { stillness_from: now, ..DrillMeasurements::default() };
         let (during, after) = Default::default();
         let (by, index, started) = (principal.clone(), self.index, now);
         let duration = plan.duration;
@@ -241,7 +242,7 @@ impl Model {
     }
 
     /// Records the time that passed before an entry.
-    pub fn note_stillness(&mut self) {
+    pub fn record_stall(&mut self) {
         let (from, still) = (self.previous, Millis(self.now.0 - self.previous.0));
         if let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none())
             && from < drill.aborted.as_ref().map_or(drill.until, |a| a.at)
@@ -252,16 +253,16 @@ impl Model {
     }
 
     /// Updates the running drill from the events starting at index `since`.
-    pub fn note_drill(&mut self, since: usize) {
+    pub fn measure_drill(&mut self, since: usize) {
         let Some(at) = self.drills.iter().position(|d| d.ended.is_none()) else { return };
         let mut drill = self.drills[at].clone();
         for event in self.events[since..].iter().cloned() {
-            self.take_down(&mut drill, event);
+            self.record_drill_event(&mut drill, event);
         }
         self.drills[at] = drill;
     }
 
-    fn take_down(&self, drill: &mut Drill, event: Event) {
+    fn record_drill_event(&self, drill: &mut Drill, event: Event) {
         let now = self.now;
         let city = drill.plan.site().clone();
         let is_failing = drill.aborted.is_none() && now < drill.until;

@@ -1,76 +1,84 @@
 //! Contact histories and agent state records.
 
-use acd::agent::Stretch;
+use acd::agent::StatePeriod;
 use acd::channel::Channel;
 use acd::event::{AgentEvent, ContactEvent, Event, NotReadyReason, OfferEnd};
+use acd::event_history::{
+    CarryOver, ChunkSummary, HistoryEntry, HistoryEvent, OpenWrapUp, SimpleEvent, WithAgent,
+};
 use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 use acd::limits;
 use acd::record::{AgentRecord, AgentState};
 use acd::time::Millis;
-use acd::way::{CarryOver, Happened, Moment, OpenWrapUp, Passages, Plain, WithAgent};
 
 use super::Model;
-use super::things::{Contact, Presence};
+use super::entities::{Contact, Presence};
 
 impl Model {
-    pub fn remember(&mut self, id: &ContactId, what: Happened) {
+    pub fn append_history(&mut self, id: &ContactId, what: HistoryEvent) {
         let since = self.c(id).entered_queue.since(self.c(id).arrived);
-        self.remember_from(id, (self.c(id).queue.clone(), since), what);
+        self.append_history_from(id, (self.c(id).queue.clone(), since), what);
     }
 
     /// Appends an event to a contact's history. If the history is empty, `first` gives the initial
     /// queue and the time of entering it.
-    fn remember_from(&mut self, id: &ContactId, first: (QueueId, Millis), what: Happened) {
-        if self.version < 3 {
+    fn append_history_from(
+        &mut self,
+        id: &ContactId,
+        first: (QueueId, Millis),
+        what: HistoryEvent,
+    ) {
+        if self.feature_level < 3 {
             return;
         }
         let after = self.now.since(self.c(id).arrived);
         let contact = self.cm(id);
-        if contact.way.is_empty() {
+        if contact.history.is_empty() {
             let (queue, after) = first;
-            contact.way.push(Moment { after, what: Happened::Enqueued(queue) });
+            contact.history.push(HistoryEntry { after, what: HistoryEvent::Enqueued(queue) });
         }
-        if contact.way.len() - contact.recorded == limits::MOMENTS_MAX {
+        if contact.history.len() - contact.recorded == limits::MOMENTS_MAX {
             contact.recorded += limits::PASSAGE_MOMENTS;
             // Keep a wrap-up with the preceding event, which identifies its agent.
-            if contact.way[contact.recorded].what == Happened::Plain(Plain::WrapUp) {
+            if contact.history[contact.recorded].what == HistoryEvent::Plain(SimpleEvent::WrapUp) {
                 contact.recorded += 1;
             }
         }
-        contact.way.push(Moment { after, what });
+        contact.history.push(HistoryEntry { after, what });
     }
 
-    pub fn remember_event(&mut self, id: &ContactId, event: &ContactEvent) {
+    pub fn record_event(&mut self, id: &ContactId, event: &ContactEvent) {
         let what = match event.clone() {
-            ContactEvent::Overflowed { to, cause, .. } => Happened::Overflowed { to, cause },
-            ContactEvent::Transferred { to, .. } => Happened::Transferred(to),
-            ContactEvent::Offered { agent, site, .. } => Happened::Offered { agent, site },
+            ContactEvent::Overflowed { to, cause, .. } => HistoryEvent::Overflowed { to, cause },
+            ContactEvent::Transferred { to, .. } => HistoryEvent::Transferred(to),
+            ContactEvent::Offered { agent, site, .. } => HistoryEvent::Offered { agent, site },
             ContactEvent::OfferEnded { end, .. } if end != OfferEnd::Transferred => {
-                Happened::OfferEnded(end)
+                HistoryEvent::OfferEnded(end)
             }
-            ContactEvent::ConsultStarted { consult } => Happened::Consulted(consult),
-            ContactEvent::ConferenceStarted { consult } => Happened::Conferred(consult),
-            ContactEvent::BecameCallback { cause } => Happened::BecameCallback(cause),
+            ContactEvent::ConsultStarted { consult } => HistoryEvent::Consulted(consult),
+            ContactEvent::ConferenceStarted { consult } => HistoryEvent::Conferred(consult),
+            ContactEvent::BecameCallback { cause } => HistoryEvent::BecameCallback(cause),
             event => match plain(&event) {
-                Some(plain) => Happened::Plain(plain),
+                Some(plain) => HistoryEvent::Plain(plain),
                 None => return,
             },
         };
         match event {
             ContactEvent::Overflowed { from, .. } | ContactEvent::Transferred { from, .. } => {
-                self.remember_from(id, (from.clone(), Millis::ZERO), what);
+                self.append_history_from(id, (from.clone(), Millis::ZERO), what);
             }
-            _ => self.remember(id, what),
+            _ => self.append_history(id, what),
         }
     }
 
     /// Updates an agent's state record after an agent event.
-    pub fn remember_state(&mut self, id: &AgentId, told: &AgentEvent) {
-        if self.version < 3 {
+    pub fn record_state(&mut self, id: &AgentId, event: &AgentEvent) {
+        if self.feature_level < 3 {
             return;
         }
         let agent = self.agents[id].clone();
-        let setter = self.setter.clone().filter(|(subject, _)| subject == id).map(|(_, who)| who);
+        let setter =
+            self.state_setter.clone().filter(|(subject, _)| subject == id).map(|(_, who)| who);
         let state = match agent.presence {
             Presence::Offline => None,
             Presence::Ready => Some(AgentState::Ready),
@@ -78,19 +86,19 @@ impl Model {
             Presence::Unreachable { .. } => Some(AgentState::Unreachable),
         };
         let next = state.zip(agent.session.map(|session| session.site));
-        let before = agent.stretch;
+        let before = agent.period;
         if before.as_ref().map(|s| (s.state.clone(), s.site.clone())) == next {
-            if let Some(stretch) = &mut self.am(id).stretch {
-                match told {
-                    AgentEvent::NotReadyWhenFree { .. } => stretch.asked_by = setter,
-                    AgentEvent::Ready => stretch.asked_by = None,
+            if let Some(period) = &mut self.am(id).period {
+                match event {
+                    AgentEvent::NotReadyWhenFree { .. } => period.asked_by = setter,
+                    AgentEvent::Ready => period.asked_by = None,
                     _ => {}
                 }
             }
             return;
         }
         let began = self.now;
-        self.am(id).stretch = next.map(|(state, site)| {
+        self.am(id).period = next.map(|(state, site)| {
             let (mut set_by, mut asked_by) = (None, None);
             if let Some(before) = &before {
                 let was_asked =
@@ -114,9 +122,9 @@ impl Model {
                 }
             }
             let set_by = setter.or(set_by);
-            Stretch { state, site, began, since, interrupted, set_by, asked_by }
+            StatePeriod { state, site, began, since, interrupted, set_by, asked_by }
         });
-        if let Some(Stretch { state, site, began, set_by, .. }) = before {
+        if let Some(StatePeriod { state, site, began, set_by, .. }) = before {
             let (agent, ended) = (id.clone(), self.now);
             let record = AgentRecord { agent, site, state, began, ended, set_by };
             let what = AgentEvent::StateEnded(Box::new(record));
@@ -127,114 +135,117 @@ impl Model {
 
 impl Contact {
     /// Computes the summary of the recorded history chunks from scratch.
-    pub fn passages(&self) -> Option<Passages> {
-        let way = &self.way[..self.recorded];
+    pub fn chunk_summary(&self) -> Option<ChunkSummary> {
+        let history = &self.history[..self.recorded];
         let carried = CarryOver {
-            queue: queues(way).last()?,
-            entered: way.iter().rfind(|moment| enters(moment))?.after,
-            is_call: self.was_called(way),
-            with: with_agent(way),
-            wrap_ups: self.wrap_ups(way),
+            queue: queues(history).last()?,
+            entered: history.iter().rfind(|event| is_queue_entry(event))?.after,
+            is_call: self.was_outbound(history),
+            with: with_agent(history),
+            wrap_ups: self.wrap_ups(history),
         };
-        let agents = (0..way.len()).filter(|at| is(way, *at, Plain::Connected));
-        let agents = agents.filter_map(|at| Some(last_offer(&way[..at])?.1));
-        let sites = way.iter().filter_map(|moment| match &moment.what {
-            Happened::Offered { site, .. } => Some(site.clone()),
+        let agents = (0..history.len()).filter(|at| is(history, *at, SimpleEvent::Connected));
+        let agents = agents.filter_map(|at| Some(last_offer(&history[..at])?.1));
+        let sites = history.iter().filter_map(|event| match &event.what {
+            HistoryEvent::Offered { site, .. } => Some(site.clone()),
             _ => None,
         });
-        Some(Passages {
+        Some(ChunkSummary {
             moments: self.recorded as u32,
-            queues: first_ones(queues(way)),
-            agents: first_ones(agents),
-            sites: first_ones(sites),
+            queues: first_distinct(queues(history)),
+            agents: first_distinct(agents),
+            sites: first_distinct(sites),
             carried,
         })
     }
 
     /// Returns whether the contact was still an outbound call at the end of `way`.
-    fn was_called(&self, way: &[Moment]) -> bool {
+    fn was_outbound(&self, history: &[HistoryEntry]) -> bool {
         let came_as = self.origin.as_ref().map_or(self.channel, |origin| origin.channel);
-        let is_transfer = |moment: &Moment| matches!(moment.what, Happened::Transferred(_));
-        came_as == Channel::Outgoing && !way.iter().any(is_transfer)
+        let is_transfer = |event: &HistoryEntry| matches!(event.what, HistoryEvent::Transferred(_));
+        came_as == Channel::Outgoing && !history.iter().any(is_transfer)
     }
 
     /// Returns the wrap-ups after transfers that are still in progress at the end of `way`.
-    fn wrap_ups(&self, way: &[Moment]) -> Vec<OpenWrapUp> {
+    fn wrap_ups(&self, history: &[HistoryEntry]) -> Vec<OpenWrapUp> {
         let mut open: Vec<OpenWrapUp> = Vec::new();
-        for (at, moment) in way.iter().enumerate() {
-            if let Happened::WrappedUp(agent) = &moment.what
+        for (at, event) in history.iter().enumerate() {
+            if let HistoryEvent::WrappedUp(agent) = &event.what
                 && let Some(ended) = open.iter().position(|wrap_up| wrap_up.agent == *agent)
             {
                 open.remove(ended);
             }
-            let before = &way[..at];
-            if let Happened::Transferred(_) = moment.what
-                && is(way, at + 1, Plain::WrapUp)
+            let before = &history[..at];
+            if let HistoryEvent::Transferred(_) = event.what
+                && is(history, at + 1, SimpleEvent::WrapUp)
                 && let Some((_, agent, site)) = last_offer(before)
                 && let Some(queue) = queues(before).last()
             {
-                let has_called = self.was_called(before);
-                open.push(OpenWrapUp { agent, site, queue, since: moment.after, has_called });
+                let has_called = self.was_outbound(before);
+                open.push(OpenWrapUp { agent, site, queue, since: event.after, has_called });
             }
         }
         open
     }
 }
 
-fn is(way: &[Moment], at: usize, plain: Plain) -> bool {
-    way.get(at).is_some_and(|moment| moment.what == Happened::Plain(plain))
+fn is(history: &[HistoryEntry], at: usize, plain: SimpleEvent) -> bool {
+    history.get(at).is_some_and(|event| event.what == HistoryEvent::Plain(plain))
 }
 
 /// Returns whether the event starts a wait in a queue.
-fn enters(moment: &Moment) -> bool {
-    match moment.what {
-        Happened::Enqueued(_) | Happened::Overflowed { .. } | Happened::Transferred(_) => true,
-        _ => moment.what == Happened::Plain(Plain::Due),
+fn is_queue_entry(event: &HistoryEntry) -> bool {
+    match event.what {
+        HistoryEvent::Enqueued(_)
+        | HistoryEvent::Overflowed { .. }
+        | HistoryEvent::Transferred(_) => true,
+        _ => event.what == HistoryEvent::Plain(SimpleEvent::Due),
     }
 }
 
-fn queues(way: &[Moment]) -> impl Iterator<Item = QueueId> {
-    way.iter().filter_map(|moment| match &moment.what {
-        Happened::Enqueued(queue) | Happened::Transferred(queue) => Some(queue.clone()),
-        Happened::Overflowed { to, .. } => Some(to.clone()),
+fn queues(history: &[HistoryEntry]) -> impl Iterator<Item = QueueId> {
+    history.iter().filter_map(|event| match &event.what {
+        HistoryEvent::Enqueued(queue) | HistoryEvent::Transferred(queue) => Some(queue.clone()),
+        HistoryEvent::Overflowed { to, .. } => Some(to.clone()),
         _ => None,
     })
 }
 
 /// Returns the index, agent and site of the last offer in a history.
-fn last_offer(way: &[Moment]) -> Option<(usize, AgentId, SiteId)> {
-    way.iter().enumerate().rev().find_map(|(at, moment)| match &moment.what {
-        Happened::Offered { agent, site } => Some((at, agent.clone(), site.clone())),
+fn last_offer(history: &[HistoryEntry]) -> Option<(usize, AgentId, SiteId)> {
+    history.iter().enumerate().rev().find_map(|(at, event)| match &event.what {
+        HistoryEvent::Offered { agent, site } => Some((at, agent.clone(), site.clone())),
         _ => None,
     })
 }
 
 /// Returns the offer or conversation in progress at the end of `way`.
-fn with_agent(way: &[Moment]) -> Option<WithAgent> {
-    let (at, agent, site) = last_offer(way)?;
-    let since = &way[at..];
-    let is_over =
-        |moment: &Moment| matches!(moment.what, Happened::OfferEnded(_) | Happened::Transferred(_));
+fn with_agent(history: &[HistoryEntry]) -> Option<WithAgent> {
+    let (at, agent, site) = last_offer(history)?;
+    let since = &history[at..];
+    let is_over = |event: &HistoryEntry| {
+        matches!(event.what, HistoryEvent::OfferEnded(_) | HistoryEvent::Transferred(_))
+    };
     if since.iter().any(is_over) {
         return None;
     }
-    let times = |plain| since.iter().filter(move |m| m.what == Happened::Plain(plain));
+    let times = |plain| since.iter().filter(move |m| m.what == HistoryEvent::Plain(plain));
     let (mut held, mut hold) = (None, Millis::ZERO);
-    let mut retrieved = times(Plain::Retrieved);
-    for began in times(Plain::Held) {
+    let mut retrieved = times(SimpleEvent::Retrieved);
+    for began in times(SimpleEvent::Held) {
         match retrieved.next() {
             Some(ended) => hold.0 += ended.after.0 - began.after.0,
             None => held = Some(began.after),
         }
     }
-    let ends = [Plain::HungUp, Plain::Ended, Plain::WrapUp];
+    let ends = [SimpleEvent::HungUp, SimpleEvent::Ended, SimpleEvent::WrapUp];
     let over = ends.into_iter().filter_map(|end| Some(times(end).next()?.after)).min();
-    let answered = times(Plain::Connected).next().map(|moment| moment.after);
+    let answered = times(SimpleEvent::Connected).next().map(|event| event.after);
     Some(WithAgent { agent, site, answered, held, hold, over })
 }
 
 /// Returns the first distinct items, up to the limit.
-fn first_ones<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
+fn first_distinct<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
     let mut first = Vec::new();
     for one in all {
         if first.len() < limits::PASSED_MAX && !first.contains(&one) {
@@ -244,18 +255,18 @@ fn first_ones<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
     first
 }
 
-fn plain(event: &ContactEvent) -> Option<Plain> {
+fn plain(event: &ContactEvent) -> Option<SimpleEvent> {
     Some(match event {
-        ContactEvent::Connected { .. } => Plain::Connected,
-        ContactEvent::Held => Plain::Held,
-        ContactEvent::Retrieved => Plain::Retrieved,
-        ContactEvent::PassedOut { .. } => Plain::PassedOut,
-        ContactEvent::Scheduled { .. } => Plain::Scheduled,
-        ContactEvent::Stranded { .. } => Plain::Stranded,
-        ContactEvent::Resumed => Plain::Resumed,
-        ContactEvent::Orphaned { .. } => Plain::Orphaned,
-        ContactEvent::Adopted => Plain::Adopted,
-        ContactEvent::WrapUpStarted { .. } => Plain::WrapUp,
+        ContactEvent::Connected { .. } => SimpleEvent::Connected,
+        ContactEvent::Held => SimpleEvent::Held,
+        ContactEvent::Retrieved => SimpleEvent::Retrieved,
+        ContactEvent::PassedOut { .. } => SimpleEvent::PassedOut,
+        ContactEvent::Scheduled { .. } => SimpleEvent::Scheduled,
+        ContactEvent::Stranded { .. } => SimpleEvent::Stranded,
+        ContactEvent::Resumed => SimpleEvent::Resumed,
+        ContactEvent::Orphaned { .. } => SimpleEvent::Orphaned,
+        ContactEvent::Adopted => SimpleEvent::Adopted,
+        ContactEvent::WrapUpStarted { .. } => SimpleEvent::WrapUp,
         _ => return None,
     })
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use acd::command::IdentityCommand;
 use acd::event::Event;
-use acd::identity::{Certificate, Holder, Unlisted};
+use acd::identity::{Certificate, CertificateSubject, Unlisted};
 use acd::ids::{PrincipalId, Revision};
 use acd::limits;
 use acd::password::{Invitation, Password, PasswordHash};
@@ -14,29 +14,29 @@ use acd::roles::{Role, Roles};
 use acd::ssh_key::{PublicKey, SshKey};
 use acd::time::{LogTime, Millis};
 
-use super::config::revision_is;
-use super::{Model, Outcome, unknown};
+use super::config::check_revision;
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn is_revoked(&self, principal: &PrincipalId) -> bool {
-        let known = self.holders.iter().find(|holder| holder.id == *principal);
-        let is_nobody = self.lasting_roles_of(principal) == Roles::NONE;
-        known.is_some_and(|holder| is_revoked(holder, is_nobody))
+        let existing = self.subjects.iter().find(|subject| subject.id == *principal);
+        let is_nobody = self.manual_roles_of(principal) == Roles::NONE;
+        existing.is_some_and(|subject| is_revoked(subject, is_nobody))
     }
 
     /// Returns whether an admin other than `but` has a valid, unexpired certificate.
-    pub fn other_admin_can_act(&self, but: &PrincipalId) -> bool {
+    pub fn other_admin_can_act(&self, except: &PrincipalId) -> bool {
         let mut admins = self.principals.iter().filter(|(_, p)| p.roles.contains(Role::Admin));
         admins.any(|(id, _)| {
-            let known = self.holders.iter().find(|holder| holder.id == *id);
-            id != but && known.is_none_or(|holder| self.can_act(holder))
+            let existing = self.subjects.iter().find(|subject| subject.id == *id);
+            id != except && existing.is_none_or(|subject| self.can_act(subject))
         })
     }
 
-    fn can_act(&self, holder: &Holder) -> bool {
+    fn can_act(&self, subject: &CertificateSubject) -> bool {
         // In a replay cluster, no unlisted certificate is valid after a removal.
-        holder.unlisted.is_some() && holder.since < LogTime(u64::MAX)
-            || holder.certificates.iter().any(|c| self.replay || c.expires > self.now)
+        subject.unlisted.is_some() && subject.since < LogTime(u64::MAX)
+            || subject.certificates.iter().any(|c| self.replay || c.expires > self.now)
     }
 
     pub fn identity_command(&mut self, command: IdentityCommand) -> Outcome {
@@ -50,7 +50,7 @@ impl Model {
             | IdentityCommand::Vouch { principal, .. } => principal,
             IdentityCommand::DeleteSshKey { key } => {
                 let Some(gone) = self.ssh_keys.remove(&key) else {
-                    return Err(unknown("SSH key", key.as_str()));
+                    return Err(unknown_object("SSH key", key.as_str()));
                 };
                 self.sign_ins.retain(|_, session| session.ssh_key.as_ref() != Some(&key));
                 self.events.push(Event::Identity { principal: gone.principal, revoked: true });
@@ -61,20 +61,20 @@ impl Model {
             return Err(Rejection::NodeIdentity { name: principal.to_string() });
         }
         if let IdentityCommand::Vouch { roles, limits, until, .. } = command {
-            return self.vouch(principal, roles, limits, until);
+            return self.record_assertion(principal, roles, limits, until);
         }
         if let IdentityCommand::Invite { invitation, expires, .. } = command {
             return self.invite(principal, invitation, expires);
         }
         if let IdentityCommand::DeletePassword { .. } = command {
             if !self.drop_password(&principal) {
-                return Err(unknown("password of", principal.as_str()));
+                return Err(unknown_object("password of", principal.as_str()));
             }
             self.events.push(Event::Identity { principal, revoked: true });
             return Ok(Reply::Done);
         }
         if let IdentityCommand::PutSshKey { key, name, expires, .. } = command {
-            self.may_come_in(&principal)?;
+            self.check_admitted(&principal)?;
             let now = if self.replay { 0 } else { self.now.0 };
             if let Some(LogTime(value)) = expires.filter(|expires| expires.0 <= now) {
                 let (what, min, max) = ("end of a key", now + 1, limits::STAMP_MAX);
@@ -91,12 +91,12 @@ impl Model {
             self.events.push(Event::Identity { principal, revoked });
             return Ok(Reply::Done);
         }
-        let known = self.holders.iter().find(|holder| holder.id == principal).cloned();
-        let before = self.holder_or_new(&principal);
+        let existing = self.subjects.iter().find(|subject| subject.id == principal).cloned();
+        let before = self.subject_or_new(&principal);
         let after = match command {
             IdentityCommand::Issue { serial, expires, instead, expected, .. } => {
-                let revision = known.as_ref().map(|holder| holder.revision.0);
-                revision_is(principal.as_str(), expected, revision)?;
+                let revision = existing.as_ref().map(|subject| subject.revision.0);
+                check_revision(principal.as_str(), expected, revision)?;
                 self.after_issue(before.clone(), serial, expires, instead)?
             }
             IdentityCommand::Renew { serial, expires, .. } => {
@@ -104,19 +104,19 @@ impl Model {
                 match after.certificates.iter_mut().find(|c| c.serial == serial) {
                     Some(listed) if listed.expires < expires => listed.expires = expires,
                     Some(_) => {}
-                    None => return Err(unknown("certificate", &format!("{serial:x}"))),
+                    None => return Err(unknown_object("certificate", &format!("{serial:x}"))),
                 }
                 after
             }
             IdentityCommand::Revoke { serial, expected, .. } => {
-                if known.is_none() && self.roles_of(&principal) == Roles::NONE {
-                    return Err(unknown("principal", principal.as_str()));
+                if existing.is_none() && self.roles_of(&principal) == Roles::NONE {
+                    return Err(unknown_object("principal", principal.as_str()));
                 }
-                let revision = known.as_ref().map(|holder| holder.revision.0);
-                revision_is(principal.as_str(), expected, revision)?;
+                let revision = existing.as_ref().map(|subject| subject.revision.0);
+                check_revision(principal.as_str(), expected, revision)?;
                 let after = self.after_revocation(before.clone(), serial)?;
                 if serial.is_none() {
-                    self.drop_ways_in(&principal);
+                    self.drop_credentials(&principal);
                 }
                 after
             }
@@ -126,21 +126,21 @@ impl Model {
             | IdentityCommand::DeletePassword { .. }
             | IdentityCommand::Vouch { .. } => unreachable!("handled above"),
         };
-        if known.as_ref() == Some(&after) {
+        if existing.as_ref() == Some(&after) {
             return Ok(Reply::Revised { revision: after.revision });
         }
         let revision = Revision(before.revision.0 + 1);
-        let revoked = takes_away(&before, &after);
-        self.holders.retain(|holder| holder.id != principal);
-        self.holders.push(Holder { revision, ..after });
+        let revoked = invalidates_any(&before, &after);
+        self.subjects.retain(|subject| subject.id != principal);
+        self.subjects.push(CertificateSubject { revision, ..after });
         self.events.push(Event::Identity { principal, revoked });
         Ok(Reply::Revised { revision })
     }
 
     /// Checks that the principal exists and is not revoked.
-    fn may_come_in(&self, principal: &PrincipalId) -> Result<(), Rejection> {
-        if self.lasting_roles_of(principal) == Roles::NONE {
-            return Err(unknown("principal", principal.as_str()));
+    fn check_admitted(&self, principal: &PrincipalId) -> Result<(), Rejection> {
+        if self.manual_roles_of(principal) == Roles::NONE {
+            return Err(unknown_object("principal", principal.as_str()));
         }
         if self.is_revoked(principal) {
             return Err(Rejection::IdentityRevoked { principal: principal.to_string() });
@@ -149,9 +149,9 @@ impl Model {
     }
 
     fn invite(&mut self, principal: PrincipalId, key: PublicKey, expires: LogTime) -> Outcome {
-        self.may_come_in(&principal)?;
+        self.check_admitted(&principal)?;
         let machines = Roles::of(&[Role::Ingress, Role::Gateway]);
-        if self.version >= 4 && self.lasting_roles_of(&principal).any_of(machines) {
+        if self.feature_level >= 4 && self.manual_roles_of(&principal).any_of(machines) {
             return Err(Rejection::InvalidConfig { what: "programs have keys" });
         }
         let now = if self.replay { LogTime(0) } else { self.now };
@@ -159,7 +159,7 @@ impl Model {
             let (what, value) = ("end of an invitation", expires.0);
             return Err(Rejection::OutOfRange { what, value, min: now.0 + 1, max: u64::MAX });
         }
-        self.invitations.retain(|_, known| known.expires > now);
+        self.invitations.retain(|_, existing| existing.expires > now);
         let longest = if self.replay { expires } else { now.plus(Millis::days(30)) };
         let new = Invitation {
             key: key.clone(),
@@ -181,14 +181,16 @@ impl Model {
         let is_wrong = || Rejection::Malformed { what: "the key is of another kind".into() };
         let hash = hash.ok_or_else(is_wrong)?;
         let now = if self.replay { LogTime(0) } else { self.now };
-        let known = self.invitations.get(&invitation);
-        let is_good = |known: &&Invitation| known.principal == *principal && known.expires > now;
-        let Some(known) = known.filter(is_good).filter(|known| !known.used).cloned() else {
-            return Err(unknown("invitation", invitation.as_str()));
+        let existing = self.invitations.get(&invitation);
+        let is_good =
+            |existing: &&Invitation| existing.principal == *principal && existing.expires > now;
+        let Some(existing) = existing.filter(is_good).filter(|existing| !existing.used).cloned()
+        else {
+            return Err(unknown_object("invitation", invitation.as_str()));
         };
         self.drop_password(principal);
         let (principal, chosen) = (principal.clone(), self.now);
-        self.invitations.insert(invitation, Invitation { used: true, ..known });
+        self.invitations.insert(invitation, Invitation { used: true, ..existing });
         let new = Password { principal: principal.clone(), hash, chosen };
         self.passwords.insert(principal.clone(), new);
         self.events.push(Event::Identity { principal, revoked: true });
@@ -197,34 +199,34 @@ impl Model {
 
     /// Removes a principal's password and invitations, and returns whether there were any.
     fn drop_password(&mut self, who: &PrincipalId) -> bool {
-        let known = self.passwords.len() + self.invitations.len();
+        let existing = self.passwords.len() + self.invitations.len();
         self.passwords.remove(who);
-        self.invitations.retain(|_, known| known.principal != *who);
-        let were_any = self.passwords.len() + self.invitations.len() < known;
+        self.invitations.retain(|_, existing| existing.principal != *who);
+        let were_any = self.passwords.len() + self.invitations.len() < existing;
         if were_any {
-            self.sign_ins.retain(|_, known| {
-                known.principal != *who || known.ssh_key.is_some() || known.vouched
+            self.sign_ins.retain(|_, existing| {
+                existing.principal != *who || existing.ssh_key.is_some() || existing.vouched
             });
         }
         were_any
     }
 
     /// Removes the credentials of a principal that has no roles left.
-    pub fn forget_if_nobody(&mut self, who: &PrincipalId) {
-        if self.lasting_roles_of(who) != Roles::NONE {
+    pub fn prune_if_roleless(&mut self, who: &PrincipalId) {
+        if self.manual_roles_of(who) != Roles::NONE {
             return;
         }
-        let had_certificates = self.version >= 4 && self.end_certificates(who);
-        if self.drop_ways_in(who) || had_certificates {
+        let had_certificates = self.feature_level >= 4 && self.end_certificates(who);
+        if self.drop_credentials(who) || had_certificates {
             self.events.push(Event::Identity { principal: who.clone(), revoked: true });
         }
     }
 
     /// Removes the credentials of all names that have neither roles nor an IdP assertion.
-    pub fn forget_nobodies(&mut self) {
-        let names = self.holders.iter().map(|holder| holder.id.clone());
+    pub fn prune_roleless(&mut self) {
+        let names = self.subjects.iter().map(|subject| subject.id.clone());
         let is_nobody = |id: &PrincipalId| {
-            self.lasting_roles_of(id) == Roles::NONE && self.voucher(id).is_none()
+            self.manual_roles_of(id) == Roles::NONE && self.assertion(id).is_none()
         };
         let names: BTreeSet<_> = names.filter(is_nobody).collect();
         for principal in names {
@@ -236,9 +238,9 @@ impl Model {
 
     /// Invalidates a principal's certificates, and returns whether any may have been valid.
     fn end_certificates(&mut self, who: &PrincipalId) -> bool {
-        let before = self.holder_or_new(who);
+        let before = self.subject_or_new(who);
         let barred = is_revoked(&before, false);
-        let mut after = Holder {
+        let mut after = CertificateSubject {
             certificates: Vec::new(),
             unlisted: Some(Unlisted { revoked: Vec::new(), barred }),
             since: self.signed_until_now(),
@@ -246,25 +248,25 @@ impl Model {
         };
         if after != before {
             after.revision.0 += 1;
-            self.holders.retain(|holder| holder.id != *who);
-            self.holders.push(after.clone());
+            self.subjects.retain(|subject| subject.id != *who);
+            self.subjects.push(after.clone());
         }
-        takes_away(&before, &after)
+        invalidates_any(&before, &after)
     }
 
     /// Returns the cut-off for certificates signed so far. In a replay cluster signing times are
     /// not comparable, so it is unbounded.
     fn signed_until_now(&self) -> LogTime {
-        match (self.replay, self.version) {
+        match (self.replay, self.feature_level) {
             (true, _) => LogTime(u64::MAX),
             (false, 5..) => LogTime(self.now.0 - self.now.0 % 1_000 + 1_000),
             (false, _) => self.now,
         }
     }
 
-    fn holder_or_new(&self, who: &PrincipalId) -> Holder {
-        let known = self.holders.iter().find(|holder| holder.id == *who);
-        known.cloned().unwrap_or_else(|| Holder {
+    fn subject_or_new(&self, who: &PrincipalId) -> CertificateSubject {
+        let existing = self.subjects.iter().find(|subject| subject.id == *who);
+        existing.cloned().unwrap_or_else(|| CertificateSubject {
             id: who.clone(),
             certificates: Vec::new(),
             unlisted: Some(Unlisted::default()),
@@ -275,59 +277,61 @@ impl Model {
 
     /// Removes a principal's remaining credentials and sessions, and returns whether there were
     /// any.
-    fn drop_ways_in(&mut self, who: &PrincipalId) -> bool {
-        self.vouchers.remove(who);
-        let known = self.ssh_keys.len() + self.sign_ins.len();
+    fn drop_credentials(&mut self, who: &PrincipalId) -> bool {
+        self.assertions.remove(who);
+        let existing = self.ssh_keys.len() + self.sign_ins.len();
         self.ssh_keys.retain(|_, key| key.principal != *who);
         self.sign_ins.retain(|_, session| session.principal != *who);
-        let were_any = self.ssh_keys.len() + self.sign_ins.len() < known;
+        let were_any = self.ssh_keys.len() + self.sign_ins.len() < existing;
         self.drop_password(who) || were_any
     }
 
     fn after_issue(
         &self,
-        mut holder: Holder,
+        mut subject: CertificateSubject,
         serial: u128,
         expires: LogTime,
         instead: bool,
-    ) -> Result<Holder, Rejection> {
+    ) -> Result<CertificateSubject, Rejection> {
         let is_over = |at: LogTime| !self.replay && at <= self.now;
         if is_over(expires) || expires == LogTime(0) {
             let (value, max) = (expires.0, limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end", value, min: 0, max });
         }
-        holder.certificates.retain(|c| !is_over(c.expires.plus(limits::CERTIFICATE_KEPT)));
+        subject.certificates.retain(|c| !is_over(c.expires.plus(limits::CERTIFICATE_KEPT)));
         if instead {
-            holder.unlisted = None;
-            holder.certificates.retain(|c| c.serial == serial);
+            subject.unlisted = None;
+            subject.certificates.retain(|c| c.serial == serial);
         }
-        if let Some(unlisted) = &mut holder.unlisted {
+        if let Some(unlisted) = &mut subject.unlisted {
             unlisted.revoked.retain(|revoked| *revoked != serial);
         }
-        if holder.certificates.iter().all(|c| c.serial != serial) {
-            holder.certificates.push(Certificate { serial, issued: self.now, expires });
+        if subject.certificates.iter().all(|c| c.serial != serial) {
+            subject.certificates.push(Certificate { serial, issued: self.now, expires });
         }
-        if holder.certificates.len() > 8 {
+        if subject.certificates.len() > 8 {
             return Err(Rejection::LimitReached { what: "certificates", max: 8 });
         }
-        Ok(holder)
+        Ok(subject)
     }
 
     fn after_revocation(
         &self,
-        mut holder: Holder,
+        mut subject: CertificateSubject,
         serial: Option<u128>,
-    ) -> Result<Holder, Rejection> {
-        if self.version >= 4 && serial.is_none() && !is_revoked(&holder, false) {
-            holder.since = self.signed_until_now();
+    ) -> Result<CertificateSubject, Rejection> {
+        if self.feature_level >= 4 && serial.is_none() && !is_revoked(&subject, false) {
+            subject.since = self.signed_until_now();
         }
         let is_this = |c: &Certificate| Some(c.serial) == serial;
-        let was_listed = holder.certificates.iter().any(is_this);
-        holder.certificates.retain(|c| serial.is_some() && !is_this(c));
-        match (serial, &mut holder.unlisted) {
+        let was_listed = subject.certificates.iter().any(is_this);
+        subject.certificates.retain(|c| serial.is_some() && !is_this(c));
+        match (serial, &mut subject.unlisted) {
             (None, unlisted) => *unlisted = None,
             (Some(_), None) if was_listed => {}
-            (Some(serial), None) => return Err(unknown("certificate", &format!("{serial:x}"))),
+            (Some(serial), None) => {
+                return Err(unknown_object("certificate", &format!("{serial:x}")));
+            }
             (Some(serial), Some(unlisted)) if !unlisted.revoked.contains(&serial) => {
                 unlisted.revoked.push(serial);
                 if unlisted.revoked.len() > 16 {
@@ -336,17 +340,17 @@ impl Model {
             }
             (Some(_), Some(_)) => {}
         }
-        let roles = self.principals.get(&holder.id).map_or(Roles::NONE, |p| p.roles);
+        let roles = self.principals.get(&subject.id).map_or(Roles::NONE, |p| p.roles);
         let is_admin = roles.contains(Role::Admin);
-        if is_admin && !self.can_act(&holder) && !self.other_admin_can_act(&holder.id) {
+        if is_admin && !self.can_act(&subject) && !self.other_admin_can_act(&subject.id) {
             return Err(Rejection::LastAdmin);
         }
-        Ok(holder)
+        Ok(subject)
     }
 }
 
 /// Returns whether any certificate, listed or not, was valid in `before` and is invalid in `after`.
-fn takes_away(before: &Holder, after: &Holder) -> bool {
+fn invalidates_any(before: &CertificateSubject, after: &CertificateSubject) -> bool {
     let is_lost = |serial: u128| {
         let mut times = [LogTime(0), before.since, LogTime(u64::MAX)].into_iter();
         times.any(|at| before.admits_signed(serial, at) && !after.admits_signed(serial, at))
@@ -357,7 +361,7 @@ fn takes_away(before: &Holder, after: &Holder) -> bool {
 
 /// Returns whether a name has no valid certificate. `is_nobody` means that it has no explicitly
 /// granted role.
-fn is_revoked(holder: &Holder, is_nobody: bool) -> bool {
-    holder.certificates.is_empty()
-        && holder.unlisted.as_ref().is_none_or(|unlisted| unlisted.barred && is_nobody)
+fn is_revoked(subject: &CertificateSubject, is_nobody: bool) -> bool {
+    subject.certificates.is_empty()
+        && subject.unlisted.as_ref().is_none_or(|unlisted| unlisted.barred && is_nobody)
 }

@@ -5,39 +5,41 @@ use acd::site::CutOff;
 use acd::time::Millis;
 
 use super::Model;
-use super::things::{Contact, Stage};
+use super::entities::{Contact, Stage};
 
 impl Model {
-    pub fn cut_off(&mut self, from: &SiteId, to: &SiteId) {
+    pub fn mark_link_down(&mut self, from: &SiteId, to: &SiteId) {
         if from == to {
             return;
         }
         let until = self.now.plus(Millis(60_000));
-        let known = &mut self.sm(from).cut_off;
-        if let Some(cut_off) = known.iter_mut().find(|cut_off| cut_off.site == *to) {
-            cut_off.until = until;
+        let failed_links = &mut self.sm(from).failed_links;
+        if let Some(link) = failed_links.iter_mut().find(|link| link.site == *to) {
+            link.until = until;
             return;
         }
-        known.push(CutOff { site: to.clone(), until });
-        known.sort_by(|a, b| a.site.cmp(&b.site));
-        self.wait_anew_at(from);
+        failed_links.push(CutOff { site: to.clone(), until });
+        failed_links.sort_by(|a, b| a.site.cmp(&b.site));
+        self.requeue_at_site(from);
     }
 
-    pub fn try_again(&mut self, site: &SiteId) -> bool {
+    pub fn retry_links(&mut self, site: &SiteId) -> bool {
         let now = self.now;
-        let known = &mut self.sm(site).cut_off;
-        let before = known.len();
-        known.retain(|cut_off| cut_off.until > now);
-        let any = known.len() < before;
+        let failed_links = &mut self.sm(site).failed_links;
+        let before = failed_links.len();
+        failed_links.retain(|link| link.until > now);
+        let any = failed_links.len() < before;
         if any {
-            self.wait_anew_at(site);
+            self.requeue_at_site(site);
         }
         any
     }
 
-    fn wait_anew_at(&mut self, site: &SiteId) {
-        for contact in self.pick(|c| c.site == *site && c.stage == Stage::Queued, Contact::place) {
-            self.wait(&contact);
+    fn requeue_at_site(&mut self, site: &SiteId) {
+        for contact in
+            self.pick(|c| c.site == *site && c.stage == Stage::Queued, Contact::queue_position)
+        {
+            self.start_waiting(&contact);
         }
     }
 
@@ -46,6 +48,6 @@ impl Model {
         if site.is_some_and(|site| self.is_local_only(site) && *site != contact.site) {
             return false;
         }
-        !self.sites[&contact.site].cut_off.iter().any(|cut_off| Some(&cut_off.site) == site)
+        !self.sites[&contact.site].failed_links.iter().any(|link| Some(&link.site) == site)
     }
 }

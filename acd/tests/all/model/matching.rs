@@ -11,7 +11,7 @@ use acd::event::{OfferReason, SiteChoice, SiteState};
 use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 
 use super::Model;
-use super::things::{Agent, Contact, Eligibility, Stage};
+use super::entities::{Agent, Contact, Eligibility, Stage};
 
 /// How well an agent fits a contact; smaller is better.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,7 +34,7 @@ struct Candidate {
 }
 
 /// The state of a queue's site policy.
-enum Memory {
+enum SitePolicyState {
     Nothing,
     Credits(Vec<(SiteId, i64)>),
     Current(SiteId),
@@ -43,7 +43,7 @@ enum Memory {
 impl Model {
     pub fn settle(&mut self) {
         loop {
-            let freed = self.became_free();
+            let freed = self.take_newly_available();
             if freed.is_empty() && self.to_match.is_empty() {
                 break;
             }
@@ -54,7 +54,7 @@ impl Model {
             }
             let mut waiting = std::mem::take(&mut self.to_match);
             waiting.retain(|id| self.contacts.contains_key(id));
-            waiting.sort_by_key(|id| self.c(id).place());
+            waiting.sort_by_key(|id| self.c(id).queue_position());
             for contact in waiting {
                 if self.c(&contact).stage == Stage::Queued {
                     self.offer_to_best(&contact);
@@ -70,29 +70,29 @@ impl Model {
 
     fn offer_to_best(&mut self, contact: &ContactId) {
         let Some((agent, reason, memory)) = self.best_agent(contact) else { return };
-        if self.waits_for_line(contact) {
+        if self.hold_if_on_call(contact) {
             return;
         }
         let queue = self.c(contact).queue.clone();
         match memory {
-            Memory::Nothing => {}
-            Memory::Credits(credits) => self.qm(&queue).credits = credits,
-            Memory::Current(site) => self.qm(&queue).current_site = Some(site),
+            SitePolicyState::Nothing => {}
+            SitePolicyState::Credits(credits) => self.qm(&queue).credits = credits,
+            SitePolicyState::Current(site) => self.qm(&queue).current_site = Some(site),
         }
         self.offer(contact, &agent, reason);
     }
 
     /// Returns the agents who gained capacity since the last matching, longest idle first. Also
     /// clears preferences for agents who are absent.
-    fn became_free(&mut self) -> Vec<AgentId> {
-        self.free_phones_left();
+    fn take_newly_available(&mut self) -> Vec<AgentId> {
+        self.release_previous_phones();
         for agent in self.agents_by_seq() {
             let wants = |c: &Contact| {
                 let wanted = c.preferred.as_ref().is_some_and(|(who, _)| *who == agent);
-                wanted && c.stage == Stage::Queued && !self.is_there_for(&agent, &c.id)
+                wanted && c.stage == Stage::Queued && !self.can_wait_for(&agent, &c.id)
             };
-            for contact in self.pick(wants, Contact::place) {
-                self.wait(&contact);
+            for contact in self.pick(wants, Contact::queue_position) {
+                self.start_waiting(&contact);
             }
         }
         let mut freed = Vec::new();
@@ -101,14 +101,14 @@ impl Model {
             let sees = agent.works_at().map(|site| {
                 (eligibility(agent, site, self.is_local_only(site)), self.free_media(agent))
             });
-            let before = match (&agent.seen, &sees) {
+            let before = match (&agent.last_matched, &sees) {
                 (Some((was, media)), Some((is, _))) if was == is => *media,
                 _ => Media::NONE,
             };
             if sees.as_ref().is_some_and(|(_, media)| media.iter().any(|m| !before.contains(m))) {
                 freed.push((agent.idle, id.clone()));
             }
-            self.am(&id).seen = sees;
+            self.am(&id).last_matched = sees;
         }
         freed.sort();
         freed.into_iter().map(|(_, id)| id).collect()
@@ -116,20 +116,20 @@ impl Model {
 
     /// Returns whether a site's agents take only the site's own contacts.
     pub fn is_local_only(&self, site: &SiteId) -> bool {
-        self.version >= 5 && matches!(self.sites[site].state, SiteState::Returning { .. })
+        self.feature_level >= 5 && matches!(self.sites[site].state, SiteState::Returning { .. })
             || self.can_be_relayed(site)
     }
 
     pub fn can_be_relayed(&self, site: &SiteId) -> bool {
         let site = self.sites.get(site);
-        self.version >= 5
+        self.feature_level >= 5
             && site.is_some_and(|it| it.state == SiteState::Lost && it.drain.is_none())
     }
 
     /// Returns the media for which an agent can take another offer now.
     pub fn free_media(&self, agent: &Agent) -> Media {
         let Some(site) = agent.works_at() else { return Media::NONE };
-        let ready = agent.presence == super::things::Presence::Ready && agent.pending.is_none();
+        let ready = agent.presence == super::entities::Presence::Ready && agent.pending.is_none();
         let node = agent.session.as_ref().and_then(|session| self.nodes.get(&session.node));
         let is_behind =
             self.sites[site].state == SiteState::Lost && node.is_none_or(|node| node.site == *site);
@@ -156,7 +156,7 @@ impl Model {
     fn fit(&self, contact: &Contact, agent: &Agent, site: &SiteId) -> Option<Fit> {
         let config = &self.queues[&contact.queue].config;
         let local_first = matches!(config.site_policy, SitePolicy::LocalFirst { .. });
-        if self.sites[&contact.site].cut_off.iter().any(|cut_off| cut_off.site == *site) {
+        if self.sites[&contact.site].failed_links.iter().any(|link| link.site == *site) {
             return None;
         }
         if self.is_local_only(site) && contact.site != *site {
@@ -168,15 +168,15 @@ impl Model {
         }
         // Returns the sum of levels if all requirements are met.
         let meets = |list: &[Requirement]| {
-            let levels = list.iter().map(|r| agent.level(&r.skill).filter(|has| *has >= r.level));
+            let levels = list.iter().map(|r| agent.level(&r.skill).filter(|held| *held >= r.level));
             levels.map(|level| level.map(|l| i32::from(l.get()))).sum::<Option<i32>>()
         };
         let own = meets(&contact.requirements)?;
         for (number, step) in config.steps.iter().enumerate().take(contact.step + 1) {
-            let here = step.sites.is_empty() || step.sites.contains(site);
+            let is_site_allowed = step.sites.is_empty() || step.sites.contains(site);
             let extra = || step.extra_queues.iter().filter_map(|queue| agent.grade(queue)).min();
             let grade = agent.grade(&contact.queue).or_else(extra);
-            if let (true, Some(grade), Some(sum)) = (here, grade, meets(&step.skills)) {
+            if let (true, Some(grade), Some(sum)) = (is_site_allowed, grade, meets(&step.skills)) {
                 let skill = if config.strategy == Strategy::MostSkilled { -(own + sum) } else { 0 };
                 return Some(Fit { step: number, grade, remote, skill });
             }
@@ -185,7 +185,8 @@ impl Model {
     }
 
     fn key(&self, queue: &QueueId, agent: &Agent) -> (u8, u64, u64) {
-        let load = if self.version < 3 { 0 } else { self.load_of(&agent.config.id).iter().sum() };
+        let load =
+            if self.feature_level < 3 { 0 } else { self.load_of(&agent.config.id).iter().sum() };
         let value = match self.queues[queue].config.strategy {
             Strategy::LongestIdle | Strategy::MostSkilled => agent.idle,
             Strategy::LeastOccupied => u64::from(agent.occupancy_ppm),
@@ -249,7 +250,7 @@ impl Model {
                     fit.grade
                 }
             };
-            let rank = (grade, contact.effective, contact.seq);
+            let rank = (grade, contact.effective_arrival, contact.seq);
             if best.as_ref().is_none_or(|(least, _)| rank < *least) {
                 best = Some((rank, contact.id.clone()));
             }
@@ -259,14 +260,14 @@ impl Model {
 
     /// Returns the best agent for a waiting contact, by preference, earliest step, grade, site and
     /// strategy.
-    fn best_agent(&self, contact: &ContactId) -> Option<(AgentId, OfferReason, Memory)> {
+    fn best_agent(&self, contact: &ContactId) -> Option<(AgentId, OfferReason, SitePolicyState)> {
         let contact = self.c(contact);
         let medium = contact.channel.medium();
         if let Some((wanted, _)) = &contact.preferred {
             let agent = &self.agents[wanted];
             let free = self.free_media(agent).contains(medium);
             let reason = self.reason_preferred(contact, agent);
-            return free.then(|| (wanted.clone(), reason, Memory::Nothing));
+            return free.then(|| (wanted.clone(), reason, SitePolicyState::Nothing));
         }
         let mut candidates: Vec<Candidate> = Vec::new();
         for agent in self.agents.values() {
@@ -298,7 +299,7 @@ impl Model {
         &self,
         queue: &QueueId,
         candidates: &[Candidate],
-    ) -> (Option<SiteId>, Option<SiteChoice>, Memory) {
+    ) -> (Option<SiteId>, Option<SiteChoice>, SitePolicyState) {
         let queue = &self.queues[queue];
         // Free capacity is measured among the least-loaded agents only.
         let least = candidates.iter().map(|c| c.key.0).min();
@@ -311,7 +312,9 @@ impl Model {
         sites.sort();
         sites.dedup();
         match &queue.config.site_policy {
-            SitePolicy::Any | SitePolicy::LocalFirst { .. } => (None, None, Memory::Nothing),
+            SitePolicy::Any | SitePolicy::LocalFirst { .. } => {
+                (None, None, SitePolicyState::Nothing)
+            }
             SitePolicy::Shares(shares) => {
                 // Each listed site with an available agent is credited its share. The site with the
                 // most credit is chosen and debited the total.
@@ -319,7 +322,11 @@ impl Model {
                     shares.iter().filter(|(site, _)| sites.contains(site)).collect();
                 if free.is_empty() {
                     // No listed site has an available agent, so use the first other site.
-                    return (sites.first().cloned(), Some(SiteChoice::Any), Memory::Nothing);
+                    return (
+                        sites.first().cloned(),
+                        Some(SiteChoice::Any),
+                        SitePolicyState::Nothing,
+                    );
                 }
                 let mut credits = queue.credits.clone();
                 for (site, share) in &free {
@@ -341,7 +348,7 @@ impl Model {
                         *credit -= total;
                     }
                 }
-                (Some(chosen), Some(SiteChoice::Share), Memory::Credits(credits))
+                (Some(chosen), Some(SiteChoice::Share), SitePolicyState::Credits(credits))
             }
             SitePolicy::FreeCapacity { hysteresis } => {
                 let most = sites.iter().map(free_at).max().unwrap_or(0);
@@ -349,12 +356,16 @@ impl Model {
                 // Keep the current site until another has at least `hysteresis` more available
                 // agents.
                 let more = (*hysteresis).max(1) as usize;
-                let kept = queue
+                let retained = queue
                     .current_site
                     .clone()
                     .filter(|site| sites.contains(site) && free_at(site) + more > most);
-                let chosen = kept.or(first).expect("there are candidates");
-                (Some(chosen.clone()), Some(SiteChoice::FreeCapacity), Memory::Current(chosen))
+                let chosen = retained.or(first).expect("there are candidates");
+                (
+                    Some(chosen.clone()),
+                    Some(SiteChoice::FreeCapacity),
+                    SitePolicyState::Current(chosen),
+                )
             }
         }
     }

@@ -13,13 +13,13 @@ use acd::site::{NodeHome, NodeRole};
 use acd::text::{Address, Label};
 use acd::time::Millis;
 
-use super::config::revision_is;
-use super::things::Node;
-use super::{Model, Outcome, unknown};
+use super::config::check_revision;
+use super::entities::Node;
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn find_node(&self, node: NodeId) -> Result<&Node, Rejection> {
-        self.nodes.get(&node).ok_or_else(|| unknown("node", &node.0.to_string()))
+        self.nodes.get(&node).ok_or_else(|| unknown_object("node", &node.0.to_string()))
     }
 
     pub fn new_node(&mut self, site: &SiteId, role: NodeRole, home: Option<NodeHome>) -> NodeId {
@@ -41,7 +41,7 @@ impl Model {
     }
 
     pub fn remove_node(&mut self, node: NodeId) -> Outcome {
-        if !self.find_node(node)?.leaving && self.version >= 2 {
+        if !self.find_node(node)?.leaving && self.feature_level >= 2 {
             return Err(Rejection::NodeStays { node });
         }
         self.lose_node(node)?;
@@ -124,7 +124,7 @@ impl Model {
     pub fn revoke_token(&mut self, id: Seq) -> Outcome {
         let at = self.now;
         let found = self.tokens.iter_mut().find(|token| token.id == id);
-        let token = found.ok_or_else(|| unknown("token", &id.0.to_string()))?;
+        let token = found.ok_or_else(|| unknown_object("token", &id.0.to_string()))?;
         if let Some(TokenEnd::Used { node, .. }) = token.end {
             return Err(Rejection::TokenUsed { node });
         }
@@ -146,8 +146,8 @@ impl Model {
         let token = self.tokens[at].clone();
         match token.end {
             Some(TokenEnd::Used { node, key: k, incarnation: i, .. }) => {
-                let is_there = self.nodes.contains_key(&node);
-                let same = k == key && i == incarnation && is_there;
+                let is_member = self.nodes.contains_key(&node);
+                let same = k == key && i == incarnation && is_member;
                 let used = Rejection::TokenUsed { node };
                 return if same { Ok(Reply::NodeAdded { node }) } else { Err(used) };
             }
@@ -162,8 +162,8 @@ impl Model {
             return Err(Rejection::LimitReached { what: "nodes", max });
         }
         let replaced = self.replacements.get(&token.id.0).copied();
-        for (node, known) in &self.nodes {
-            if !known.leaving && known.address() == Some(&address) && Some(*node) != replaced {
+        for (node, member) in &self.nodes {
+            if !member.leaving && member.address() == Some(&address) && Some(*node) != replaced {
                 return Err(Rejection::AddressTaken { node: *node });
             }
         }
@@ -207,11 +207,11 @@ impl Model {
             config.leader_priority = 0;
         }
         self.new_site(config);
-        self.revised(ObjectKind::Site, site.as_str(), 1).map(drop)
+        self.emit_revised(ObjectKind::Site, site.as_str(), 1).map(drop)
     }
 
     /// Applies a single-node recovery.
-    pub fn recovered(
+    pub fn recover(
         &mut self,
         epoch: u64,
         node: NodeId,
@@ -220,14 +220,14 @@ impl Model {
         new_authority: bool,
     ) -> Outcome {
         if self.recovery.map_or(1, |(epoch, _)| epoch) == epoch {
-            return self.members_are();
+            return self.members_reply();
         }
         let was_there = self.nodes.contains_key(&node);
         if !was_there && node.0 != self.last_node + 1_001 {
-            return Err(unknown("node", &node.0.to_string()));
+            return Err(unknown_object("node", &node.0.to_string()));
         }
         self.site_to_join(&site, NodeRole::Voter)?;
-        self.drill_is_void(node);
+        self.void_drill(node);
         for other in self.nodes.keys().copied().collect::<Vec<_>>() {
             self.lose_node(other)?;
             if other != node {
@@ -246,7 +246,7 @@ impl Model {
         self.sign_ins.clear();
         self.invitations.clear();
         if new_authority {
-            self.holders.clear();
+            self.subjects.clear();
         }
         let role = NodeRole::Voter;
         let (leaving, home, moved_to) = (false, Some(home), None);
@@ -259,11 +259,11 @@ impl Model {
         self.last_node = (self.last_node + 1_000).max(node.0);
         self.members_revision += 1;
         self.recovery = Some((epoch, now));
-        if self.version < 2 {
-            self.version = 2;
+        if self.feature_level < 2 {
+            self.feature_level = 2;
             self.events.push(Event::VersionRaised { to: 2 });
         }
-        self.members_are()
+        self.members_reply()
     }
 
     // -- Node roles -------------------------------------------------------------------------------
@@ -276,24 +276,24 @@ impl Model {
         expected: Option<Revision>,
     ) -> Outcome {
         self.find_node(node)?;
-        self.no_city_is_lost_on_purpose()?;
-        revision_is("members", expected, Some(self.members_revision))?;
-        let known = self.nodes[&node].clone();
-        if known.leaving {
+        self.check_no_simulated_failure()?;
+        check_revision("members", expected, Some(self.members_revision))?;
+        let member = self.nodes[&node].clone();
+        if member.leaving {
             return Err(Rejection::NodeLeaving { node });
         }
-        if known.role == role {
-            return self.members_are();
+        if member.role == role {
+            return self.members_reply();
         }
-        let changed = Node { role, ..known };
-        self.enough_vote(node, Some(&changed), fewer)?;
+        let changed = Node { role, ..member };
+        self.check_voters(node, Some(&changed), fewer)?;
         self.nodes.insert(node, changed);
         if role == NodeRole::Witness {
             self.lose_node(node)?;
         }
         self.events.push(Event::NodeRoleChanged { node, role });
         self.members_revision += 1;
-        self.members_are()
+        self.members_reply()
     }
 
     pub fn retire_node(
@@ -303,36 +303,36 @@ impl Model {
         expected: Option<Revision>,
     ) -> Outcome {
         self.find_node(node)?;
-        self.no_city_is_lost_on_purpose()?;
-        revision_is("members", expected, Some(self.members_revision))?;
+        self.check_no_simulated_failure()?;
+        check_revision("members", expected, Some(self.members_revision))?;
         if self.nodes[&node].leaving {
-            return self.members_are();
+            return self.members_reply();
         }
-        self.enough_vote(node, None, fewer)?;
+        self.check_voters(node, None, fewer)?;
         self.nodes.get_mut(&node).expect("found").leaving = true;
         self.lose_node(node)?;
         self.events.push(Event::NodeLeaving { node });
         self.members_revision += 1;
-        self.members_are()
+        self.members_reply()
     }
 
     pub fn keep_node(&mut self, node: NodeId, expected: Option<Revision>) -> Outcome {
-        let known = self.find_node(node)?.clone();
-        self.no_city_is_lost_on_purpose()?;
-        revision_is("members", expected, Some(self.members_revision))?;
-        if !known.leaving {
-            return self.members_are();
+        let member = self.find_node(node)?.clone();
+        self.check_no_simulated_failure()?;
+        check_revision("members", expected, Some(self.members_revision))?;
+        if !member.leaving {
+            return self.members_reply();
         }
-        for (other, there) in &self.nodes {
-            let is_known = known.address().is_some();
-            if is_known && !there.leaving && there.address() == known.address() {
+        for (other, other_node) in &self.nodes {
+            let is_known = member.address().is_some();
+            if is_known && !other_node.leaving && other_node.address() == member.address() {
                 return Err(Rejection::AddressTaken { node: *other });
             }
         }
-        self.events.push(Event::NodeRoleChanged { node, role: known.role });
-        self.nodes.insert(node, Node { leaving: false, ..known });
+        self.events.push(Event::NodeRoleChanged { node, role: member.role });
+        self.nodes.insert(node, Node { leaving: false, ..member });
         self.members_revision += 1;
-        self.members_are()
+        self.members_reply()
     }
 
     pub fn move_node(
@@ -342,12 +342,12 @@ impl Model {
         expected: Option<Revision>,
     ) -> Outcome {
         self.find_node(node)?;
-        self.no_city_is_lost_on_purpose()?;
-        revision_is("members", expected, Some(self.members_revision))?;
-        for (other, there) in &self.nodes {
-            if !there.leaving && there.address() == Some(&address) {
+        self.check_no_simulated_failure()?;
+        check_revision("members", expected, Some(self.members_revision))?;
+        for (other, other_node) in &self.nodes {
+            if !other_node.leaving && other_node.address() == Some(&address) {
                 let taken = Rejection::AddressTaken { node: *other };
-                return if *other == node { self.members_are() } else { Err(taken) };
+                return if *other == node { self.members_reply() } else { Err(taken) };
             }
         }
         let moves = self.nodes.get_mut(&node).expect("found");
@@ -356,15 +356,15 @@ impl Model {
         }
         moves.moved_to = Some(address);
         self.members_revision += 1;
-        self.members_are()
+        self.members_reply()
     }
 
-    fn members_are(&self) -> Outcome {
+    fn members_reply(&self) -> Outcome {
         Ok(Reply::Revised { revision: Revision(self.members_revision) })
     }
 
     /// Rejects a change that leaves no voter, or fewer voters unless `fewer` is set.
-    fn enough_vote(
+    fn check_voters(
         &self,
         node: NodeId,
         changed: Option<&Node>,

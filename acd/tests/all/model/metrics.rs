@@ -16,7 +16,7 @@ const BUCKETS: [u64; 11] =
 
 /// Why a wait ended, other than by an answer or abandonment.
 #[derive(Clone, Copy)]
-pub enum Unserved {
+pub enum WaitEnd {
     Overflowed,
     Rejected,
     Lost,
@@ -59,7 +59,7 @@ pub fn count<C: Copy + Default>(
 }
 
 /// Returns the counters of the current and the previous interval.
-pub fn lately<C: Copy + Default>(block: &Block<C>, now: LogTime, settings: &Settings) -> [C; 2] {
+pub fn recent<C: Copy + Default>(block: &Block<C>, now: LogTime, settings: &Settings) -> [C; 2] {
     let mut block = *block;
     roll(&mut block, now, settings);
     [block.interval, block.previous]
@@ -93,7 +93,7 @@ impl Model {
     }
 }
 
-pub fn answered(c: &mut QueueCounters, waited: Millis, target: Millis) {
+pub fn count_answered(c: &mut QueueCounters, waited: Millis, target: Millis) {
     c.offered += 1;
     c.answered += 1;
     if waited <= target {
@@ -105,7 +105,7 @@ pub fn answered(c: &mut QueueCounters, waited: Millis, target: Millis) {
     c.wait_histogram[bucket] += 1;
 }
 
-pub fn abandoned(c: &mut QueueCounters, waited: Millis, target: Millis, short: Millis) {
+pub fn count_abandoned(c: &mut QueueCounters, waited: Millis, target: Millis, short: Millis) {
     c.offered += 1;
     c.abandoned += 1;
     if waited <= target {
@@ -117,12 +117,12 @@ pub fn abandoned(c: &mut QueueCounters, waited: Millis, target: Millis, short: M
     c.wait_max_ms = c.wait_max_ms.max(waited.0);
 }
 
-pub fn unserved(c: &mut QueueCounters, waited: Millis, why: Unserved) {
+pub fn count_unserved(c: &mut QueueCounters, waited: Millis, why: WaitEnd) {
     c.offered += 1;
     match why {
-        Unserved::Overflowed => c.overflowed += 1,
-        Unserved::Rejected => c.rejected += 1,
-        Unserved::Lost => c.lost += 1,
+        WaitEnd::Overflowed => c.overflowed += 1,
+        WaitEnd::Rejected => c.rejected += 1,
+        WaitEnd::Lost => c.lost += 1,
     }
     c.wait_max_ms = c.wait_max_ms.max(waited.0);
 }

@@ -12,30 +12,30 @@ mod bridging;
 mod callbacks;
 mod choices;
 mod closing;
+mod conferences;
 mod config;
 mod contacts;
+mod double_calls;
 mod drills;
-mod duty;
-mod erasing;
+pub mod entities;
+mod erasure;
+mod external_consultations;
 mod history;
 mod identities;
-mod lines;
 mod links;
 mod matching;
 mod members;
 mod metrics;
 mod offers;
-mod outgoing;
-mod outsiders;
-mod passing;
+mod operations;
+mod outbound;
 mod phones;
 mod queues;
 mod sites;
 mod streams;
-pub mod things;
 mod time;
 mod timetables;
-mod together;
+mod transfers;
 mod vouchers;
 mod waiting;
 mod webhooks;
@@ -44,14 +44,15 @@ mod work;
 use std::collections::{BTreeMap, BTreeSet};
 
 use acd::alarm::Alarm;
+use acd::assertion::IdpAssertion;
 use acd::command::{
-    AgentCommand, ClusterCommand, Command, ConfigCommand, DutyCommand, Request, Submission,
+    AgentCommand, ClusterCommand, Command, ConfigCommand, OperationsCommand, Request, Submission,
 };
-use acd::config::{Choice, ChoiceList, Provider, Settings};
+use acd::config::{CodeConfig, CodeList, Provider, Settings};
 use acd::drill::Drill;
 use acd::elevation::Elevation;
 use acd::event::{AgentEvent, ContactEvent, Event};
-use acd::identity::Holder;
+use acd::identity::CertificateSubject;
 use acd::ids::{
     AgentId, CalendarId, ChoiceId, ContactId, NodeId, PrincipalId, QueueId, SessionEpoch, SiteId,
     SkillId, WebhookId,
@@ -68,10 +69,11 @@ use acd::ssh_key::{PublicKey, SshKey};
 use acd::text::Label;
 use acd::time::{AttendedTime, LogTime, Millis};
 use acd::timetable::Rules;
-use acd::voucher::Voucher;
 use acd::webhook::{Webhook, WebhookConfig};
 
-use things::{Agent, Answered, CalendarEntry, Closed, Contact, Node, Principal, Queue, Site};
+use entities::{
+    Agent, AnsweredRequest, CalendarEntry, ClosedEntry, Contact, Node, Principal, Queue, Site,
+};
 
 pub type Outcome = Result<Reply, Rejection>;
 
@@ -81,7 +83,7 @@ type Erased = BTreeMap<u128, (u64, Vec<Label>, Vec<ContactId>)>;
 #[derive(Default)]
 pub struct Model {
     pub cluster: Option<Label>,
-    pub version: u32,
+    pub feature_level: u32,
     pub replay: bool,
     pub now: LogTime,
     pub gaps: Millis,
@@ -109,7 +111,7 @@ pub struct Model {
     /// The last 32 drills.
     pub drills: Vec<Drill>,
     /// Total number of drills so far.
-    pub drilled: u64,
+    pub drill_count: u64,
     /// All elevations, including expired ones, except those that were dropped early.
     pub elevations: Vec<Elevation>,
     /// Alarms, in the order raised.
@@ -117,7 +119,7 @@ pub struct Model {
     /// Timetable rules, each with whether it is still in force.
     pub timetables: BTreeMap<Option<CalendarId>, (Rules, bool)>,
     /// List entries with their revisions.
-    pub choices: BTreeMap<(ChoiceList, ChoiceId), (Choice, u64)>,
+    pub codes: BTreeMap<(CodeList, ChoiceId), (CodeConfig, u64)>,
     /// The hash key and the erased customers.
     pub erased: (Option<u128>, Erased),
     pub ssh_keys: BTreeMap<PublicKey, SshKey>,
@@ -126,15 +128,15 @@ pub struct Model {
     pub passwords: BTreeMap<PrincipalId, Password>,
     pub invitations: BTreeMap<PublicKey, Invitation>,
     pub webhooks: BTreeMap<WebhookId, Webhook>,
-    pub vouchers: BTreeMap<PrincipalId, Voucher>,
+    pub assertions: BTreeMap<PrincipalId, IdpAssertion>,
     /// The time until which each customer counts as on the line, by customer and contact.
-    pub open_lines: BTreeMap<(String, ContactId), acd::time::AttendedTime>,
+    pub call_leases: BTreeMap<(String, ContactId), acd::time::AttendedTime>,
     /// Every ingress that has ever had a stream. An empty set means that the ingress is
     /// disconnected.
     pub ingresses: BTreeMap<PrincipalId, BTreeSet<NodeId>>,
-    pub closed: Vec<Closed>,
-    pub requests: Vec<Answered>,
-    pub holders: Vec<Holder>,
+    pub closed: Vec<ClosedEntry>,
+    pub requests: Vec<AnsweredRequest>,
+    pub subjects: Vec<CertificateSubject>,
     /// Index and hash of the last checkpoint. The model computes no hash, so the driver supplies
     /// it.
     pub checkpoint: Option<(u64, u128)>,
@@ -144,13 +146,13 @@ pub struct Model {
     commands: u32,
     fired: bool,
     /// The agent whose state a supervisor is currently setting, and that supervisor.
-    setter: Option<(AgentId, PrincipalId)>,
+    state_setter: Option<(AgentId, PrincipalId)>,
     pub events: Vec<Event>,
     /// Contacts that started waiting or whose demand changed.
     to_match: Vec<ContactId>,
 }
 
-pub fn unknown(kind: &'static str, id: &str) -> Rejection {
+pub fn unknown_object(kind: &'static str, id: &str) -> Rejection {
     Rejection::Unknown { kind, id: id.into() }
 }
 
@@ -162,15 +164,16 @@ impl Model {
         if !self.replay {
             self.now = self.now.max(stamp);
         }
-        self.note_stillness();
-        self.forget_old();
-        if self.version >= 4 && !self.replay && self.previous.0 / 60_000 < self.now.0 / 60_000 {
-            self.forget_ended_sessions();
+        self.record_stall();
+        self.prune_expired();
+        if self.feature_level >= 4 && !self.replay && self.previous.0 / 60_000 < self.now.0 / 60_000
+        {
+            self.prune_sessions();
         }
     }
 
     pub fn execute(&mut self, submission: Submission) -> Outcome {
-        let (now, needs) = (self.version, submission.command.since());
+        let (now, needs) = (self.feature_level, submission.command.since());
         if needs > 1 && now == 0 {
             return Err(Rejection::NotInitialised);
         }
@@ -189,16 +192,16 @@ impl Model {
         if !moves_time {
             self.fire_due();
         }
-        self.fire_left_over_of_subject(&submission.command);
+        self.fire_overdue_subject(&submission.command);
         let outcome = if roles::is_administration(&submission.command) {
             self.administer(submission)
         } else {
             let Submission { principal, session, command, .. } = submission;
             self.authorise(&principal, &command)
-                .and_then(|()| self.carry_out(&principal, session, None, command))
+                .and_then(|()| self.dispatch(&principal, session, None, command))
         };
         self.settle();
-        self.note_drill(before);
+        self.measure_drill(before);
         self.commands += 1;
         outcome
     }
@@ -206,13 +209,13 @@ impl Model {
     pub fn end(&mut self) {
         let before = self.events.len();
         self.fire_due();
-        self.note_drill(before);
+        self.measure_drill(before);
     }
 
-    pub fn forget_old(&mut self) {
+    pub fn prune_expired(&mut self) {
         let now = self.now;
         let attended = self.attended();
-        self.open_lines.retain(|_, until| attended < *until);
+        self.call_leases.retain(|_, until| attended < *until);
         self.closed.retain(|c| now.since(c.closed) <= limits::REMEMBERED_FOR);
         self.requests.retain(|a| {
             let issued_at = a.submission.request.expect("only requests are kept").issued_at;
@@ -221,21 +224,21 @@ impl Model {
     }
 
     fn administer(&mut self, mut submission: Submission) -> Outcome {
-        if self.version < 2 {
-            let plain = |asked: Request| Request { elevation: None, ..asked };
+        if self.feature_level < 2 {
+            let plain = |original: Request| Request { elevation: None, ..original };
             submission.request = submission.request.map(plain);
         }
-        let way = submission.way.take().filter(|_| self.version >= 4);
+        let origin = submission.way.take().filter(|_| self.feature_level >= 4);
         let Submission { principal, session, request, reason, command, .. } = submission.clone();
-        let mut may = self.authorise(&principal, &command);
-        if let (Ok(()), Some(request)) = (&may, request) {
+        let mut authorised = self.authorise(&principal, &command);
+        if let (Ok(()), Some(request)) = (&authorised, request) {
             let first = self
                 .requests
                 .iter()
                 .find(|a| a.submission.request.is_some_and(|r| r.id == request.id));
             if let Some(first) = first {
                 let mut again = submission.clone();
-                if self.version >= 3
+                if self.feature_level >= 3
                     && let Some(Request { issued_at, .. }) = first.submission.request
                 {
                     again.request = Some(Request { issued_at, ..request });
@@ -243,24 +246,24 @@ impl Model {
                 if first.submission == again {
                     return first.answer.clone();
                 }
-                may = Err(Rejection::RequestReused);
+                authorised = Err(Rejection::RequestReused);
             } else if self.now.since(request.issued_at) > limits::REQUEST_WINDOW {
-                may = Err(Rejection::RequestTooOld);
+                authorised = Err(Rejection::RequestTooOld);
             } else if request.issued_at.since(self.now) > limits::REQUEST_WINDOW {
-                may = Err(Rejection::RequestFromFuture);
+                authorised = Err(Rejection::RequestFromFuture);
             } else {
-                may = self.may_change(&principal, &request, &command);
+                authorised = self.check_elevation(&principal, &request, &command);
             }
         }
-        let remembered = may.is_ok() && request.is_some();
-        let outcome =
-            may.and_then(|()| self.carry_out(&principal, session, reason.clone(), command.clone()));
+        let remembered = authorised.is_ok() && request.is_some();
+        let outcome = authorised
+            .and_then(|()| self.dispatch(&principal, session, reason.clone(), command.clone()));
         if remembered {
             let answer = outcome.clone().map_err(|r| Rejection::FirstAnswer {
                 code: r.code().into(),
                 message: r.to_string().into(),
             });
-            self.requests.push(Answered { submission, answer });
+            self.requests.push(AnsweredRequest { submission, answer });
         }
         let refused = outcome.as_ref().err().cloned();
         let at = self.now;
@@ -268,14 +271,15 @@ impl Model {
             Command::Cluster(ClusterCommand::Erase { customers, recordings, .. }) => {
                 ClusterCommand::Erase { key: 0, customers, recordings, contacts: Vec::new() }.into()
             }
-            Command::Duty(DutyCommand::Access { kind, contact, filter, count, at, .. }) => {
-                DutyCommand::Access { kind, contact, filter, count, key: None, at }.into()
-            }
-            Command::Duty(DutyCommand::SetPassword { invitation, .. }) => {
-                DutyCommand::SetPassword { invitation, password: None }.into()
+            Command::Duty(OperationsCommand::Access {
+                kind, contact, filter, count, at, ..
+            }) => OperationsCommand::Access { kind, contact, filter, count, key: None, at }.into(),
+            Command::Duty(OperationsCommand::SetPassword { invitation, .. }) => {
+                OperationsCommand::SetPassword { invitation, password: None }.into()
             }
             Command::Config(ConfigCommand::PutWebhook { config, expected, .. }) => {
-                let url = if self.version >= 4 { config.url.veiled() } else { config.url.server() };
+                let url =
+                    if self.feature_level >= 4 { config.url.veiled() } else { config.url.server() };
                 let config = WebhookConfig { url, ..config };
                 ConfigCommand::PutWebhook { config, secret: None, expected }.into()
             }
@@ -285,14 +289,14 @@ impl Model {
             request,
             reason,
             refused,
-            way,
+            way: origin,
             ..AuditRecord::new(at, principal, command)
         };
         self.events.push(Event::Audit(Box::new(record)));
         outcome
     }
 
-    fn carry_out(
+    fn dispatch(
         &mut self,
         principal: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -304,7 +308,7 @@ impl Model {
             Command::Contact(command) => self.contact_command(principal, reason.as_ref(), command),
             Command::Work(command) => self.work_command(principal, session, command),
             Command::Agent(command) => {
-                self.setter = match &command {
+                self.state_setter = match &command {
                     AgentCommand::SetReady { agent }
                     | AgentCommand::SetNotReady { agent, .. }
                     | AgentCommand::ForceLogOut { agent } => {
@@ -313,26 +317,26 @@ impl Model {
                     _ => None,
                 };
                 let outcome = self.agent_command(principal, command);
-                self.setter = None;
+                self.state_setter = None;
                 outcome
             }
             Command::Site(command) => self.site_command(command),
             Command::Config(command) => self.config_command(command),
             Command::Identity(command) => self.identity_command(command),
             Command::Drill(command) => self.drill_command(principal, reason, command),
-            Command::Duty(command) => self.duty_command(principal, reason, command),
+            Command::Duty(command) => self.operations_command(principal, reason, command),
         }
     }
 
     // -- Authorisation ----------------------------------------------------------------------------
 
     pub fn roles_of(&self, principal: &PrincipalId) -> Roles {
-        let of_groups = self.voucher(principal).map_or(Roles::NONE, |word| word.roles);
-        of_groups.iter().fold(self.lasting_roles_of(principal), Roles::with)
+        let of_groups = self.assertion(principal).map_or(Roles::NONE, |word| word.roles);
+        of_groups.iter().fold(self.manual_roles_of(principal), Roles::with)
     }
 
     /// Returns a principal's roles, excluding those granted by an IdP assertion.
-    fn lasting_roles_of(&self, principal: &PrincipalId) -> Roles {
+    fn manual_roles_of(&self, principal: &PrincipalId) -> Roles {
         let mut held = self.principals.get(principal).map_or(Roles::NONE, |p| p.roles);
         if self.agents.keys().any(|agent| agent.as_str() == principal.as_str()) {
             held = held.with(Role::Agent);
@@ -354,7 +358,7 @@ impl Model {
         if self.is_revoked(principal) {
             return Err(Rejection::IdentityRevoked { principal: principal.as_str().into() });
         }
-        let needed = roles::needed_at(command, self.version);
+        let needed = roles::needed_at(command, self.feature_level);
         let held = self.roles_of(principal);
         if needed.iter().any(|role| held.contains(role)) {
             return Ok(());
@@ -412,31 +416,31 @@ impl Model {
     }
 
     fn find_queue(&self, id: &QueueId) -> Result<&Queue, Rejection> {
-        self.queues.get(id).ok_or_else(|| unknown("queue", id.as_str()))
+        self.queues.get(id).ok_or_else(|| unknown_object("queue", id.as_str()))
     }
 
     fn find_agent(&self, id: &AgentId) -> Result<&Agent, Rejection> {
-        self.agents.get(id).ok_or_else(|| unknown("agent", id.as_str()))
+        self.agents.get(id).ok_or_else(|| unknown_object("agent", id.as_str()))
     }
 
     fn find_site(&self, id: &SiteId) -> Result<&Site, Rejection> {
-        self.sites.get(id).ok_or_else(|| unknown("site", id.as_str()))
+        self.sites.get(id).ok_or_else(|| unknown_object("site", id.as_str()))
     }
 
-    fn find_closed(&self, id: &ContactId) -> Option<&Closed> {
+    fn find_closed(&self, id: &ContactId) -> Option<&ClosedEntry> {
         self.closed.iter().find(|c| c.id == *id)
     }
 
-    fn tell(&mut self, contact: &ContactId, what: ContactEvent) {
+    fn emit_contact_event(&mut self, contact: &ContactId, what: ContactEvent) {
         if self.contacts.contains_key(contact) {
-            self.remember_event(contact, &what);
+            self.record_event(contact, &what);
         }
         self.events.push(Event::Contact { contact: contact.clone(), what });
     }
 
-    fn tell_agent(&mut self, agent: &AgentId, what: AgentEvent) {
+    fn emit_agent_event(&mut self, agent: &AgentId, what: AgentEvent) {
         self.events.push(Event::Agent { agent: agent.clone(), what: what.clone() });
-        self.remember_state(agent, &what);
+        self.record_state(agent, &what);
     }
 
     /// Returns an agent's contacts, in the order received.
@@ -459,8 +463,8 @@ impl Model {
                 load[contact.channel.medium() as usize] += 1;
             }
         }
-        for passed_on in &self.agents[agent].passed_on {
-            load[passed_on.medium as usize] += 1;
+        for transferred in &self.agents[agent].transferred {
+            load[transferred.medium as usize] += 1;
         }
         load
     }
@@ -471,8 +475,8 @@ impl Model {
 
     /// Returns the number of a queue's unanswered contacts, excluding scheduled ones.
     pub fn length_of(&self, queue: &QueueId) -> u32 {
-        let in_line = |c: &&things::Contact| {
-            let is_later = matches!(c.stage, things::Stage::Scheduled { .. });
+        let in_line = |c: &&entities::Contact| {
+            let is_later = matches!(c.stage, entities::Stage::Scheduled { .. });
             c.queue == *queue && !c.is_live() && !is_later && self.is_customer(&c.id)
         };
         self.contacts.values().filter(in_line).count() as u32

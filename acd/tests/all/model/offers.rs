@@ -7,12 +7,12 @@ use acd::ids::{AgentId, ContactId, OfferToken, QueueId};
 use acd::limits;
 
 use super::Model;
-use super::things::{Presence, Stage, With};
+use super::entities::{Engagement, Presence, Stage};
 
 impl Model {
     pub fn offer(&mut self, id: &ContactId, agent: &AgentId, reason: OfferReason) {
         let token = OfferToken(self.next_seq());
-        self.account(agent);
+        self.account_time(agent);
         self.am(agent).last_offer = token.0;
         let site = self.agents[agent].works_at().expect("only logged-in agents get offers").clone();
         let config = self.queues[&self.c(id).queue].config.clone();
@@ -22,13 +22,13 @@ impl Model {
         contact.stage = Stage::Offered;
         contact.deadline = Some(deadline);
         contact.review = None;
-        let with = With { token, agent: agent.clone(), site: site.clone(), offered, reason };
+        let with = Engagement { token, agent: agent.clone(), site: site.clone(), offered, reason };
         contact.with = Some(with);
         let (queue, auto_answer) = (config.id, config.auto_answer);
         let agent = agent.clone();
         let event =
             ContactEvent::Offered { token, agent, site, queue, deadline, auto_answer, reason };
-        self.tell(id, event);
+        self.emit_contact_event(id, event);
         self.ring(id, false);
     }
 
@@ -47,7 +47,7 @@ impl Model {
                 | OfferEnd::Transferred
         );
         let excluded_until = (personal && cool_down.0 > 0).then(|| now.plus(cool_down));
-        let With { token, agent, site, offered, reason } = with;
+        let Engagement { token, agent, site, offered, reason } = with;
         let past = PastOffer {
             token,
             agent: agent.clone(),
@@ -65,7 +65,7 @@ impl Model {
         if end != OfferEnd::Transferred {
             contact.failed_offers += 1;
         }
-        self.tell(id, ContactEvent::OfferEnded { token, agent: agent.clone(), end });
+        self.emit_contact_event(id, ContactEvent::OfferEnded { token, agent: agent.clone(), end });
         let is_customer = self.is_customer(id);
         if end == OfferEnd::Declined && is_customer {
             self.count_queue(&queue, |c| c.declined += 1);
@@ -77,22 +77,22 @@ impl Model {
             self.count_site(&site, |c| c.rona += 1);
             self.count_agent(&agent, |c| c.rona += 1);
         }
-        self.leave_desk(id);
-        self.may_have_hung_up(id);
+        self.release(id);
+        self.on_possible_hang_up(id);
     }
 
     /// Removes a contact from its agent.
-    pub fn leave_desk(&mut self, id: &ContactId) {
+    pub fn release(&mut self, id: &ContactId) {
         let agent = self.c(id).with.clone().expect("the contact has an agent").agent;
-        self.account(&agent);
+        self.account_time(&agent);
         let contact = self.cm(id);
         contact.with = None;
         contact.stage = Stage::Queued;
         contact.deadline = None;
-        self.has_less(&agent);
+        self.on_work_released(&agent);
     }
 
-    pub fn has_less(&mut self, agent: &AgentId) {
+    pub fn on_work_released(&mut self, agent: &AgentId) {
         self.become_idle(agent);
         if !self.is_busy(agent)
             && let Some(reason) = self.am(agent).pending.take()
@@ -103,17 +103,17 @@ impl Model {
 
     /// Applies RONA. A missed call sets the agent not ready, unless the queue has `ring_again`. For
     /// other media, only that medium is closed.
-    pub fn let_it_ring(&mut self, agent: &AgentId, medium: Medium, queue: &QueueId) {
+    pub fn on_missed_offer(&mut self, agent: &AgentId, medium: Medium, queue: &QueueId) {
         if medium == Medium::Voice {
             if self.queues[queue].options.ring_again {
                 return;
             }
-            let stays = |reason: &NotReadyReason| {
+            let persists = |reason: &NotReadyReason| {
                 use NotReadyReason::{OtherCall, Said, Supervisor};
                 matches!(reason, Said(_) | Supervisor(_) | OtherCall)
             };
-            if self.version < 4 || !self.away_for(agent).iter().any(stays) {
-                self.ask_not_ready(agent, NotReadyReason::Rona);
+            if self.feature_level < 4 || !self.not_ready_reasons(agent).iter().any(persists) {
+                self.request_not_ready(agent, NotReadyReason::Rona);
             }
             return;
         }
@@ -122,7 +122,7 @@ impl Model {
             return;
         }
         self.am(agent).closed_media = closed.with(medium);
-        self.tell_agent(agent, AgentEvent::MediumClosed { medium });
+        self.emit_agent_event(agent, AgentEvent::MediumClosed { medium });
     }
 
     pub fn become_idle(&mut self, agent: &AgentId) {
@@ -133,7 +133,7 @@ impl Model {
     }
 
     /// Accounts for the agent's time since the last call.
-    pub fn account(&mut self, agent: &AgentId) {
+    pub fn account_time(&mut self, agent: &AgentId) {
         let now = self.now;
         let busy = self.is_busy(agent);
         let ready = self.agents[agent].presence == Presence::Ready;
@@ -146,7 +146,7 @@ impl Model {
             self.count_agent(agent, |c| c.handling_ms += spent);
         } else if ready {
             self.count_agent(agent, |c| c.available_ms += spent);
-        } else if self.works_otherwise(agent) {
+        } else if self.is_on_work_break(agent) {
             self.count_agent(agent, |c| c.at_work_ms += spent);
         }
     }

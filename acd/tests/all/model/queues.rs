@@ -1,7 +1,7 @@
 //! Creation, update, succession and closure of queues.
 
 use acd::channel::Channel;
-use acd::config::{CardRules, Overflow, QueueConfig, RecordingRules, SitePolicy};
+use acd::config::{Overflow, QueueConfig, RecordingRules, ScreenPopRules, SitePolicy};
 use acd::event::{Event, ObjectKind, OverflowCause};
 use acd::ids::{QueueId, Revision};
 use acd::limits;
@@ -9,10 +9,10 @@ use acd::record::Outcome as Ending;
 use acd::rejection::Rejection;
 use acd::time::LogTime;
 
-use super::callbacks::Door;
-use super::config::{in_use, merged, revision_is};
-use super::things::{Contact, Queue, Stage};
-use super::{Model, Outcome, unknown};
+use super::callbacks::Admission;
+use super::config::{check_revision, check_unused, merged};
+use super::entities::{Contact, Queue, Stage};
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn put_queue(&mut self, config: QueueConfig, expected: Option<Revision>) -> Outcome {
@@ -20,8 +20,8 @@ impl Model {
         self.check_references(&config)?;
         let id = config.id.clone();
         let old = self.queues.get(&id).map(|q| q.revision);
-        revision_is(id.as_str(), expected, old)?;
-        if self.version >= 4 && self.queues.get(&id).is_some_and(|old| old.config == config) {
+        check_revision(id.as_str(), expected, old)?;
+        if self.feature_level >= 4 && self.queues.get(&id).is_some_and(|old| old.config == config) {
             self.qm(&id).revision += 1;
         } else if old.is_some() {
             self.change_queue(config);
@@ -29,7 +29,7 @@ impl Model {
             let queue = Queue::new(config, self.next_seq());
             self.queues.insert(id.clone(), queue);
         }
-        self.revised(ObjectKind::Queue, id.as_str(), old.unwrap_or(0) + 1)
+        self.emit_revised(ObjectKind::Queue, id.as_str(), old.unwrap_or(0) + 1)
     }
 
     pub fn put_recording(
@@ -39,34 +39,34 @@ impl Model {
         expected: Option<Revision>,
     ) -> Outcome {
         let rules = rules.map(RecordingRules::normalise).transpose()?;
-        revision_is(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
+        check_revision(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
         let queue = self.qm(id);
         queue.recording = rules;
         queue.revision += 1;
         let revision = queue.revision;
-        self.revised(ObjectKind::Queue, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
-    pub fn put_card(
+    pub fn put_screen_pop(
         &mut self,
         id: &QueueId,
-        rules: CardRules,
+        rules: ScreenPopRules,
         expected: Option<Revision>,
     ) -> Outcome {
         let rules = rules.normalise()?;
-        revision_is(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
+        check_revision(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
         let queue = self.qm(id);
-        queue.card = rules;
+        queue.screen_pop = rules;
         queue.revision += 1;
         let revision = queue.revision;
-        self.revised(ObjectKind::Queue, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
     fn check_references(&self, config: &QueueConfig) -> Result<(), Rejection> {
         for step in &config.steps {
             for need in step.skills.iter() {
                 if !self.skills.contains_key(&need.skill) {
-                    return Err(unknown("skill", need.skill.as_str()));
+                    return Err(unknown_object("skill", need.skill.as_str()));
                 }
             }
             for site in &step.sites {
@@ -83,7 +83,7 @@ impl Model {
                 self.find_queue(queue)?;
             }
         }
-        if self.comes_back(config) {
+        if self.has_overflow_cycle(config) {
             return Err(Rejection::InvalidConfig { what: "queues overflow in a circle" });
         }
         if let SitePolicy::Shares(shares) = &config.site_policy {
@@ -92,13 +92,15 @@ impl Model {
             }
         }
         match &config.calendar {
-            Some(id) if !self.calendars.contains_key(id) => Err(unknown("calendar", id.as_str())),
+            Some(id) if !self.calendars.contains_key(id) => {
+                Err(unknown_object("calendar", id.as_str()))
+            }
             _ => Ok(()),
         }
     }
 
     /// Returns whether the queue's overflow chain leads back to it.
-    fn comes_back(&self, config: &QueueConfig) -> bool {
+    fn has_overflow_cycle(&self, config: &QueueConfig) -> bool {
         let mut seen = vec![config.id.clone()];
         let mut at = config.clone();
         while let Overflow::Queue(next) = at.overflow.clone() {
@@ -124,14 +126,14 @@ impl Model {
         }
         queue.config = config;
         queue.revision += 1;
-        for contact in self.pick(|c| c.queue == id, Contact::place) {
+        for contact in self.pick(|c| c.queue == id, Contact::queue_position) {
             let step = self.c(&contact).step.min(last_step);
             self.cm(&contact).step = step;
             if self.c(&contact).stage == Stage::Queued {
-                self.wait(&contact);
+                self.start_waiting(&contact);
             }
         }
-        for contact in self.pick(|c| c.queue == id, Contact::place) {
+        for contact in self.pick(|c| c.queue == id, Contact::queue_position) {
             self.review_held(&contact);
         }
     }
@@ -142,9 +144,9 @@ impl Model {
         successor: Option<&QueueId>,
         expected: Option<Revision>,
     ) -> Outcome {
-        revision_is(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
+        check_revision(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
         match successor {
-            Some(successor) => self.hand_over(id, successor)?,
+            Some(successor) => self.redirect_to_successor(id, successor)?,
             None => {
                 let used = self.agents.values().any(|a| {
                     let usual = a.config.queues.iter();
@@ -153,39 +155,39 @@ impl Model {
                     .queues
                     .values()
                     .any(|q| q.config.id != *id && refers_to(&q.config, id))
-                    || self.choices.values().any(|(choice, _)| choice.queues.contains(id))
+                    || self.codes.values().any(|(choice, _)| choice.queues.contains(id))
                     || self.contacts.values().any(|c| c.queue == *id);
-                in_use(id.as_str(), used)?;
+                check_unused(id.as_str(), used)?;
             }
         }
         self.queues.remove(id);
-        self.deleted(ObjectKind::Queue, id.as_str())
+        self.emit_deleted(ObjectKind::Queue, id.as_str())
     }
 
     /// Redirects contacts, agents and queues to the successor.
-    fn hand_over(&mut self, id: &QueueId, to: &QueueId) -> Result<(), Rejection> {
+    fn redirect_to_successor(&mut self, id: &QueueId, to: &QueueId) -> Result<(), Rejection> {
         let taken = self.find_queue(to)?.config.clone();
         if id == to {
             return Err(Rejection::InvalidConfig { what: "a queue cannot succeed itself" });
         }
-        let contacts = self.pick(|c| c.queue == *id, Contact::place);
-        if contacts.iter().any(|c| !self.c(c).is_taken_by(&taken)) {
+        let contacts = self.pick(|c| c.queue == *id, Contact::queue_position);
+        if contacts.iter().any(|c| !self.c(c).is_accepted_by(&taken)) {
             return Err(Rejection::ChannelNotTaken { queue: to.as_str().into() });
         }
         let mut doors = Vec::new();
         for contact in contacts.iter().map(|contact| self.c(contact)) {
-            let is_with_somebody = contact.is_live() || contact.is_outgoing();
+            let is_with_somebody = contact.is_live() || contact.is_outbound();
             doors.push(match is_with_somebody || contact.consult_of.is_some() {
-                true => Door::Open,
-                false => self.door_from(id, to, contact.waits_as()),
+                true => Admission::Admitted,
+                false => self.admit_from(id, to, contact.queueing_channel()),
             });
         }
-        if doors.iter().any(|door| matches!(door, Door::Shut)) {
-            return Err(self.shut(to));
+        if doors.iter().any(|admission| matches!(admission, Admission::Rejected)) {
+            return Err(self.closed_rejection(to));
         }
-        for (contact, door) in contacts.into_iter().zip(doors) {
-            if !matches!(door, Door::Open) {
-                self.bring(&contact, to, OverflowCause::Deleted, door);
+        for (contact, admission) in contacts.into_iter().zip(doors) {
+            if !matches!(admission, Admission::Admitted) {
+                self.move_unanswered(&contact, to, OverflowCause::Deleted, admission);
                 continue;
             }
             if self.c(&contact).is_live() {
@@ -212,7 +214,7 @@ impl Model {
             }
             found.revision += 1;
             let revision = found.revision;
-            self.revised(ObjectKind::Agent, agent.as_str(), revision)?;
+            self.emit_revised(ObjectKind::Agent, agent.as_str(), revision)?;
         }
         let mut queues: Vec<&Queue> = self
             .queues
@@ -223,14 +225,14 @@ impl Model {
         let configs: Vec<_> = queues.into_iter().map(|q| redirected(&q.config, id, to)).collect();
         for mut config in configs {
             let queue = config.id.clone();
-            if self.comes_back(&config) {
+            if self.has_overflow_cycle(&config) {
                 config.overflow = Overflow::Reject;
             }
             self.change_queue(config);
             let revision = self.queues[&queue].revision;
-            self.revised(ObjectKind::Queue, queue.as_str(), revision)?;
+            self.emit_revised(ObjectKind::Queue, queue.as_str(), revision)?;
         }
-        self.choices_of_successor(id, to)
+        self.move_codes_to_successor(id, to)
     }
 
     pub fn close_queue(
@@ -240,7 +242,7 @@ impl Model {
         flush: bool,
         expected: Option<Revision>,
     ) -> Outcome {
-        revision_is(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
+        check_revision(id.as_str(), expected, Some(self.find_queue(id)?.revision))?;
         if until <= self.now || until.since(self.now) > limits::DURATION_MAX {
             let (what, value) = ("end of a closure", until.0);
             return Err(Rejection::OutOfRange { what, value, min: 0, max: 0 });
@@ -250,13 +252,13 @@ impl Model {
         queue.revision += 1;
         let revision = queue.revision;
         self.events.push(Event::QueueClosed { queue: id.clone(), until });
-        let answer = self.revised(ObjectKind::Queue, id.as_str(), revision);
+        let answer = self.emit_revised(ObjectKind::Queue, id.as_str(), revision);
         if flush {
             let on_the_line = |c: &Contact| {
                 let waits = matches!(c.stage, Stage::Queued | Stage::Stranded);
-                c.queue == *id && waits && c.waits_as() != Channel::Callback
+                c.queue == *id && waits && c.queueing_channel() != Channel::Callback
             };
-            for contact in self.pick(on_the_line, Contact::place) {
+            for contact in self.pick(on_the_line, Contact::queue_position) {
                 // This may be a consultation that just ended with its parent.
                 if self.contacts.contains_key(&contact) {
                     self.close_unanswered(&contact, Ending::Flushed);

@@ -12,8 +12,8 @@ use acd::reply::Reply;
 use acd::site::{Drain, NodeRole};
 use acd::time::Millis;
 
-use super::config::{in_use, revision_is, within};
-use super::things::{Agent, Contact, Site, Stage};
+use super::config::{check_revision, check_unused, within};
+use super::entities::{Agent, Contact, Site, Stage};
 use super::{Model, Outcome};
 
 impl Model {
@@ -23,7 +23,7 @@ impl Model {
                 let config = config.normalise()?;
                 let id = config.id.clone();
                 let old = self.sites.get(&id).map(|s| s.revision);
-                revision_is(id.as_str(), expected, old)?;
+                check_revision(id.as_str(), expected, old)?;
                 if old.is_some() {
                     let site = self.sm(&id);
                     site.config = config;
@@ -31,7 +31,7 @@ impl Model {
                 } else {
                     self.new_site(config);
                 }
-                self.revised(ObjectKind::Site, id.as_str(), old.unwrap_or(0) + 1)
+                self.emit_revised(ObjectKind::Site, id.as_str(), old.unwrap_or(0) + 1)
             }
             SiteCommand::Delete { site, expected } => self.delete_site(&site, expected),
             SiteCommand::AddNode { site } => {
@@ -82,26 +82,26 @@ impl Model {
                 }
                 Ok(Reply::Done)
             }
-            SiteCommand::CaughtUp { site } => self.caught_up(&site),
+            SiteCommand::CaughtUp { site } => self.on_caught_up(&site),
             SiteCommand::DeclareLost { site, expected } => {
-                self.decide(&site, expected, |state| {
-                    state != SiteState::Lost || self.version >= 3
+                self.check_site_state(&site, expected, |state| {
+                    state != SiteState::Lost || self.feature_level >= 3
                 })?;
-                let gone = self.gone_connectors_of(&site);
+                let gone = self.lost_connectors_of(&site);
                 if self.sites[&site].state != SiteState::Lost {
                     self.lose_site(&site);
                 }
-                self.give_up_calls(&gone);
-                if self.version >= 3 {
+                self.release_calls(&gone);
+                if self.feature_level >= 3 {
                     let soon = self.now.plus(limits::CALLBACKS_LEFT_AFTER);
                     self.sm(&site).calls_over = Some(soon);
                 }
-                self.site_revised(&site)
+                self.emit_site_revised(&site)
             }
             SiteCommand::Drain { site, deadline, expiry, callback, force, expected } => {
                 within(deadline, 1)?;
                 within(expiry, 1)?;
-                self.decide(&site, expected, |state| {
+                self.check_site_state(&site, expected, |state| {
                     matches!(
                         state,
                         SiteState::Active | SiteState::Suspect | SiteState::Returning { .. }
@@ -112,7 +112,7 @@ impl Model {
                 self.sm(&site).drain =
                     Some(Drain { deadline, expiry, callback, force, deadline_passed, expired });
                 self.enter_state(&site, SiteState::Draining);
-                self.site_revised(&site)
+                self.emit_site_revised(&site)
             }
             SiteCommand::CancelDrain { site, expected } => {
                 let found = self.find_site(&site)?;
@@ -120,12 +120,12 @@ impl Model {
                     let state = found.state.word();
                     return Err(Rejection::WrongSiteState { site: site.as_str().into(), state });
                 }
-                self.decide(&site, expected, |_| true)?;
+                self.check_site_state(&site, expected, |_| true)?;
                 self.lift_drain(&site);
-                self.site_revised(&site)
+                self.emit_site_revised(&site)
             }
             SiteCommand::Return { site, expected } => {
-                self.decide(&site, expected, |state| {
+                self.check_site_state(&site, expected, |state| {
                     matches!(
                         state,
                         SiteState::Returning { .. } | SiteState::Drained | SiteState::Draining
@@ -133,35 +133,35 @@ impl Model {
                 })?;
                 self.sm(&site).drain = None;
                 self.enter_state(&site, SiteState::Active);
-                self.site_revised(&site)
+                self.emit_site_revised(&site)
             }
         }
     }
 
-    fn gone_connectors_of(&self, site: &SiteId) -> Vec<PrincipalId> {
-        let is_of_it = |id: &&PrincipalId| self.connectors_city(id).as_ref() == Some(site);
-        let gone = self.principals.keys().filter(|id| self.is_gone(id)).filter(is_of_it);
+    fn lost_connectors_of(&self, site: &SiteId) -> Vec<PrincipalId> {
+        let is_of_it = |id: &&PrincipalId| self.connector_site(id).as_ref() == Some(site);
+        let gone = self.principals.keys().filter(|id| self.is_ingress_lost(id)).filter(is_of_it);
         gone.cloned().collect()
     }
 
     /// Checks an operator's command against the site's revision and state.
-    fn decide(
+    fn check_site_state(
         &self,
         id: &SiteId,
         expected: Option<Revision>,
         allowed: impl Fn(SiteState) -> bool,
     ) -> Result<(), Rejection> {
         let site = self.find_site(id)?;
-        revision_is(id.as_str(), expected, Some(site.revision))?;
+        check_revision(id.as_str(), expected, Some(site.revision))?;
         if allowed(site.state) {
             return Ok(());
         }
         Err(Rejection::WrongSiteState { site: id.as_str().into(), state: site.state.word() })
     }
 
-    fn site_revised(&mut self, id: &SiteId) -> Outcome {
+    fn emit_site_revised(&mut self, id: &SiteId) -> Outcome {
         self.sm(id).revision += 1;
-        self.revised(ObjectKind::Site, id.as_str(), self.sites[id].revision)
+        self.emit_revised(ObjectKind::Site, id.as_str(), self.sites[id].revision)
     }
 
     pub fn new_site(&mut self, config: SiteConfig) {
@@ -177,7 +177,7 @@ impl Model {
                 state,
                 silent: false,
                 drain: None,
-                cut_off: Vec::new(),
+                failed_links: Vec::new(),
                 calls_over: None,
                 metrics,
             },
@@ -185,11 +185,12 @@ impl Model {
     }
 
     fn delete_site(&mut self, id: &SiteId, expected: Option<Revision>) -> Outcome {
-        revision_is(id.as_str(), expected, Some(self.find_site(id)?.revision))?;
+        check_revision(id.as_str(), expected, Some(self.find_site(id)?.revision))?;
         let agent_uses = |a: &Agent| {
             let session = a.session.as_ref().is_some_and(|s| s.site == *id);
-            let of_session = a.session_phone.as_ref().and_then(|said| said.phone.as_ref());
-            let mut phones = a.phone.iter().chain(of_session).chain(&a.left_phone);
+            let of_session =
+                a.session_phone.as_ref().and_then(|session_phone| session_phone.phone.as_ref());
+            let mut phones = a.phone.iter().chain(of_session).chain(&a.previous_phone);
             a.config.home_site == *id
                 || a.home_site() == id
                 || session
@@ -208,9 +209,9 @@ impl Model {
                 q.config.steps.iter().any(|s| s.sites.contains(id)) || shares(&q.config.site_policy)
             })
             || self.contacts.values().any(contact_uses);
-        in_use(id.as_str(), used)?;
+        check_unused(id.as_str(), used)?;
         self.sites.remove(id);
-        self.deleted(ObjectKind::Site, id.as_str())
+        self.emit_deleted(ObjectKind::Site, id.as_str())
     }
 
     // -- Losses -----------------------------------------------------------------------------------
@@ -239,26 +240,26 @@ impl Model {
     /// Sets a site's state and releases the contacts that were restricted to it.
     fn enter_state(&mut self, id: &SiteId, state: SiteState) {
         let site = &self.sites[id];
-        let was_out = is_out(site.state);
+        let was_out = is_out_of_service(site.state);
         // An unreachable site cannot be in service.
         let silent = site.silent && state == SiteState::Active;
         let state = if silent { SiteState::Suspect } else { state };
         self.set_site_state(id, state);
-        if !was_out && is_out(state) && self.version >= 2 {
+        if !was_out && is_out_of_service(state) && self.feature_level >= 2 {
             for other in self.sites.keys().filter(|other| *other != id).cloned().collect::<Vec<_>>()
             {
-                self.site_revised(&other).expect("the entry exists");
+                self.emit_site_revised(&other).expect("the entry exists");
             }
         }
-        if !was_out && is_out(state) {
+        if !was_out && is_out_of_service(state) {
             // Contacts waiting for local agents may now spill to other sites.
             let stuck = |c: &Contact| {
                 let policy = &self.queues[&c.queue].config.site_policy;
                 let local = matches!(policy, SitePolicy::LocalFirst { .. });
                 local && c.site == *id && !c.spilled && c.stage == Stage::Queued
             };
-            for contact in self.pick(stuck, Contact::place) {
-                self.wait(&contact);
+            for contact in self.pick(stuck, Contact::queue_position) {
+                self.start_waiting(&contact);
             }
         }
     }
@@ -275,7 +276,7 @@ impl Model {
         }
     }
 
-    fn caught_up(&mut self, id: &SiteId) -> Outcome {
+    fn on_caught_up(&mut self, id: &SiteId) -> Outcome {
         let site = self.find_site(id)?;
         if site.state != SiteState::Lost {
             return Ok(Reply::Done);
@@ -286,7 +287,7 @@ impl Model {
             // Catch up on a deadline that passed while the site was lost.
             let in_time = drain.deadline <= drain.expiry;
             if !drain.deadline_passed && drain.deadline <= self.now && in_time {
-                self.drain_deadline(id, drain);
+                self.on_drain_deadline(id, drain);
             }
             return Ok(Reply::Done);
         }
@@ -301,14 +302,14 @@ impl Model {
     }
 
     pub fn review_site(&mut self, id: &SiteId) {
-        if self.try_again(id) {
+        if self.retry_links(id) {
             return;
         }
         let now = self.now;
         if self.sites[id].calls_over.is_some_and(|at| at <= now) {
             self.sm(id).calls_over = None;
-            if is_out(self.sites[id].state) {
-                self.give_up_calls(&self.gone_connectors_of(id));
+            if is_out_of_service(self.sites[id].state) {
+                self.release_calls(&self.lost_connectors_of(id));
             }
             return;
         }
@@ -318,7 +319,7 @@ impl Model {
                 self.enter_state(id, SiteState::Active);
             }
             (SiteState::Lost, Some(drain)) if drain.expiry <= now => {
-                self.drain_expired_unwell(id, drain);
+                self.on_unhealthy_drain_expiry(id, drain);
             }
             (_, Some(drain))
                 if site.silent
@@ -327,7 +328,7 @@ impl Model {
                         || drain.deadline > now
                         || drain.deadline > drain.expiry) =>
             {
-                self.drain_expired_unwell(id, drain);
+                self.on_unhealthy_drain_expiry(id, drain);
             }
             // The deadline and the expiry fire in order, however late they are noticed.
             (_, Some(drain))
@@ -335,7 +336,7 @@ impl Model {
                     && drain.deadline <= now
                     && drain.deadline <= drain.expiry =>
             {
-                self.drain_deadline(id, drain);
+                self.on_drain_deadline(id, drain);
             }
             (_, Some(drain)) if drain.expiry <= now => self.lift_drain(id),
             other => panic!("nothing is due for {id}: {other:?}"),
@@ -343,7 +344,7 @@ impl Model {
     }
 
     /// Keeps the cordon and raises an alarm.
-    fn drain_expired_unwell(&mut self, id: &SiteId, drain: Drain) {
+    fn on_unhealthy_drain_expiry(&mut self, id: &SiteId, drain: Drain) {
         self.sm(id).drain = Some(Drain { expired: true, ..drain });
         self.events.push(Event::Alarm(Alarm::DrainExpiredUnwell { site: id.clone() }));
     }
@@ -355,7 +356,7 @@ impl Model {
         }
     }
 
-    fn drain_deadline(&mut self, site: &SiteId, drain: Drain) {
+    fn on_drain_deadline(&mut self, site: &SiteId, drain: Drain) {
         self.sm(site).drain = Some(Drain { deadline_passed: true, ..drain });
         let concerned = |c: &Contact| match &c.with {
             Some(with) => with.site == *site,
@@ -368,7 +369,7 @@ impl Model {
                 continue;
             }
             match self.c(&id).stage {
-                Stage::Accepted if self.version >= 2 && !drain.force => live += 1,
+                Stage::Accepted if self.feature_level >= 2 && !drain.force => live += 1,
                 _ if self.is_calling(&id) => {
                     live += 1;
                     self.close(&id, Ending::Cut);
@@ -377,7 +378,7 @@ impl Model {
                     withdrawn += 1;
                     let media_is_there = self.c(&id).site == *site;
                     if drain.callback && media_is_there && self.may_become_callback(&id) {
-                        self.call_back_instead(&id, Some(OverflowCause::Drained));
+                        self.convert_to_callback(&id, Some(OverflowCause::Drained));
                     } else {
                         self.end_offer(&id, OfferEnd::Withdrawn);
                     }
@@ -399,7 +400,7 @@ impl Model {
                 Stage::Queued => {
                     waiting += 1;
                     if drain.callback && self.may_become_callback(&id) {
-                        self.call_back_instead(&id, Some(OverflowCause::Drained));
+                        self.convert_to_callback(&id, Some(OverflowCause::Drained));
                         self.return_to_queue(&id);
                     }
                 }
@@ -413,7 +414,7 @@ impl Model {
 
 /// Returns whether a site's agents are out of service. A suspect site is not, because it may
 /// recover.
-pub fn is_out(state: SiteState) -> bool {
+pub fn is_out_of_service(state: SiteState) -> bool {
     match state {
         SiteState::Active | SiteState::Suspect => false,
         SiteState::Lost

@@ -11,12 +11,12 @@ use acd::reply::{Reply, Verdict};
 use acd::roles::Role;
 use acd::site::NodeRole;
 
-use super::sites::is_out;
-use super::things::Stage;
-use super::{Model, Outcome, unknown};
+use super::entities::Stage;
+use super::sites::is_out_of_service;
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
-    pub fn may_speak_for(&self, who: &PrincipalId, ingress: &PrincipalId) -> Result<(), Rejection> {
+    pub fn check_stream(&self, who: &PrincipalId, ingress: &PrincipalId) -> Result<(), Rejection> {
         if self.roles_of(who).contains(Role::Node) {
             return Ok(());
         }
@@ -26,19 +26,20 @@ impl Model {
     /// Returns whether `node` is a relay for the lost site `site`.
     pub fn is_relay(&self, node: NodeId, site: &SiteId) -> bool {
         let Some(node) = self.nodes.get(&node) else { return false };
-        let is_idle = node.role == NodeRole::Witness || is_out(self.sites[&node.site].state);
+        let is_idle =
+            node.role == NodeRole::Witness || is_out_of_service(self.sites[&node.site].state);
         is_idle && !node.leaving && node.site != *site && self.can_be_relayed(site)
     }
 
     pub fn attach(&mut self, who: &PrincipalId, ingress: PrincipalId, node: NodeId) -> Outcome {
-        self.may_speak_for(who, &ingress)?;
+        self.check_stream(who, &ingress)?;
         let own = self.principals.get(&ingress).and_then(|known| known.site.as_ref());
         if !own.is_some_and(|own| self.is_relay(node, own)) {
             self.find_host(node)?;
         }
         let held = self.roles_of(&ingress);
         if !held.contains(Role::Ingress) && !held.contains(Role::Gateway) {
-            return Err(unknown("ingress", ingress.as_str()));
+            return Err(unknown_object("ingress", ingress.as_str()));
         }
         let nodes = self.ingresses.entry(ingress.clone()).or_default();
         if nodes.insert(node) {
@@ -67,7 +68,7 @@ impl Model {
         }
         for id in self.pick(|c| c.ingress == *ingress && c.channel.needs_ingress(), |c| c.seq) {
             match self.c(&id).stage {
-                Stage::Accepted if self.version >= 3 => {}
+                Stage::Accepted if self.feature_level >= 3 => {}
                 Stage::Queued => self.strand(&id),
                 Stage::Offered | Stage::Accepted => {
                     self.end_offer(&id, OfferEnd::IngressLost);
@@ -80,8 +81,8 @@ impl Model {
     }
 
     pub fn strand(&mut self, id: &ContactId) {
-        let deadline = match self.c(id).waits_as() {
-            Channel::Callback if self.version >= 3 => {
+        let deadline = match self.c(id).queueing_channel() {
+            Channel::Callback if self.feature_level >= 3 => {
                 let longest = self.c(id).wait_deadline;
                 let called_until = self.c(id).callback.unwrap_or_default().called_until;
                 let left = self.attended_in(limits::CALLBACKS_LEFT_AFTER).max(called_until);
@@ -94,13 +95,13 @@ impl Model {
         contact.stage = Stage::Stranded;
         contact.deadline = Some(deadline);
         contact.review = None;
-        self.tell(id, ContactEvent::Stranded { deadline });
+        self.emit_contact_event(id, ContactEvent::Stranded { deadline });
     }
 
     pub fn orphan(&mut self, id: &ContactId) {
         let sooner = self.attended_in(self.settings.orphan_after);
-        let is_carried = self.is_carried(id);
-        let (version, contact) = (self.version, self.cm(id));
+        let is_carried = self.has_live_ingress(id);
+        let (version, contact) = (self.feature_level, self.cm(id));
         if !contact.is_talking() || contact.orphaned && version < 3 {
             return;
         }
@@ -112,24 +113,27 @@ impl Model {
         let was_orphaned = contact.orphaned;
         (contact.orphaned, contact.deadline) = (true, Some(deadline));
         if !was_orphaned {
-            self.tell(id, ContactEvent::Orphaned { deadline });
+            self.emit_contact_event(id, ContactEvent::Orphaned { deadline });
         }
     }
 
     /// Returns whether a connected ingress will report the end of the conversation.
-    fn is_carried(&self, id: &ContactId) -> bool {
+    fn has_live_ingress(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
-        self.version >= 3 && contact.channel.needs_bridging() && !self.is_gone(&contact.ingress)
+        self.feature_level >= 3
+            && contact.channel.needs_bridging()
+            && !self.is_ingress_lost(&contact.ingress)
     }
 
-    pub fn adopt(&mut self, id: &ContactId) {
+    pub fn restore_orphan(&mut self, id: &ContactId) {
         let contact = self.c(id);
         let Some(with) = contact.with.as_ref().filter(|_| contact.orphaned) else { return };
         let agent_is_there = self.agents[&with.agent].works_at().is_some();
-        let media_is_there = !contact.channel.needs_ingress() || !self.is_gone(&contact.ingress);
+        let media_is_there =
+            !contact.channel.needs_ingress() || !self.is_ingress_lost(&contact.ingress);
         let renewed = self.attended_in(self.queues[&contact.queue].config.handle_max);
         let sooner = self.attended_in(self.settings.orphan_after);
-        if !agent_is_there && self.is_carried(id) && self.c(id).is_talking() {
+        if !agent_is_there && self.has_live_ingress(id) && self.c(id).is_talking() {
             let before = self.c(id).deadline.expect("a conversation has a deadline");
             if before <= sooner && before < renewed {
                 self.cm(id).deadline = Some(renewed);
@@ -143,7 +147,7 @@ impl Model {
         if contact.is_talking() {
             contact.deadline = Some(renewed);
         }
-        self.tell(id, ContactEvent::Adopted);
+        self.emit_contact_event(id, ContactEvent::Adopted);
     }
 
     pub fn reattach(&mut self, who: &PrincipalId, held: &[HeldContact]) -> Outcome {
@@ -154,8 +158,8 @@ impl Model {
         Ok(Reply::Verdicts(held.iter().map(|h| self.claim(who, &h.contact, h.token)).collect()))
     }
 
-    pub fn hear(&mut self, ingress: &PrincipalId) {
-        if self.is_gone(ingress) {
+    pub fn on_ingress_seen(&mut self, ingress: &PrincipalId) {
+        if self.is_ingress_lost(ingress) {
             self.ingresses.remove(ingress);
             self.resume_callbacks(ingress);
         }
@@ -163,11 +167,11 @@ impl Model {
 
     /// Returns whether the customer is with an agent under an offer that ended only because the
     /// bridge could not be reported.
-    fn talks_by(&self, id: &ContactId, token: Option<OfferToken>) -> bool {
+    fn is_bridged_unreported(&self, id: &ContactId, token: Option<OfferToken>) -> bool {
         let past = &self.c(id).past_offers;
         let Some(at) = past.iter().position(|o| Some(o.token) == token) else { return false };
         let unsaid = [OfferEnd::AgentLost, OfferEnd::BridgeTimeout, OfferEnd::IngressLost];
-        self.version >= 3
+        self.feature_level >= 3
             && unsaid.contains(&past[at].end)
             && past[at..].iter().all(|o| o.end != OfferEnd::Transferred)
     }
@@ -179,28 +183,30 @@ impl Model {
             Ok(false) => return Verdict::Unknown,
             Ok(true) => {}
         }
-        let is_connector = self.version >= 3 && self.connectors_city(who).is_some();
+        let is_connector = self.feature_level >= 3 && self.connector_site(who).is_some();
         let is_anothers = is_connector && self.c(id).ingress != *who;
         if !is_anothers {
             // A claim shows that the ingress is connected, regardless of the reported stream state.
             let ingress = self.c(id).ingress.clone();
-            self.hear(&ingress);
+            self.on_ingress_seen(&ingress);
         }
         if !self.contacts.contains_key(id) {
             return Verdict::Closed;
         }
-        if self.c(id).waits_as() == Channel::Callback && self.talks_by(id, token) {
+        if self.c(id).queueing_channel() == Channel::Callback
+            && self.is_bridged_unreported(id, token)
+        {
             // The current owner must not call the customer again.
             self.close_before_answer(id, Ending::Orphaned, OfferEnd::Withdrawn);
         } else if is_anothers {
             return Verdict::NotYours;
-        } else if self.c(id).stage == Stage::Stranded && self.talks_by(id, token) {
+        } else if self.c(id).stage == Stage::Stranded && self.is_bridged_unreported(id, token) {
             self.close_unanswered(id, Ending::Orphaned);
         } else if self.c(id).stage == Stage::Stranded {
-            self.tell(id, ContactEvent::Resumed);
+            self.emit_contact_event(id, ContactEvent::Resumed);
             self.return_to_queue(id);
         } else {
-            self.adopt(id);
+            self.restore_orphan(id);
         }
         match self.contacts.get(id) {
             None => Verdict::Closed,

@@ -7,6 +7,7 @@ use acd::command::{
 };
 use acd::config::{Object, SiteConfig};
 use acd::event::{AgentEvent, Alarm, ContactEvent, Event, ObjectKind, OfferEnd, SiteState};
+use acd::event_history::{HistoryEvent, SimpleEvent};
 use acd::ids::{AgentId, CalendarId, ContactId, QueueId, Revision, SiteId};
 use acd::limits;
 use acd::record::Outcome as Ending;
@@ -16,14 +17,13 @@ use acd::roles::{Role, Roles};
 use acd::site::{NodeHome, NodeRole};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
-use acd::way::{Happened, Plain};
 
-use super::things::{Presence, Principal, Stage};
-use super::{Model, Outcome, unknown};
+use super::entities::{Presence, Principal, Stage};
+use super::{Model, Outcome, unknown_object};
 
 /// The owner of a deadline. Simultaneous deadlines fire in this order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Whose {
+enum DeadlineOwner {
     Site(u64, SiteId),
     Queue(u64, QueueId),
     Calendar(u64, CalendarId),
@@ -37,66 +37,68 @@ struct Deadline {
     due: LogTime,
     /// `false` sorts first, so attended time precedes log time.
     on_log_clock: bool,
-    whose: Whose,
+    owner: DeadlineOwner,
 }
 
 impl Model {
     /// Calls `note` for each deadline with its due time, whether it is in log time, and its owner.
-    fn deadlines(&self, mut note: impl FnMut(LogTime, bool, &dyn Fn() -> Whose)) {
+    fn deadlines(&self, mut note: impl FnMut(LogTime, bool, &dyn Fn() -> DeadlineOwner)) {
         for site in self.sites.values() {
-            let whose = || Whose::Site(site.seq, site.config.id.clone());
+            let owner = || DeadlineOwner::Site(site.seq, site.config.id.clone());
             if let SiteState::Returning { until: Some(until) } = site.state {
-                note(until, true, &whose);
+                note(until, true, &owner);
             }
             if let Some(drain) = site.drain {
                 // A drain's deadline does not fire while the site is lost.
                 if !drain.expired && !drain.deadline_passed && site.state != SiteState::Lost {
-                    note(drain.deadline, true, &whose);
+                    note(drain.deadline, true, &owner);
                 }
                 if !drain.expired {
-                    note(drain.expiry, true, &whose);
+                    note(drain.expiry, true, &owner);
                 }
             }
-            for cut_off in &site.cut_off {
-                note(cut_off.until, true, &whose);
+            for link in &site.failed_links {
+                note(link.until, true, &owner);
             }
             if let Some(at) = site.calls_over {
-                note(at, true, &whose);
+                note(at, true, &owner);
             }
         }
         for queue in self.queues.values() {
             if let Some(until) = queue.closed_until {
-                note(until, true, &|| Whose::Queue(queue.seq, queue.config.id.clone()));
+                note(until, true, &|| DeadlineOwner::Queue(queue.seq, queue.config.id.clone()));
             }
         }
         for calendar in self.calendars.values() {
             if let Some(alarm) = calendar.alarm {
-                note(alarm, true, &|| Whose::Calendar(calendar.seq, calendar.config.id.clone()));
+                note(alarm, true, &|| {
+                    DeadlineOwner::Calendar(calendar.seq, calendar.config.id.clone())
+                });
             }
         }
         for agent in self.agents.values() {
-            let whose = || Whose::Agent(agent.seq, agent.config.id.clone());
+            let owner = || DeadlineOwner::Agent(agent.seq, agent.config.id.clone());
             if let Presence::Unreachable { deadline, .. } = agent.presence {
-                note(LogTime(deadline.0).plus(self.gaps), false, &whose);
+                note(LogTime(deadline.0).plus(self.gaps), false, &owner);
             }
-            for passed_on in &agent.passed_on {
-                note(LogTime(passed_on.deadline.0).plus(self.gaps), false, &whose);
+            for transferred in &agent.transferred {
+                note(LogTime(transferred.deadline.0).plus(self.gaps), false, &owner);
             }
             if let Some(moved) = &agent.moved {
-                note(moved.until, true, &whose);
+                note(moved.until, true, &owner);
             }
         }
         for contact in self.contacts.values() {
-            let whose = || Whose::Contact(contact.seq, contact.id.clone());
+            let owner = || DeadlineOwner::Contact(contact.seq, contact.id.clone());
             let deadline = match contact.stage {
                 Stage::Queued => Some(contact.wait_deadline),
                 _ => contact.deadline,
             };
             if let Some(deadline) = deadline {
-                note(LogTime(deadline.0).plus(self.gaps), false, &whose);
+                note(LogTime(deadline.0).plus(self.gaps), false, &owner);
             }
             if let Some(review) = contact.review {
-                note(review, true, &whose);
+                note(review, true, &owner);
             }
         }
     }
@@ -108,12 +110,12 @@ impl Model {
     }
 
     /// Returns the first due deadline whose owner satisfies `of`.
-    fn first_due(&self, of: impl Fn(&Whose) -> bool) -> Option<Deadline> {
+    fn first_due(&self, of: impl Fn(&DeadlineOwner) -> bool) -> Option<Deadline> {
         let mut first: Option<Deadline> = None;
-        self.deadlines(|due, on_log_clock, whose| {
+        self.deadlines(|due, on_log_clock, owner| {
             if due <= self.now {
-                let found = Deadline { due, on_log_clock, whose: whose() };
-                if of(&found.whose) && first.as_ref().is_none_or(|first| found < *first) {
+                let found = Deadline { due, on_log_clock, owner: owner() };
+                if of(&found.owner) && first.as_ref().is_none_or(|first| found < *first) {
                     first = Some(found);
                 }
             }
@@ -135,24 +137,26 @@ impl Model {
 
     /// Fires the overdue deadlines, left by an overfull entry, whose owner satisfies `of`. They
     /// must precede any command on that owner.
-    fn fire_left_over(&mut self, of: impl Fn(&Whose) -> bool) {
+    fn fire_overdue(&mut self, of: impl Fn(&DeadlineOwner) -> bool) {
         while let Some(first) = self.first_due(&of) {
             self.fire(first);
             self.settle();
         }
     }
 
-    pub fn fire_left_over_of_contact(&mut self, id: &ContactId) {
-        self.fire_left_over(|whose| matches!(whose, Whose::Contact(_, contact) if contact == id));
+    pub fn fire_overdue_contact(&mut self, id: &ContactId) {
+        self.fire_overdue(
+            |owner| matches!(owner, DeadlineOwner::Contact(_, contact) if contact == id),
+        );
     }
 
-    pub fn fire_left_over_of_agent(&mut self, id: &AgentId) {
-        self.fire_left_over(|whose| matches!(whose, Whose::Agent(_, agent) if agent == id));
+    pub fn fire_overdue_agent(&mut self, id: &AgentId) {
+        self.fire_overdue(|owner| matches!(owner, DeadlineOwner::Agent(_, agent) if agent == id));
     }
 
     /// Fires the overdue deadlines of a command's agent, queue or site. Those of contacts fire on
     /// lookup.
-    pub fn fire_left_over_of_subject(&mut self, command: &Command) {
+    pub fn fire_overdue_subject(&mut self, command: &Command) {
         use ConfigCommand as C;
         let agent = |id: &AgentId| Some(id.as_str().to_owned());
         let queue = |id: &QueueId| Some(id.as_str().to_owned());
@@ -191,46 +195,46 @@ impl Model {
             },
             _ => return,
         };
-        self.fire_left_over(|whose| match whose {
-            Whose::Agent(_, id) => of_agent.as_deref() == Some(id.as_str()),
-            Whose::Queue(_, id) => of_queue.as_deref() == Some(id.as_str()),
-            Whose::Site(_, id) => of_site.as_deref() == Some(id.as_str()),
-            Whose::Calendar(..) | Whose::Contact(..) => false,
+        self.fire_overdue(|owner| match owner {
+            DeadlineOwner::Agent(_, id) => of_agent.as_deref() == Some(id.as_str()),
+            DeadlineOwner::Queue(_, id) => of_queue.as_deref() == Some(id.as_str()),
+            DeadlineOwner::Site(_, id) => of_site.as_deref() == Some(id.as_str()),
+            DeadlineOwner::Calendar(..) | DeadlineOwner::Contact(..) => false,
         });
     }
 
     fn fire(&mut self, due: Deadline) {
-        match due.whose {
-            Whose::Site(_, site) => self.review_site(&site),
-            Whose::Queue(_, queue) => self.reopen(&queue),
-            Whose::Calendar(_, id) => {
+        match due.owner {
+            DeadlineOwner::Site(_, site) => self.review_site(&site),
+            DeadlineOwner::Queue(_, queue) => self.reopen(&queue),
+            DeadlineOwner::Calendar(_, id) => {
                 let entry = self.calendars.get_mut(&id).expect("a calendar");
                 entry.alarm = None;
                 let at = entry.config.covers_until;
                 let calendar = id.as_str().into();
                 self.events.push(Event::Alarm(Alarm::CalendarEnds { calendar, at }));
             }
-            Whose::Agent(_, agent) if due.on_log_clock => self.end_move(&agent),
-            Whose::Agent(_, agent) => {
+            DeadlineOwner::Agent(_, agent) if due.on_log_clock => self.end_move(&agent),
+            DeadlineOwner::Agent(_, agent) => {
                 let attended = self.attended();
-                let passed_on = self.agents[&agent].passed_on.iter();
-                let due = passed_on.filter(|p| p.deadline <= attended);
+                let transferred = self.agents[&agent].transferred.iter();
+                let due = transferred.filter(|p| p.deadline <= attended);
                 match due.map(|p| (p.deadline, p.token)).min() {
                     Some((_, token)) => self.end_wrap_up(&agent, token),
                     None => self.go_offline(&agent, AgentEvent::Offline),
                 }
             }
-            Whose::Contact(_, contact) if due.on_log_clock => self.review_contact(&contact),
-            Whose::Contact(_, contact) => self.nobody_answered(&contact),
+            DeadlineOwner::Contact(_, contact) if due.on_log_clock => self.review_contact(&contact),
+            DeadlineOwner::Contact(_, contact) => self.on_stage_timeout(&contact),
         }
     }
 
     pub fn review_contact(&mut self, id: &ContactId) {
         match self.c(id).stage {
-            Stage::Queued => self.wait(id),
+            Stage::Queued => self.start_waiting(id),
             Stage::Scheduled { .. } => {
                 // Steps and waiting time start when the contact becomes due.
-                let deadline = self.longest_wait(&self.c(id).queue, self.c(id).channel);
+                let deadline = self.wait_deadline(&self.c(id).queue, self.c(id).channel);
                 let now = self.now;
                 let contact = self.cm(id);
                 contact.review = None;
@@ -240,20 +244,20 @@ impl Model {
                 contact.entered_queue = now;
                 contact.wait_deadline = deadline;
                 (contact.step, contact.spilled) = (0, false);
-                self.remember(id, Happened::Plain(Plain::Due));
+                self.append_history(id, HistoryEvent::Plain(SimpleEvent::Due));
                 self.return_to_queue(id);
             }
             other => panic!("nothing to review for a contact in state {other:?}"),
         }
     }
 
-    fn nobody_answered(&mut self, id: &ContactId) {
+    fn on_stage_timeout(&mut self, id: &ContactId) {
         match self.c(id).stage {
             _ if self.is_calling(id) => self.end_call(id, None),
-            Stage::Queued => self.give_up_waiting(id),
-            Stage::Stranded if self.leaves_its_connector(id) => {
-                if self.give_to_next_connector(id) {
-                    self.tell(id, ContactEvent::Resumed);
+            Stage::Queued => self.on_wait_timeout(id),
+            Stage::Stranded if self.can_change_connector(id) => {
+                if self.assign_next_connector(id) {
+                    self.emit_contact_event(id, ContactEvent::Resumed);
                     self.return_to_queue(id);
                 } else {
                     let contact = self.cm(id);
@@ -265,19 +269,22 @@ impl Model {
                 let with = self.c(id).with.clone().expect("an offer");
                 let (medium, queue) = (self.c(id).channel.medium(), self.c(id).queue.clone());
                 self.end_offer(id, OfferEnd::Rona);
-                self.let_it_ring(&with.agent, medium, &queue);
+                self.on_missed_offer(&with.agent, medium, &queue);
                 self.return_to_queue(id);
             }
             Stage::Accepted
-                if self.version >= 3
+                if self.feature_level >= 3
                     && self.lacks_ingress(id)
-                    && (self.c(id).waits_as() != Channel::Callback
+                    && (self.c(id).queueing_channel() != Channel::Callback
                         || !self.is_replaceable(&self.c(id).ingress)) =>
             {
                 self.end_offer(id, OfferEnd::IngressLost);
                 self.strand(id);
             }
-            Stage::Accepted if self.version >= 3 && self.c(id).waits_as() == Channel::Callback => {
+            Stage::Accepted
+                if self.feature_level >= 3
+                    && self.c(id).queueing_channel() == Channel::Callback =>
+            {
                 self.end_offer(id, OfferEnd::BridgeTimeout);
                 let acd::config::CallbackRules { attempts, pause } =
                     self.queues[&self.c(id).queue].callbacks;
@@ -300,8 +307,8 @@ impl Model {
                 }
             }
             Stage::Connected | Stage::Held { .. } => {
-                if !self.give_to_others(id) {
-                    self.may_talk_on(id);
+                if !self.reassign(id) {
+                    self.on_conversation_lost(id);
                     self.finish_talk(id);
                     self.close(id, Ending::Orphaned);
                 }
@@ -321,7 +328,7 @@ impl Model {
                     return Err(Rejection::ReservedName { name: admin.as_str().into() });
                 }
                 (self.cluster, self.replay) = (Some(cluster), replay);
-                self.version = rules.unwrap_or(1);
+                self.feature_level = rules.unwrap_or(1);
                 if replay {
                     // Clients control time from here on, starting at zero.
                     (self.now, self.gaps) = (LogTime::default(), Millis::ZERO);
@@ -363,21 +370,21 @@ impl Model {
                 self.fire_due();
             }
             ClusterCommand::RaiseVersion { to } => {
-                let (now, next) = (self.version, self.version + 1);
+                let (now, next) = (self.feature_level, self.feature_level + 1);
                 if to != next {
                     return Err(Rejection::WrongVersion { now, next, to });
                 }
-                self.version = to;
+                self.feature_level = to;
                 for agent in self.agents_by_seq() {
-                    self.remember_state(&agent, &AgentEvent::Ready);
+                    self.record_state(&agent, &AgentEvent::Ready);
                 }
                 self.events.push(Event::VersionRaised { to });
                 if to > limits::CLUSTER_VERSION_MAX {
                     self.events.push(Event::VersionUnknown { to });
                 }
                 match to {
-                    3 => self.keep_wishes(),
-                    4 => self.forget_nobodies(),
+                    3 => self.migrate_callbacks(),
+                    4 => self.prune_roleless(),
                     _ => {}
                 }
                 return Ok(Reply::Done);
@@ -386,12 +393,12 @@ impl Model {
                 match to {
                     LeaderChoice::Node(node) | LeaderChoice::NotNode(node) => {
                         if !self.nodes.contains_key(&node) {
-                            return Err(unknown("node", &node.0.to_string()));
+                            return Err(unknown_object("node", &node.0.to_string()));
                         }
                     }
                     LeaderChoice::Site(site) | LeaderChoice::NotSite(site) => {
                         if !self.sites.contains_key(&site) {
-                            return Err(unknown("site", site.as_str()));
+                            return Err(unknown_object("site", site.as_str()));
                         }
                     }
                 }
@@ -411,7 +418,7 @@ impl Model {
             } => {
                 first?;
                 let home = NodeHome { address, incarnation, joined: self.now };
-                return self.recovered(epoch, node, site, home, new_authority);
+                return self.recover(epoch, node, site, home, new_authority);
             }
             extend
             @ (ClusterCommand::ExtendCalendar { .. } | ClusterCommand::ExtendDays { .. }) => {
@@ -426,7 +433,7 @@ impl Model {
             ClusterCommand::BackUp { node, .. } => {
                 return match self.nodes.contains_key(&node) {
                     true => Ok(Reply::Done),
-                    false => Err(unknown("node", &node.0.to_string())),
+                    false => Err(unknown_object("node", &node.0.to_string())),
                 };
             }
         }
@@ -442,7 +449,7 @@ impl Model {
             return Err(Rejection::OutOfRange { what: "log time", value: to.0, min: 0, max });
         }
         self.now = to;
-        self.forget_old();
+        self.prune_expired();
         Ok(())
     }
 
@@ -461,8 +468,8 @@ impl Model {
         {
             let mut first: Vec<CheckpointVote> = Vec::new();
             for vote in votes {
-                let known = self.nodes.contains_key(&vote.node);
-                if known && first.iter().all(|v| v.node != vote.node) {
+                let is_member = self.nodes.contains_key(&vote.node);
+                if is_member && first.iter().all(|v| v.node != vote.node) {
                     first.push(*vote);
                 }
             }

@@ -9,9 +9,9 @@ use acd::ids::{CalendarId, Revision};
 use acd::reply::Reply;
 use acd::time::LogTime;
 
-use super::config::revision_is;
-use super::things::Queue;
-use super::{Model, Outcome, unknown};
+use super::config::check_revision;
+use super::entities::Queue;
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn alarm_of(&self, covers_until: LogTime) -> Option<LogTime> {
@@ -42,11 +42,11 @@ impl Model {
     }
 
     /// Marks a timetable as outdated, so that its rules must be set again.
-    pub fn no_longer_by_rules(&mut self, of: Option<CalendarId>) {
+    pub fn mark_outdated(&mut self, of: Option<CalendarId>) {
         self.timetables.entry(of).and_modify(|(_, holds)| *holds = false);
     }
 
-    fn goes_on(&self, of: Option<CalendarId>) -> bool {
+    fn is_extended(&self, of: Option<CalendarId>) -> bool {
         self.timetables.get(&of).is_some_and(|(_, holds)| *holds)
     }
 
@@ -63,11 +63,11 @@ impl Model {
     pub fn extend(&mut self, command: ClusterCommand) -> Outcome {
         match command {
             ClusterCommand::ExtendCalendar { calendar: id, revision, open, covers_until } => {
-                if !self.goes_on(Some(id.clone())) {
-                    return Err(unknown("timetable", id.as_str()));
+                if !self.is_extended(Some(id.clone())) {
+                    return Err(unknown_object("timetable", id.as_str()));
                 }
                 let entry = &self.calendars[&id];
-                revision_is(id.as_str(), Some(revision), Some(entry.revision))?;
+                check_revision(id.as_str(), Some(revision), Some(entry.revision))?;
                 let mut config = entry.config.clone();
                 (config.open, config.covers_until) = (open, covers_until);
                 let config = config.normalise()?;
@@ -75,17 +75,17 @@ impl Model {
                 let entry = self.calendars.get_mut(&id).expect("a calendar");
                 (entry.config, entry.alarm) = (config, alarm);
                 self.review_calendar(&id);
-                self.revised(ObjectKind::Calendar, id.as_str(), revision.0)?;
+                self.emit_revised(ObjectKind::Calendar, id.as_str(), revision.0)?;
             }
             ClusterCommand::ExtendDays { revision: Revision(revision), day_starts } => {
-                if !self.goes_on(None) {
-                    return Err(unknown("timetable", "settings"));
+                if !self.is_extended(None) {
+                    return Err(unknown_object("timetable", "settings"));
                 }
-                revision_is("settings", Some(Revision(revision)), Some(self.settings_revision))?;
+                check_revision("settings", Some(Revision(revision)), Some(self.settings_revision))?;
                 let mut settings = self.settings.clone();
                 settings.day_starts = day_starts;
                 self.settings = settings.normalise()?;
-                self.revised(ObjectKind::Settings, "settings", revision)?;
+                self.emit_revised(ObjectKind::Settings, "settings", revision)?;
             }
             other => panic!("{other:?} is not an extension"),
         }

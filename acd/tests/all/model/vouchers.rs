@@ -1,5 +1,6 @@
 //! IdP assertions from the OpenID provider.
 
+use acd::assertion::IdpAssertion;
 use acd::event::Event;
 use acd::ids::PrincipalId;
 use acd::rejection::Rejection;
@@ -7,30 +8,29 @@ use acd::reply::Reply;
 use acd::roles::{Role, Roles};
 use acd::scope::RoleLimit;
 use acd::time::{LogTime, Millis};
-use acd::voucher::Voucher;
 
-use super::{Model, Outcome, unknown};
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     /// Returns a person's IdP assertion if it is valid.
-    pub fn voucher(&self, who: &PrincipalId) -> Option<&Voucher> {
-        self.vouchers.get(who).filter(|word| self.replay || word.until > self.now)
+    pub fn assertion(&self, who: &PrincipalId) -> Option<&IdpAssertion> {
+        self.assertions.get(who).filter(|word| self.replay || word.until > self.now)
     }
 
-    pub fn vouch(
+    pub fn record_assertion(
         &mut self,
         principal: PrincipalId,
         roles: Roles,
         limits: Vec<RoleLimit>,
         until: LogTime,
     ) -> Outcome {
-        let lasting = self.lasting_roles_of(&principal);
+        let lasting = self.manual_roles_of(&principal);
         if lasting.contains(Role::Ingress) || lasting.contains(Role::Gateway) {
             let owner = principal.to_string();
             return Err(Rejection::NotYours { principal: "provider".into(), owner });
         }
         if lasting == Roles::NONE && roles == Roles::NONE {
-            return Err(unknown("principal", principal.as_str()));
+            return Err(unknown_object("principal", principal.as_str()));
         }
         if self.is_revoked(&principal) {
             return Err(Rejection::IdentityRevoked { principal: principal.to_string() });
@@ -42,13 +42,13 @@ impl Model {
         }
         let longest = if self.replay { until } else { now.plus(Millis(60_000)) };
         let until = until.min(longest);
-        let word = Voucher { principal: principal.clone(), roles, limits, until };
-        let had = self.voucher(&principal).map_or(Roles::NONE, |word| word.roles);
-        if !self.vouchers.contains_key(&principal) {
-            self.vouchers.retain(|_, word| word.until > now);
+        let word = IdpAssertion { principal: principal.clone(), roles, limits, until };
+        let previous_roles = self.assertion(&principal).map_or(Roles::NONE, |word| word.roles);
+        if !self.assertions.contains_key(&principal) {
+            self.assertions.retain(|_, word| word.until > now);
         }
-        self.vouchers.insert(principal.clone(), word);
-        if had.iter().any(|role| !roles.contains(role)) {
+        self.assertions.insert(principal.clone(), word);
+        if previous_roles.iter().any(|role| !roles.contains(role)) {
             self.events.push(Event::Identity { principal, revoked: true });
         }
         Ok(Reply::Done)

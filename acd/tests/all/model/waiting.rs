@@ -7,20 +7,20 @@ use acd::event::{ContactEvent, OverflowCause};
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId};
 use acd::limits;
 use acd::metrics::QueueCounters;
-use acd::record::{Outcome as Ending, TurnedAway};
+use acd::record::{Outcome as Ending, RejectReason};
 use acd::time::{AttendedTime, LogTime, Millis};
 
 use super::Model;
-use super::callbacks::Door;
-use super::metrics::{Unserved, unserved};
-use super::outgoing::with_callback;
-use super::sites::is_out;
-use super::things::Stage;
+use super::callbacks::Admission;
+use super::entities::Stage;
+use super::metrics::{WaitEnd, count_unserved};
+use super::outbound::with_callback;
+use super::sites::is_out_of_service;
 
 impl Model {
     /// Queues a contact with its current demand.
-    pub fn wait(&mut self, id: &ContactId) {
-        if self.is_held(id) {
+    pub fn start_waiting(&mut self, id: &ContactId) {
+        if self.hold_if_closed(id) {
             return;
         }
         self.cm(id).stage = Stage::Queued;
@@ -33,12 +33,12 @@ impl Model {
         while let Some(step) = config.steps.get(self.c(id).step + 1).filter(|s| waited >= s.after) {
             let contact = self.cm(id);
             contact.step += 1;
-            let (number, from) = (contact.step as u8, contact.effective);
-            contact.effective -= step.head_start.0 as i64;
-            let to = contact.effective;
-            self.tell(id, ContactEvent::StepReached { step: number });
+            let (number, from) = (contact.step as u8, contact.effective_arrival);
+            contact.effective_arrival -= step.head_start.0 as i64;
+            let to = contact.effective_arrival;
+            self.emit_contact_event(id, ContactEvent::StepReached { step: number });
             if to != from {
-                self.tell(id, ContactEvent::PlaceChanged { from, to, step: number });
+                self.emit_contact_event(id, ContactEvent::PlaceChanged { from, to, step: number });
             }
         }
         // Stay local until the spill time, or until the contact's own site is out of service.
@@ -46,10 +46,10 @@ impl Model {
         if let SitePolicy::LocalFirst { spill_after } = config.site_policy
             && !self.c(id).spilled
         {
-            let own_is_out = is_out(self.sites[&self.c(id).site].state);
+            let own_is_out = is_out_of_service(self.sites[&self.c(id).site].state);
             if waited >= spill_after || own_is_out {
                 self.cm(id).spilled = true;
-                self.tell(id, ContactEvent::Spilled);
+                self.emit_contact_event(id, ContactEvent::Spilled);
             } else {
                 spill = Some(self.c(id).entered_queue.plus(spill_after));
             }
@@ -59,9 +59,9 @@ impl Model {
         if let Some((agent, until)) = self.c(id).preferred.clone() {
             let medium = self.c(id).channel.medium();
             let is_free = || self.free_media(&self.agents[&agent]).contains(medium);
-            if !self.is_there_for(&agent, id) || (now >= until && !is_free()) {
+            if !self.can_wait_for(&agent, id) || (now >= until && !is_free()) {
                 self.cm(id).preferred = None;
-                self.tell(id, ContactEvent::PreferredGivenUp { agent });
+                self.emit_contact_event(id, ContactEvent::PreferredGivenUp { agent });
             }
         }
         // Compute the next review time.
@@ -72,21 +72,22 @@ impl Model {
         let preferred = preferred.map(|(_, until)| (*until).max(now.plus(Millis(1))));
         let exclusions = contact.past_offers.iter().filter_map(|o| o.excluded_until);
         let cool_down = exclusions.filter(|until| *until > now).min();
-        let review: Option<LogTime> = [step, spill, preferred, cool_down, self.last_call(contact)]
-            .into_iter()
-            .flatten()
-            .min();
+        let review: Option<LogTime> =
+            [step, spill, preferred, cool_down, self.closing_time(contact)]
+                .into_iter()
+                .flatten()
+                .min();
         self.cm(id).review = review;
         self.to_match.push(id.clone());
     }
 
     /// Returns whether a contact may keep waiting for this agent, who may be busy.
-    pub fn is_there_for(&self, agent: &AgentId, contact: &ContactId) -> bool {
+    pub fn can_wait_for(&self, agent: &AgentId, contact: &ContactId) -> bool {
         let contact = self.c(contact);
         self.agents.get(agent).is_some_and(|a| {
-            a.works_at()
-                .is_some_and(|site| !is_out(self.sites[site].state) || self.is_local_only(site))
-                && a.can_be_waited_for(contact.channel.medium())
+            a.works_at().is_some_and(|site| {
+                !is_out_of_service(self.sites[site].state) || self.is_local_only(site)
+            }) && a.can_be_waited_for(contact.channel.medium())
                 && !contact.excludes(agent, self.now)
                 && self.can_reach(contact, agent)
         })
@@ -95,32 +96,32 @@ impl Model {
     /// Requeues an unassigned contact, unless its maximum wait has passed.
     pub fn return_to_queue(&mut self, id: &ContactId) {
         if self.attended() >= self.c(id).wait_deadline {
-            return self.give_up_waiting(id);
+            return self.on_wait_timeout(id);
         }
-        if self.is_held(id) {
+        if self.hold_if_closed(id) {
             return;
         }
         if self.lacks_ingress(id) {
             return self.strand(id);
         }
         let queue = self.c(id).queue.clone();
-        self.tell(id, ContactEvent::Queued { queue });
-        self.wait(id);
+        self.emit_contact_event(id, ContactEvent::Queued { queue });
+        self.start_waiting(id);
     }
 
     /// Returns whether the ingress needed to connect the contact is disconnected.
     pub fn lacks_ingress(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
-        contact.channel.needs_ingress() && self.is_gone(&contact.ingress)
+        contact.channel.needs_ingress() && self.is_ingress_lost(&contact.ingress)
     }
 
-    pub fn give_up_waiting(&mut self, id: &ContactId) {
+    pub fn on_wait_timeout(&mut self, id: &ContactId) {
         self.cm(id).review = None;
         let contact = self.c(id);
-        let channel = contact.waits_as();
+        let channel = contact.queueing_channel();
         let config = self.queues[&contact.queue].config.clone();
-        let is_closed = self.obstacle(&contact.queue) == Some(TurnedAway::Closed);
-        let is_closed = self.version >= 3 && is_closed;
+        let is_closed = self.rejection_cause(&contact.queue) == Some(RejectReason::Closed);
+        let is_closed = self.feature_level >= 3 && is_closed;
         let instead = is_closed && config.overflow == Overflow::Reject;
         let called_back =
             is_closed && config.closed == Overflow::Callback && self.may_become_callback(id);
@@ -128,15 +129,15 @@ impl Model {
             Overflow::Queue(other)
                 if self.queues.get(&other).is_some_and(|q| q.config.channels.contains(channel)) =>
             {
-                let door = self.door_from(&self.c(id).queue, &other, channel);
-                if let Door::Shut = door {
+                let admission = self.admit_from(&self.c(id).queue, &other, channel);
+                if let Admission::Rejected = admission {
                     if !called_back {
                         return self.close_unanswered(id, Ending::WaitedTooLong);
                     }
                     self.become_callback(id, Some(OverflowCause::WaitedTooLong));
                     return self.return_to_queue(id);
                 }
-                self.go_through(id, &other, OverflowCause::WaitedTooLong, door);
+                self.apply_admission(id, &other, OverflowCause::WaitedTooLong, admission);
                 self.return_to_queue(id);
             }
             Overflow::Queue(_) if called_back => {
@@ -151,7 +152,7 @@ impl Model {
         }
     }
 
-    pub fn longest_wait(&self, queue: &QueueId, channel: Channel) -> AttendedTime {
+    pub fn wait_deadline(&self, queue: &QueueId, channel: Channel) -> AttendedTime {
         let longest = self.queues[queue].config.wait_max;
         let unlimited = longest == Millis::ZERO || channel == Channel::Callback;
         self.attended_in(if unlimited { limits::DURATION_MAX } else { longest })
@@ -162,22 +163,22 @@ impl Model {
         let from = self.c(id).queue.clone();
         let waited = self.now.since(self.c(id).entered_queue);
         if self.is_customer(id) {
-            let was_closed = self.version >= 4 && cause == OverflowCause::Closed;
+            let was_closed = self.feature_level >= 4 && cause == OverflowCause::Closed;
             let add = |c: &mut QueueCounters| {
-                unserved(c, waited, Unserved::Overflowed);
+                count_unserved(c, waited, WaitEnd::Overflowed);
                 c.closed += u32::from(was_closed);
             };
             self.count_queue(&from, add);
             self.count_drill(add);
         }
         self.enter_queue(id, to);
-        self.tell(id, ContactEvent::Overflowed { from, to: to.clone(), cause });
+        self.emit_contact_event(id, ContactEvent::Overflowed { from, to: to.clone(), cause });
     }
 
     /// Moves a contact to a queue. Its steps and waiting time restart, but it keeps its queue
     /// position.
     pub fn enter_queue(&mut self, id: &ContactId, to: &QueueId) {
-        let deadline = self.longest_wait(to, self.c(id).waits_as());
+        let deadline = self.wait_deadline(to, self.c(id).queueing_channel());
         let now = self.now;
         let contact = self.cm(id);
         contact.queue = to.clone();
@@ -190,7 +191,7 @@ impl Model {
     pub fn may_become_callback(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
         self.is_customer(id)
-            && takes_callbacks(&self.queues[&contact.queue].config, contact.waits_as())
+            && takes_callbacks(&self.queues[&contact.queue].config, contact.queueing_channel())
     }
 
     pub fn become_callback(&mut self, id: &ContactId, cause: Option<OverflowCause>) {
@@ -198,7 +199,7 @@ impl Model {
             return; // A consultation cannot become a callback.
         }
         let (queue, site) = (self.c(id).queue.clone(), self.c(id).site.clone());
-        let deadline = self.longest_wait(&queue, Channel::Callback);
+        let deadline = self.wait_deadline(&queue, Channel::Callback);
         let came_as = self.c(id).channel;
         let contact = self.cm(id);
         if came_as == Channel::Outgoing {
@@ -208,7 +209,7 @@ impl Model {
         }
         contact.channel = Channel::Callback;
         contact.wait_deadline = deadline;
-        if self.version >= 3 {
+        if self.feature_level >= 3 {
             let callback = Callback { had_called: true, ..Callback::default() };
             let contact = self.cm(id);
             contact.callback = Some(callback);
@@ -224,12 +225,12 @@ impl Model {
             };
             if count_site { self.count_site(&site, add) } else { self.count_queue(&queue, add) }
         }
-        self.tell(id, ContactEvent::BecameCallback { cause });
-        self.may_have_hung_up(id);
+        self.emit_contact_event(id, ContactEvent::BecameCallback { cause });
+        self.on_possible_hang_up(id);
     }
 
     /// Returns whether an ingress once had streams and now has none.
-    pub fn is_gone(&self, ingress: &PrincipalId) -> bool {
+    pub fn is_ingress_lost(&self, ingress: &PrincipalId) -> bool {
         self.ingresses.get(ingress).is_some_and(|nodes| nodes.is_empty())
     }
 }

@@ -9,8 +9,8 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::webhook::{Webhook, WebhookConfig, WebhookProgress, WebhookSecret};
 
-use super::config::revision_is;
-use super::{Model, Outcome, unknown};
+use super::config::check_revision;
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn put_webhook(
@@ -22,7 +22,7 @@ impl Model {
         let config = config.normalise()?;
         let id = config.id.clone();
         let old = self.webhooks.get(&id).cloned();
-        revision_is(id.as_str(), expected, old.as_ref().map(|old| old.revision.0))?;
+        check_revision(id.as_str(), expected, old.as_ref().map(|old| old.revision.0))?;
         for queue in &config.queues {
             self.find_queue(queue)?;
         }
@@ -50,16 +50,16 @@ impl Model {
         webhook.revision.0 += 1;
         let revision = webhook.revision.0;
         self.webhooks.insert(id.clone(), webhook);
-        self.revised(ObjectKind::Webhook, id.as_str(), revision)
+        self.emit_revised(ObjectKind::Webhook, id.as_str(), revision)
     }
 
     pub fn delete_webhook(&mut self, id: &WebhookId, expected: Option<Revision>) -> Outcome {
         let Some(webhook) = self.webhooks.get(id) else {
-            return Err(unknown("webhook", id.as_str()));
+            return Err(unknown_object("webhook", id.as_str()));
         };
-        revision_is(id.as_str(), expected, Some(webhook.revision.0))?;
+        check_revision(id.as_str(), expected, Some(webhook.revision.0))?;
         self.webhooks.remove(id);
-        self.deleted(ObjectKind::Webhook, id.as_str())
+        self.emit_deleted(ObjectKind::Webhook, id.as_str())
     }
 
     pub fn report_webhook(
@@ -70,7 +70,7 @@ impl Model {
     ) -> Outcome {
         let now = self.now;
         let Some(webhook) = self.webhooks.get_mut(id) else {
-            return Err(unknown("webhook", id.as_str()));
+            return Err(unknown_object("webhook", id.as_str()));
         };
         let is_theirs = webhook.sender == Some(sender.clone());
         match &webhook.sender {
@@ -78,7 +78,7 @@ impl Model {
                 return Err(Rejection::InUse { id: id.to_string(), by: other.to_string() });
             }
             _ if !is_theirs && progress.is_some() => {
-                return Err(unknown("sender", sender.as_str()));
+                return Err(unknown_object("sender", sender.as_str()));
             }
             _ => {}
         }

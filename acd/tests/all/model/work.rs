@@ -3,16 +3,16 @@
 use acd::channel::Channel;
 use acd::command::{TransferTarget, WorkCommand};
 use acd::event::{ContactEvent, OfferEnd};
+use acd::event_history::{HistoryEvent, SimpleEvent};
 use acd::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, SessionEpoch};
 use acd::limits;
-use acd::record::{Outcome as Ending, TurnedAway};
+use acd::record::{Outcome as Ending, RejectReason};
 use acd::rejection::{ContactNow, Rejection};
 use acd::reply::Reply;
 use acd::time::Millis;
-use acd::way::{Happened, Plain};
 
-use super::things::{Asked, Contact, Stage};
-use super::{Model, Outcome, unknown};
+use super::entities::{Contact, CreateRequest, Stage};
+use super::{Model, Outcome, unknown_object};
 
 impl Model {
     pub fn work_command(
@@ -26,15 +26,15 @@ impl Model {
         }
         let (id, token) = command.subject();
         let id = &id.clone();
-        self.fire_left_over_of_contact(id);
+        self.fire_overdue_contact(id);
         let Some(contact) = self.contacts.get(id) else {
-            return self.repeat_of_closed(who, id, token, &command);
+            return self.retry_of_closed(who, id, token, &command);
         };
         let Some(with) = contact.with.clone().filter(|with| with.token == token) else {
-            return self.repeat_of_past(who, session, id, &command);
+            return self.retry_of_past_offer(who, session, id, &command);
         };
-        self.check_desk(who, session, &with.agent)?;
-        if let Some(left) = self.leave(id, &command) {
+        self.check_desktop(who, session, &with.agent)?;
+        if let Some(left) = self.leave_conference(id, &command) {
             return left;
         }
         let contact = self.c(id);
@@ -48,9 +48,9 @@ impl Model {
             }
             WorkCommand::Decline { .. } if contact.stage == Stage::Offered => {
                 let agent = contact.with.clone().expect("an offer").agent;
-                let was_busy = self.version >= 4
-                    && self.is_by_phone_alone(&agent)
-                    && self.is_kept_by_call(&agent);
+                let was_busy = self.feature_level >= 4
+                    && self.is_phone_only(&agent)
+                    && self.is_away_for_call(&agent);
                 self.end_offer(
                     id,
                     if was_busy { OfferEnd::BridgeFailed } else { OfferEnd::Declined },
@@ -62,8 +62,8 @@ impl Model {
             WorkCommand::Hold { .. } => self.hold(id),
             WorkCommand::Retrieve { .. } => self.retrieve(id),
             WorkCommand::Mute { muted, .. } => self.mute(id, muted),
-            WorkCommand::Record { on, .. } => self.ask_to_record(id, on),
-            WorkCommand::Conference { consult, .. } => self.confer(id, consult),
+            WorkCommand::Record { on, .. } => self.request_recording(id, on),
+            WorkCommand::Conference { consult, .. } => self.start_conference(id, consult),
             WorkCommand::EndConsult { consult, .. } => self.end_consult(id, &consult),
             WorkCommand::End { .. } if self.is_calling(id) => {
                 self.end_call(id, None);
@@ -71,18 +71,18 @@ impl Model {
             }
             WorkCommand::End { .. } => {
                 if contact.is_talking() {
-                    self.remember(id, Happened::Plain(Plain::Ended));
-                    self.call_back_later(id, limits::SURVEY_FOR);
+                    self.append_history(id, HistoryEvent::Plain(SimpleEvent::Ended));
+                    self.delay_callbacks(id, limits::SURVEY_FOR);
                 }
                 self.end_conversation(id)
             }
             WorkCommand::Transfer { to: TransferTarget::Number(number), .. } => {
-                self.pass_out(id, number)
+                self.transfer_external(id, number)
             }
             _ if matches!(command, WorkCommand::Transfer { .. } | WorkCommand::Consult { .. }) => {
                 if let WorkCommand::Consult { consult, to, .. } = &command
                     && let Some(repeat) =
-                        self.repeated(consult, &Asked::Consult(id.clone(), to.clone()))?
+                        self.retry_reply(consult, &CreateRequest::Consult(id.clone(), to.clone()))?
                 {
                     return Ok(repeat);
                 }
@@ -98,8 +98,8 @@ impl Model {
             _ if !contact.is_live() => Err(self.wrong_state(id)),
             WorkCommand::Complete { disposition, resolved, .. } => {
                 if contact.is_talking() {
-                    self.remember(id, Happened::Plain(Plain::Ended));
-                    self.call_back_later(id, limits::SURVEY_FOR);
+                    self.append_history(id, HistoryEvent::Plain(SimpleEvent::Ended));
+                    self.delay_callbacks(id, limits::SURVEY_FOR);
                 }
                 let contact = self.cm(id);
                 contact.disposition = disposition.or(contact.disposition.take());
@@ -115,7 +115,7 @@ impl Model {
                 let contact = self.cm(id);
                 contact.disposition = Some(disposition.clone());
                 contact.resolved = Some(resolved);
-                self.tell(id, ContactEvent::DispositionSet { disposition, resolved });
+                self.emit_contact_event(id, ContactEvent::DispositionSet { disposition, resolved });
                 Ok(Reply::Done)
             }
             WorkCommand::SetNotes { notes, .. } => {
@@ -123,13 +123,13 @@ impl Model {
                 Ok(Reply::Done)
             }
             WorkCommand::CallBackAt { callback, at, number, .. } => {
-                self.promise(id, callback, at, number)
+                self.schedule_agent_callback(id, callback, at, number)
             }
             other => panic!("{other:?} is not handled"),
         }
     }
 
-    pub fn check_desk(
+    pub fn check_desktop(
         &self,
         who: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -150,11 +150,11 @@ impl Model {
             return self.connect(id);
         }
         let with = contact.with.clone().expect("an offer");
-        let timeout = match contact.is_outgoing() {
+        let timeout = match contact.is_outbound() {
             true => limits::CALLING_FOR,
             false => self.queues[&contact.queue].config.connect_timeout,
         };
-        let is_called = self.version >= 3 && contact.waits_as() == Channel::Callback;
+        let is_called = self.feature_level >= 3 && contact.queueing_channel() == Channel::Callback;
         let deadline = self.attended_in(timeout);
         let longest = self.queues[&contact.queue].config.handle_max.min(limits::CALLED_BACK_FOR);
         let called_until = deadline.plus(longest);
@@ -167,19 +167,23 @@ impl Model {
             contact.callback.get_or_insert_default().called_until = called_until;
         }
         self.ring(id, true);
-        self.tell(id, ContactEvent::Accepted { token: with.token, agent: with.agent });
+        self.emit_contact_event(
+            id,
+            ContactEvent::Accepted { token: with.token, agent: with.agent },
+        );
     }
 
     /// Returns the original reply to a retry of a command that closed the contact or led to its
     /// closing.
-    fn repeat_of_closed(
+    fn retry_of_closed(
         &mut self,
         who: &PrincipalId,
         id: &ContactId,
         token: OfferToken,
         command: &WorkCommand,
     ) -> Outcome {
-        let closed = self.find_closed(id).ok_or_else(|| unknown("contact", id.as_str()))?.clone();
+        let closed =
+            self.find_closed(id).ok_or_else(|| unknown_object("contact", id.as_str()))?.clone();
         let stale = Rejection::StaleToken { contact: id.clone(), now: ContactNow::Closed };
         if closed.token != Some(token) {
             return Err(stale);
@@ -190,13 +194,15 @@ impl Model {
                 Ok(Reply::Accepted { bridging: closed.channel.needs_bridging() })
             }
             WorkCommand::Complete { disposition, resolved, .. } => {
-                if self.version >= 3 {
-                    self.note(id, token, disposition.clone(), *resolved);
+                if self.feature_level >= 3 {
+                    self.set_disposition(id, token, disposition.clone(), *resolved);
                 }
                 Ok(Reply::Done)
             }
-            WorkCommand::SetDisposition { disposition, resolved, .. } if self.version >= 3 => {
-                self.note(id, token, Some(disposition.clone()), Some(*resolved));
+            WorkCommand::SetDisposition { disposition, resolved, .. }
+                if self.feature_level >= 3 =>
+            {
+                self.set_disposition(id, token, Some(disposition.clone()), Some(*resolved));
                 Ok(Reply::Done)
             }
             WorkCommand::SetNotes { notes, .. } => {
@@ -211,19 +217,19 @@ impl Model {
             }
             // The second contact may still exist, and detects its own retries.
             WorkCommand::Consult { consult, to, .. } => {
-                let asked = Asked::Consult(id.clone(), to.clone());
-                self.repeated(consult, &asked)?.ok_or(stale)
+                let request = CreateRequest::Consult(id.clone(), to.clone());
+                self.retry_reply(consult, &request)?.ok_or(stale)
             }
             WorkCommand::CallBackAt { callback, at, number, .. } => {
-                let asked = Asked::Promise(id.clone(), *at, number.clone());
-                self.repeated(callback, &asked)?.ok_or(stale)
+                let request = CreateRequest::AgentCallback(id.clone(), *at, number.clone());
+                self.retry_reply(callback, &request)?.ok_or(stale)
             }
             _ => Err(stale),
         }
     }
 
     /// Returns the original reply to a retry of the command that ended a past offer.
-    fn repeat_of_past(
+    fn retry_of_past_offer(
         &mut self,
         who: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -235,13 +241,15 @@ impl Model {
             self.check_owner(who, past.agent.as_str())?;
             if let WorkCommand::Consult { consult, to, .. } = command
                 && let Some(repeat) =
-                    self.repeated(consult, &Asked::Consult(id.clone(), to.clone()))?
+                    self.retry_reply(consult, &CreateRequest::Consult(id.clone(), to.clone()))?
             {
                 return Ok(repeat);
             }
             if let WorkCommand::CallBackAt { callback, at, number, .. } = command
-                && let Some(repeat) =
-                    self.repeated(callback, &Asked::Promise(id.clone(), *at, number.clone()))?
+                && let Some(repeat) = self.retry_reply(
+                    callback,
+                    &CreateRequest::AgentCallback(id.clone(), *at, number.clone()),
+                )?
             {
                 return Ok(repeat);
             }
@@ -260,11 +268,11 @@ impl Model {
                 _ => None,
             };
             let says_something = disposition.is_some() || resolved.is_some() || notes.is_some();
-            if says_something && self.version >= 3 && past.end == OfferEnd::Transferred {
+            if says_something && self.feature_level >= 3 && past.end == OfferEnd::Transferred {
                 if self.agents.contains_key(&past.agent) {
-                    self.check_desk(who, session, &past.agent)?;
+                    self.check_desktop(who, session, &past.agent)?;
                 }
-                self.note(id, token, disposition, resolved);
+                self.set_disposition(id, token, disposition, resolved);
                 if let Some(notes) = notes {
                     self.set_notes(id, token, notes)?;
                 }
@@ -274,7 +282,7 @@ impl Model {
                 WorkCommand::Decline { .. } => past.end == OfferEnd::Declined,
                 WorkCommand::Transfer { .. } => past.end == OfferEnd::Transferred,
                 WorkCommand::End { .. } | WorkCommand::Complete { .. } => {
-                    self.version >= 3 && past.end == OfferEnd::Transferred
+                    self.feature_level >= 3 && past.end == OfferEnd::Transferred
                 }
                 _ => false,
             };
@@ -282,10 +290,10 @@ impl Model {
                 return Ok(Reply::Done);
             }
         }
-        Err(self.stale(id))
+        Err(self.stale_token(id))
     }
 
-    pub fn stale(&self, id: &ContactId) -> Rejection {
+    pub fn stale_token(&self, id: &ContactId) -> Rejection {
         let with_agent = self.c(id).with.is_some();
         let now = if with_agent { ContactNow::WithAgent } else { ContactNow::Waiting };
         Rejection::StaleToken { contact: id.clone(), now }
@@ -306,10 +314,10 @@ impl Model {
         let agent = contact.with.clone().expect("an agent").agent;
         let wrap_up = self.wrap_up_time(&agent, &contact.queue);
         self.end_conference(id);
-        self.end_questions_outside(id);
+        self.end_external_consultations(id);
         self.finish_talk(id);
         let is_there = self.agents[&agent].works_at().is_some();
-        let is_question = self.version >= 3 && self.c(id).consult_of.is_some();
+        let is_question = self.feature_level >= 3 && self.c(id).consult_of.is_some();
         if wrap_up == Millis::ZERO || !is_there || is_question {
             self.close(id, Ending::Handled);
             return Ok(Reply::Done);
@@ -318,8 +326,8 @@ impl Model {
         let contact = self.cm(id);
         (contact.stage, contact.deadline) = (Stage::WrapUp { since }, deadline);
         contact.orphaned = false;
-        self.tell(id, ContactEvent::WrapUpStarted { agent });
-        self.may_have_hung_up(id);
+        self.emit_contact_event(id, ContactEvent::WrapUpStarted { agent });
+        self.on_possible_hang_up(id);
         Ok(Reply::Done)
     }
 
@@ -342,13 +350,15 @@ impl Model {
         let (queue, agent) = match to {
             TransferTarget::Queue(queue) => (queue.clone(), None),
             TransferTarget::Agent(agent) => (self.c(id).queue.clone(), Some(agent.clone())),
-            TransferTarget::Number(number) => return Err(unknown("colleague", number.as_str())),
+            TransferTarget::Number(number) => {
+                return Err(unknown_object("colleague", number.as_str()));
+            }
         };
         let config = &self.find_queue(&queue)?.config;
         if let Some(agent) = &agent {
             self.find_agent(agent)?;
         }
-        if !self.c(id).is_taken_by(config) {
+        if !self.c(id).is_accepted_by(config) {
             return Err(Rejection::ChannelNotTaken { queue: queue.as_str().into() });
         }
         Ok((queue, agent))
@@ -360,35 +370,35 @@ impl Model {
     }
 
     fn consult(&mut self, id: &ContactId, consult: ContactId, to: TransferTarget) -> Outcome {
-        let asked = Asked::Consult(id.clone(), to.clone());
+        let request = CreateRequest::Consult(id.clone(), to.clone());
         if self.c(id).consults.len() >= limits::CONSULTS_PER_CONTACT_MAX {
             let max = limits::CONSULTS_PER_CONTACT_MAX as u64;
             return Err(Rejection::LimitReached { what: "consultations of a contact", max });
         }
         if let TransferTarget::Number(number) = &to {
-            return self.ask_outside(id, consult, number, asked);
+            return self.consult_external(id, consult, number, request);
         }
         let (queue, agent) = self.target(id, &to)?;
-        let is_closed = self.obstacle(&queue) == Some(TurnedAway::Closed);
-        if self.version >= 3 && agent.is_none() && is_closed {
-            return Err(self.shut(&queue));
+        let is_closed = self.rejection_cause(&queue) == Some(RejectReason::Closed);
+        if self.feature_level >= 3 && agent.is_none() && is_closed {
+            return Err(self.closed_rejection(&queue));
         }
         self.cm(id).consults.push(consult.clone());
-        self.tell(id, ContactEvent::ConsultStarted { consult: consult.clone() });
+        self.emit_contact_event(id, ContactEvent::ConsultStarted { consult: consult.clone() });
         let parent = self.c(id).clone();
-        let channel = parent.waits_as();
+        let channel = parent.queueing_channel();
         let (site, ingress) = (parent.site, parent.ingress);
         let reply = self.create(Contact {
             priority: parent.priority,
-            effective: parent.effective,
+            effective_arrival: parent.effective_arrival,
             consult_of: Some(parent.id),
-            ..self.blank(consult.clone(), channel, queue.clone(), site, ingress, asked)
+            ..self.blank_contact(consult.clone(), channel, queue.clone(), site, ingress, request)
         });
         self.prefer(&consult, agent, &queue);
         if self.lacks_ingress(&consult) {
             self.strand(&consult);
         } else {
-            self.wait(&consult);
+            self.start_waiting(&consult);
         }
         Ok(reply)
     }

@@ -10,7 +10,7 @@ use acd::command::{
     SiteCommand, Submission, TransferTarget, WorkCommand,
 };
 use acd::config::{
-    AgentConfig, Assignment, Choice, ChoiceList, Grade, GroupRoles, Phone, PhoneName, Provider,
+    AgentConfig, Assignment, CodeConfig, CodeList, Grade, GroupRoles, Phone, PhoneName, Provider,
     QueueConfig, Requirement, Requirements, SiteConfig, SkillLevel, Step, WebUrl,
 };
 use acd::contact::Contact;
@@ -51,9 +51,9 @@ pub fn phone(name: &str, city: &str) -> Phone {
     Phone { name: PhoneName::new(name).unwrap(), site: site(city) }
 }
 /// Returns a break reason that does not count as work.
-pub fn break_of(id: &str) -> Choice {
-    Choice {
-        list: ChoiceList::Breaks,
+pub fn break_reason(id: &str) -> CodeConfig {
+    CodeConfig {
+        list: CodeList::Breaks,
         id: ChoiceId::new(id).unwrap(),
         name: label(id),
         names: Vec::new(),
@@ -125,7 +125,7 @@ pub fn call(id: &str, to: &str) -> Enqueue {
 }
 
 /// Returns an enqueue request for another channel, such as e-mail or chat.
-pub fn other(channel: Channel, id: &str, to: &str) -> Enqueue {
+pub fn on_channel(channel: Channel, id: &str, to: &str) -> Enqueue {
     Enqueue { channel, ..call(id, to) }
 }
 
@@ -175,7 +175,7 @@ pub fn to_agent(id: &str) -> TransferTarget {
 
 /// Number of initial entries that are each followed by a full invariant check, which is much slower
 /// than the commands.
-const CHECKED_EACH: u64 = 100;
+const FULLY_CHECKED_ENTRIES: u64 = 100;
 
 /// A contact centre and its clock.
 pub struct Scene {
@@ -201,26 +201,26 @@ impl Scene {
     /// (node 3), one ingress per site (`edge-kyiv` etc.), the operator `olena` with all human
     /// roles, and the gateway `desk`.
     pub fn new() -> Self {
-        Self::of_rules(acd::limits::CLUSTER_VERSION_MAX)
+        Self::at_level(acd::limits::CLUSTER_VERSION_MAX)
     }
 
     /// Creates a centre at the given feature level.
-    pub fn of_rules(rules: u32) -> Self {
+    pub fn at_level(level: u32) -> Self {
         let mut scene = Self::blank();
-        scene.must(
+        scene.apply_ok(
             "olena",
             ClusterCommand::Init {
                 cluster: label("test"),
                 site: site("kyiv"),
                 admin: principal("olena"),
                 replay: false,
-                rules: Some(rules),
+                rules: Some(level),
             },
         );
         for city in ["lviv", "dnipro"] {
             let config = SiteConfig::new(site(city), label(city));
-            scene.must("olena", SiteCommand::Put { config, expected: None });
-            scene.must("olena", SiteCommand::AddNode { site: site(city) });
+            scene.apply_ok("olena", SiteCommand::Put { config, expected: None });
+            scene.apply_ok("olena", SiteCommand::AddNode { site: site(city) });
         }
         for city in ["kyiv", "lviv", "dnipro"] {
             scene.grant(&format!("edge-{city}"), &[Role::Ingress], Some(city));
@@ -236,7 +236,7 @@ impl Scene {
             site: at.map(site),
             expected: None,
         };
-        self.must("olena", command);
+        self.apply_ok("olena", command);
     }
 
     /// Applies a command in its own log entry at the current time and checks the invariants.
@@ -245,11 +245,11 @@ impl Scene {
     }
 
     pub fn submit(&mut self, submission: Submission) -> Result<Reply, Rejection> {
-        self.entry(vec![submission]).remove(0)
+        self.apply_entry(vec![submission]).remove(0)
     }
 
     /// Applies several commands in one entry.
-    pub fn entry(&mut self, submissions: Vec<Submission>) -> Vec<Result<Reply, Rejection>> {
+    pub fn apply_entry(&mut self, submissions: Vec<Submission>) -> Vec<Result<Reply, Rejection>> {
         self.index += 1;
         let stamp = LogTime(self.now);
         self.log.push((stamp, submissions.clone()));
@@ -260,7 +260,7 @@ impl Scene {
             answers.push(self.centre.execute(submission, &mut self.events));
         }
         self.centre.end(&mut self.events);
-        if self.index <= CHECKED_EACH || self.index.is_multiple_of(8) {
+        if self.index <= FULLY_CHECKED_ENTRIES || self.index.is_multiple_of(8) {
             self.centre.check_invariants().unwrap();
         }
         self.records.extend(record::of_entry(&self.centre, &self.events[before..]));
@@ -268,7 +268,7 @@ impl Scene {
     }
 
     /// Applies a command and panics if it is rejected.
-    pub fn must(&mut self, who: &str, command: impl Into<Command>) -> Reply {
+    pub fn apply_ok(&mut self, who: &str, command: impl Into<Command>) -> Reply {
         let command = command.into();
         match self.try_as(who, command.clone()) {
             Ok(reply) => reply,
@@ -279,12 +279,12 @@ impl Scene {
     /// Returns the state hash excluding the audit log, which even rejected administrative actions
     /// extend.
     pub fn state_hash(&self) -> u128 {
-        self.centre.state_hash().wrapping_sub(self.centre.trail().hash())
+        self.centre.state_hash().wrapping_sub(self.centre.audit_trail().hash())
     }
 
     /// Applies a command and asserts that it is rejected without changing the state.
     pub fn refused(&mut self, who: &str, command: impl Into<Command>) -> Rejection {
-        self.must("node-1", ClusterCommand::Tick);
+        self.apply_ok("node-1", ClusterCommand::Tick);
         let before = self.state_hash();
         let rejection = self.try_as(who, command).expect_err("the command must be rejected");
         assert_eq!(self.state_hash(), before, "a rejected command leaves the state unchanged");
@@ -292,34 +292,34 @@ impl Scene {
     }
 
     /// Advances time, ticking at each deadline as the leader would.
-    pub fn pass(&mut self, time: Millis) {
+    pub fn advance(&mut self, time: Millis) {
         let end = self.now + time.0;
         while let Some(next) = self.centre.next_deadline().filter(|next| next.0 <= end) {
             self.now = self.now.max(next.0);
-            self.must("node-1", ClusterCommand::Tick);
+            self.apply_ok("node-1", ClusterCommand::Tick);
         }
         self.now = end;
-        self.must("node-1", ClusterCommand::Tick);
+        self.apply_ok("node-1", ClusterCommand::Tick);
     }
 
     /// Retires a node, allowing the number of voters to shrink.
     pub fn retire(&mut self, node: NodeId) {
-        self.must("olena", SiteCommand::RetireNode { node, fewer: true, expected: None });
+        self.apply_ok("olena", SiteCommand::RetireNode { node, fewer: true, expected: None });
     }
 
     // -- Configuration ------------------------------------------------------------------------------
 
     pub fn put_queue(&mut self, config: QueueConfig) {
-        self.must("olena", ConfigCommand::PutQueue { config, expected: None });
+        self.apply_ok("olena", ConfigCommand::PutQueue { config, expected: None });
     }
 
     pub fn put_agent(&mut self, config: AgentConfig) {
-        self.must("olena", ConfigCommand::PutAgent { config, expected: None });
+        self.apply_ok("olena", ConfigCommand::PutAgent { config, expected: None });
     }
 
     pub fn put_skill(&mut self, id: &str) {
         let command = ConfigCommand::PutSkill { skill: skill(id), name: label(id), expected: None };
-        self.must("olena", command);
+        self.apply_ok("olena", command);
     }
 
     // -- Sites --------------------------------------------------------------------------------------
@@ -329,37 +329,37 @@ impl Scene {
     }
 
     pub fn suspect(&mut self, city: &str) {
-        self.must("node-1", SiteCommand::Suspect { site: site(city) });
+        self.apply_ok("node-1", SiteCommand::Suspect { site: site(city) });
     }
 
     pub fn lose(&mut self, city: &str) {
-        self.must("node-1", SiteCommand::Lost { site: site(city) });
+        self.apply_ok("node-1", SiteCommand::Lost { site: site(city) });
     }
 
     pub fn caught_up(&mut self, city: &str) {
-        self.must("node-1", SiteCommand::CaughtUp { site: site(city) });
+        self.apply_ok("node-1", SiteCommand::CaughtUp { site: site(city) });
     }
 
     /// Drains a site with a 60 s deadline and a 600 s expiry, without callbacks or disconnects.
-    pub fn drain(&mut self, city: &str) {
-        self.must("olena", drain(city));
+    pub fn drain(&mut self, site: &str) {
+        self.apply_ok("olena", drain(site));
     }
 
-    pub fn attach(&mut self, ingress: &str, city: &str) {
-        let (ingress, node) = (principal(ingress), Self::node_of(city));
-        self.must("node-1", ContactCommand::Attach { ingress, node });
+    pub fn attach(&mut self, ingress: &str, site: &str) {
+        let (ingress, node) = (principal(ingress), Self::node_of(site));
+        self.apply_ok("node-1", ContactCommand::Attach { ingress, node });
     }
 
-    pub fn detach(&mut self, ingress: &str, city: &str) {
-        let (ingress, node) = (principal(ingress), Self::node_of(city));
-        self.must("node-1", ContactCommand::Detach { ingress, node });
+    pub fn detach(&mut self, ingress: &str, site: &str) {
+        let (ingress, node) = (principal(ingress), Self::node_of(site));
+        self.apply_ok("node-1", ContactCommand::Detach { ingress, node });
     }
 
     /// Reports the contacts that a reattached ingress still holds.
     pub fn reattach(&mut self, ingress: &str, contacts: &[&str]) -> Vec<Verdict> {
         let held = |id: &&str| HeldContact { contact: contact(id), token: None };
         let contacts = contacts.iter().map(held).collect();
-        match self.must(ingress, ContactCommand::Reattach { contacts }) {
+        match self.apply_ok(ingress, ContactCommand::Reattach { contacts }) {
             Reply::Verdicts(verdicts) => verdicts,
             other => panic!("{other:?}"),
         }
@@ -368,8 +368,8 @@ impl Scene {
     // -- Agents -------------------------------------------------------------------------------------
 
     /// Returns the node of a site created by [`Scene::new`].
-    pub fn node_of(city: &str) -> NodeId {
-        NodeId(match city {
+    pub fn node_of(site: &str) -> NodeId {
+        NodeId(match site {
             "kyiv" => 1,
             "lviv" => 2,
             "dnipro" => 3,
@@ -377,9 +377,9 @@ impl Scene {
         })
     }
 
-    pub fn log_in(&mut self, id: &str, city: &str) -> SessionEpoch {
-        let command = AgentCommand::LogIn { agent: agent(id), node: Self::node_of(city) };
-        match self.must(id, command) {
+    pub fn log_in(&mut self, id: &str, site: &str) -> SessionEpoch {
+        let command = AgentCommand::LogIn { agent: agent(id), node: Self::node_of(site) };
+        match self.apply_ok(id, command) {
             Reply::LoggedIn { epoch, .. } => epoch,
             other => panic!("{other:?}"),
         }
@@ -389,26 +389,26 @@ impl Scene {
         self.centre.agent(&agent(id)).unwrap().session.unwrap().epoch
     }
 
-    pub fn ready(&mut self, id: &str) {
+    pub fn set_ready(&mut self, id: &str) {
         let command = AgentCommand::Ready { agent: agent(id), epoch: self.epoch(id) };
-        self.must(id, command);
+        self.apply_ok(id, command);
     }
 
     pub fn not_ready(&mut self, id: &str, reason: &str) {
         let epoch = self.epoch(id);
         let reason = label(reason);
-        self.must(id, AgentCommand::NotReady { agent: agent(id), epoch, reason });
+        self.apply_ok(id, AgentCommand::NotReady { agent: agent(id), epoch, reason });
     }
 
     pub fn log_out(&mut self, id: &str) {
         let command = AgentCommand::LogOut { agent: agent(id), epoch: self.epoch(id) };
-        self.must(id, command);
+        self.apply_ok(id, command);
     }
 
     /// Reports the agent's connection as lost, as the agent's node would.
     pub fn lose_session(&mut self, id: &str) {
         let command = AgentCommand::SessionLost { agent: agent(id), epoch: self.epoch(id) };
-        self.must("node-1", command);
+        self.apply_ok("node-1", command);
     }
 
     pub fn presence(&self, id: &str) -> &Presence {
@@ -416,31 +416,31 @@ impl Scene {
     }
 
     /// Adds an agent to the roster, logs the agent in and sets the agent ready.
-    pub fn staff(&mut self, id: &str, city: &str, queues: &[(&str, u32)]) {
-        self.hire(roster_entry(id, city, queues));
+    pub fn add_ready_agent(&mut self, id: &str, site: &str, queues: &[(&str, u32)]) {
+        self.add_ready_agent_with(roster_entry(id, site, queues));
     }
 
     /// Like `staff`, but takes a full configuration. The agent logs in at their home site.
-    pub fn hire(&mut self, config: AgentConfig) {
-        let (id, city) = (config.id.to_string(), config.home_site.to_string());
+    pub fn add_ready_agent_with(&mut self, config: AgentConfig) {
+        let (id, site) = (config.id.to_string(), config.home_site.to_string());
         self.put_agent(config);
-        self.log_in(&id, &city);
-        self.ready(&id);
+        self.log_in(&id, &site);
+        self.set_ready(&id);
     }
 
     // -- Contacts -----------------------------------------------------------------------------------
 
     /// Enqueues a call at a site.
-    pub fn call(&mut self, id: &str, to: &str, city: &str) {
-        self.enqueue(call(id, to), city);
+    pub fn call(&mut self, id: &str, to: &str, site: &str) {
+        self.enqueue(call(id, to), site);
     }
 
-    pub fn enqueue(&mut self, enqueue: Enqueue, city: &str) {
-        self.must(&format!("edge-{city}"), ContactCommand::Enqueue(enqueue));
+    pub fn enqueue(&mut self, enqueue: Enqueue, site: &str) {
+        self.apply_ok(&format!("edge-{site}"), ContactCommand::Enqueue(enqueue));
     }
 
-    pub fn hang_up(&mut self, id: &str, city: &str) {
-        self.must(&format!("edge-{city}"), ContactCommand::HangUp { contact: contact(id) });
+    pub fn hang_up(&mut self, id: &str, site: &str) {
+        self.apply_ok(&format!("edge-{site}"), ContactCommand::HangUp { contact: contact(id) });
     }
 
     pub fn contact(&self, id: &str) -> &Contact {
@@ -465,7 +465,7 @@ impl Scene {
     pub fn work(&mut self, id: &str, command: impl FnOnce(ContactId, OfferToken) -> WorkCommand) {
         let agent = self.with(id).expect("the contact is with an agent");
         let command = command(contact(id), self.token(id));
-        self.must(&agent, command);
+        self.apply_ok(&agent, command);
     }
 
     pub fn accept(&mut self, id: &str) {
@@ -479,13 +479,13 @@ impl Scene {
     pub fn bridge(&mut self, id: &str) {
         let command = ContactCommand::Bridged { contact: contact(id), token: self.token(id) };
         let ingress = self.contact(id).ingress.to_string();
-        self.must(&ingress, command);
+        self.apply_ok(&ingress, command);
     }
 
-    pub fn bridge_fails(&mut self, id: &str) {
+    pub fn fail_bridge(&mut self, id: &str) {
         let command = ContactCommand::BridgeFailed { contact: contact(id), token: self.token(id) };
         let ingress = self.contact(id).ingress.to_string();
-        self.must(&ingress, command);
+        self.apply_ok(&ingress, command);
     }
 
     pub fn hold(&mut self, id: &str) {
@@ -531,15 +531,15 @@ impl Scene {
     }
 
     /// Ends the wrap-up of a contact that the agent has transferred.
-    pub fn complete_passed_on(&mut self, who: &str, id: &str) {
-        let passed_on = &self.centre.agent(&agent(who)).unwrap().passed_on;
-        let token = passed_on
+    pub fn complete_transferred(&mut self, who: &str, id: &str) {
+        let transferred = &self.centre.agent(&agent(who)).unwrap().passed_on;
+        let token = transferred
             .iter()
             .find(|p| p.contact.as_str() == id)
             .expect("the contact was transferred")
             .token;
         let (contact, disposition, resolved) = (contact(id), None, None);
-        self.must(who, WorkCommand::Complete { contact, token, disposition, resolved });
+        self.apply_ok(who, WorkCommand::Complete { contact, token, disposition, resolved });
     }
 
     // -- Event history ----------------------------------------------------------------------------

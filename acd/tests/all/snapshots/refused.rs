@@ -7,8 +7,8 @@ use acd::rejection::Rejection;
 use prost::Message;
 use proto::stored::v1;
 
-use super::{bytes_of, everything};
-use crate::chance::Chance;
+use super::{bytes_of, full_scene};
+use crate::generator::CommandGenerator;
 use crate::scene::*;
 
 fn refused(bytes: &[u8]) -> String {
@@ -22,10 +22,10 @@ fn refused(bytes: &[u8]) -> String {
 }
 
 /// Creates a small scene with one live and one closed call.
-fn little() -> Scene {
+fn small_scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
-    s.staff("anna", "kyiv", &[("billing", 1)]);
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     s.call("c2", "billing", "kyiv");
     s.hang_up("c2", "kyiv");
@@ -33,11 +33,11 @@ fn little() -> Scene {
 }
 
 /// A snapshot that contains every kind of state.
-static EVERYTHING: LazyLock<Vec<u8>> = LazyLock::new(|| bytes_of(&everything().centre));
+static FULL_SNAPSHOT: LazyLock<Vec<u8>> = LazyLock::new(|| bytes_of(&full_scene().centre));
 
 #[test]
 fn truncated_snapshot_is_rejected() {
-    for (bytes, step) in [(&bytes_of(&little().centre), 1), (&*EVERYTHING, 13)] {
+    for (bytes, step) in [(&bytes_of(&small_scene().centre), 1), (&*FULL_SNAPSHOT, 13)] {
         for length in (0..bytes.len()).step_by(step) {
             refused(&bytes[..length]);
         }
@@ -47,7 +47,7 @@ fn truncated_snapshot_is_rejected() {
 
 #[test]
 fn snapshot_with_trailing_bytes_is_rejected() {
-    let whole = &EVERYTHING[..];
+    let whole = &FULL_SNAPSHOT[..];
     for more in [&[0][..], &[0x80], &[1, 2], whole] {
         refused(&[whole, more].concat());
     }
@@ -56,7 +56,7 @@ fn snapshot_with_trailing_bytes_is_rejected() {
 #[test]
 fn snapshot_with_flipped_bit_is_rejected() {
     // A stride of seven bits visits every bit position in turn.
-    for (mut bytes, step) in [(bytes_of(&little().centre), 7), (EVERYTHING.to_vec(), 101)] {
+    for (mut bytes, step) in [(bytes_of(&small_scene().centre), 7), (FULL_SNAPSHOT.to_vec(), 101)] {
         for bit in (0..bytes.len() * 8).step_by(step) {
             bytes[bit / 8] ^= 1 << (bit % 8);
             refused(&bytes);
@@ -67,7 +67,7 @@ fn snapshot_with_flipped_bit_is_rejected() {
 
 #[test]
 fn random_bytes_are_rejected() {
-    let mut chance = Chance::new(1);
+    let mut chance = CommandGenerator::new(1);
     for length in 0..3_000 {
         let bytes: Vec<u8> = (0..length).map(|_| chance.below(256) as u8).collect();
         refused(&bytes);
@@ -91,7 +91,7 @@ fn items(bytes: &[u8]) -> Vec<v1::SnapshotItem> {
 /// valid.
 fn refusal(change: impl FnOnce(&mut Vec<v1::SnapshotItem>)) -> String {
     use v1::snapshot_item::Item;
-    let mut items = items(&EVERYTHING);
+    let mut items = items(&FULL_SNAPSHOT);
     let Some(Item::Trailer(mut trailer)) = items.pop().and_then(|last| last.item) else {
         panic!("a snapshot ends with its trailer");
     };
@@ -110,10 +110,10 @@ fn refusal(change: impl FnOnce(&mut Vec<v1::SnapshotItem>)) -> String {
 #[test]
 fn unknown_format_version_error_names_supported_version() {
     use v1::snapshot_item::Item;
-    let said = refusal(|items| {
+    let message = refusal(|items| {
         items[0].item = Some(Item::Header(v1::SnapshotHeader { format_version: 2 }));
     });
-    assert_eq!(said, "item 1: format version 2; this program knows version 1");
+    assert_eq!(message, "item 1: format version 2; this program knows version 1");
 }
 
 #[test]
@@ -132,35 +132,47 @@ fn error_names_the_invalid_item() {
             })
         };
     }
-    let says = |said: String, words: &str| {
-        let (item, what) = said.split_once(": ").unwrap();
-        assert!(item.starts_with("item ") && what.contains(words), "{said}");
+    let assert_contains = |message: String, expected: &str| {
+        let (item, what) = message.split_once(": ").unwrap();
+        assert!(item.starts_with("item ") && what.contains(expected), "{message}");
     };
-    says(first!(Contact, c => c.queue = "nowhere".into()), "in a queue that is not there");
-    says(first!(Contact, c => c.site = "nowhere".into()), "at a site that is not there");
-    says(first!(Contact, c => c.step = 2), "at a step that its queue has not");
-    says(first!(Contact, c => c.stage = None), "Contact.stage is missing");
-    says(first!(Contact, c => c.seq = u64::MAX), "a number that has not been drawn");
-    says(first!(Contact, c => c.id = "a b".into()), "not a contact id");
-    says(first!(Contact, c => c.attributes = vec![0xff].into()), "attributes refused");
-    says(first!(Agent, a => a.presence = None), "Agent.presence is missing");
-    says(first!(Node, n => n.site = "nowhere".into()), "a node at a site that is not there");
-    says(first!(Node, n => n.id = 77), "a number that has not been given");
-    says(first!(Queue, q => q.config.as_mut().unwrap().channels.clear()), "at least one channel");
-    says(first!(Holder, h => h.certificates.resize(9, Default::default())), "must have 16");
-    says(first!(Site, s => s.metrics = None), "Site.metrics is missing");
-    says(first!(Centre, c => c.settings = None), "Centre.settings is missing");
-    says(first!(FirstAnswer, f => f.answer = None), "FirstAnswer.answer is missing");
-    says(refusal(|items| items.swap(3, 4)), "out of order");
-    says(refusal(|items| items.insert(5, items[5].clone())), "");
-    says(refusal(|items| _ = items.remove(0)), "begins with its header");
-    says(refusal(|items| _ = items.remove(1)), "");
+    assert_contains(
+        first!(Contact, c => c.queue = "nowhere".into()),
+        "in a queue that is not there",
+    );
+    assert_contains(first!(Contact, c => c.site = "nowhere".into()), "at a site that is not there");
+    assert_contains(first!(Contact, c => c.step = 2), "at a step that its queue has not");
+    assert_contains(first!(Contact, c => c.stage = None), "Contact.stage is missing");
+    assert_contains(first!(Contact, c => c.seq = u64::MAX), "a number that has not been drawn");
+    assert_contains(first!(Contact, c => c.id = "a b".into()), "not a contact id");
+    assert_contains(first!(Contact, c => c.attributes = vec![0xff].into()), "attributes refused");
+    assert_contains(first!(Agent, a => a.presence = None), "Agent.presence is missing");
+    assert_contains(
+        first!(Node, n => n.site = "nowhere".into()),
+        "a node at a site that is not there",
+    );
+    assert_contains(first!(Node, n => n.id = 77), "a number that has not been given");
+    assert_contains(
+        first!(Queue, q => q.config.as_mut().unwrap().channels.clear()),
+        "at least one channel",
+    );
+    assert_contains(
+        first!(Holder, h => h.certificates.resize(9, Default::default())),
+        "must have 16",
+    );
+    assert_contains(first!(Site, s => s.metrics = None), "Site.metrics is missing");
+    assert_contains(first!(Centre, c => c.settings = None), "Centre.settings is missing");
+    assert_contains(first!(FirstAnswer, f => f.answer = None), "FirstAnswer.answer is missing");
+    assert_contains(refusal(|items| items.swap(3, 4)), "out of order");
+    assert_contains(refusal(|items| items.insert(5, items[5].clone())), "");
+    assert_contains(refusal(|items| _ = items.remove(0)), "begins with its header");
+    assert_contains(refusal(|items| _ = items.remove(1)), "");
     let swapped = refusal(|items| {
         let closed = |item: &v1::SnapshotItem| matches!(item.item, Some(Item::ClosedContact(_)));
         let at = items.iter().position(closed).unwrap();
         items[at].item = items[at - 1].item.clone();
     });
-    says(swapped, "twice");
+    assert_contains(swapped, "twice");
     // The state hash catches changes that per-item validation misses.
     let other = first!(Contact, c => c.failed_offers += 1);
     assert_eq!(other, "the state read has another hash than the state written");

@@ -289,11 +289,11 @@ fn clock_is_open(hours: &LocalHours, local: DateTime) -> bool {
     let minute =
         u16::from(local.hour().unsigned_abs()) * 60 + u16::from(local.minute().unsigned_abs());
     let yesterday = local.date().yesterday().expect("a date");
-    let has = |date, minute| {
+    let is_open_at = |date, minute| {
         hours.of(date).openings().iter().any(|o| (o.from()..o.until()).contains(&minute))
     };
     !hours.is_holiday(local.date())
-        && (has(local.date(), minute) || has(yesterday, minute + DAY_MINUTES))
+        && (is_open_at(local.date(), minute) || is_open_at(yesterday, minute + DAY_MINUTES))
 }
 
 /// Checks the reverse mapping, from instants to local time. The compiled hours must match at
@@ -326,13 +326,13 @@ fn compiled_hours_match_local_time() {
         let mut now = at(from);
         while now < calendar.covers_until {
             let shown = clock.to_datetime(Timestamp::from_millisecond(now.0 as i64).unwrap());
-            let (open, said) = (calendar.is_open(now), clock_is_open(local, shown));
+            let (open, expected) = (calendar.is_open(now), clock_is_open(local, shown));
             let twice = clock.to_ambiguous_timestamp(shown).offset();
             let agree = match twice {
-                AmbiguousOffset::Fold { .. } => open >= said,
-                _ => open == said,
+                AmbiguousOffset::Fold { .. } => open >= expected,
+                _ => open == expected,
             };
-            assert!(agree, "{zone} {shown}: open {open}, clock {said}");
+            assert!(agree, "{zone} {shown}: open {open}, clock {expected}");
             now = now.plus(Millis::minutes(15));
         }
     }

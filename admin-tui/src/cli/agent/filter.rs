@@ -29,7 +29,7 @@ impl AgentFilter {
         api::ListAgentsRequest {
             queue: self.queue.as_ref().map(|id| id.as_str().to_owned()),
             site: self.site.as_ref().map(|id| id.as_str().to_owned()),
-            presence: self.presence.map(|presence| presence.word().to_owned()),
+            presence: self.presence.map(|presence| presence.keyword().to_owned()),
             skill: self.skill.as_ref().map(|id| id.as_str().to_owned()),
             ..api::ListAgentsRequest::default()
         }
@@ -50,7 +50,7 @@ pub enum PresenceArg {
 }
 
 impl PresenceArg {
-    pub(super) fn word(self) -> &'static str {
+    pub(super) fn keyword(self) -> &'static str {
         match self {
             Self::Offline => "offline",
             Self::Ready => "ready",

@@ -8,14 +8,15 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::agent_state::State;
 
-use super::row::in_words;
-use crate::cli::report::{Clock, FileArgs, TimeArgs};
-use crate::conversation::ClusterConnection;
+use super::row::state_label;
+use crate::cli::report::{CentreClock, FileArgs, TimeArgs};
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::labels::{NotReady, UNKNOWN};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Cell, Freshness, Heading, Kind, Printable, Sheet, Table, duration, left, may_lack, right,
+    Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, duration, incomplete_warning,
+    left, right,
 };
 use crate::terminal::Terminal;
 use crate::values::parse_agent;
@@ -46,7 +47,7 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let clock = Clock::of(&conversation, args.read)?;
+    let clock = CentreClock::of(&conversation, args.read)?;
     let (from_ms, to_ms) = clock.range(&args.time);
     let mut request = api::ListAgentStatesRequest {
         linearizable: args.read.linearizable,
@@ -69,7 +70,7 @@ pub(super) fn run(
     states.extend(present.map(|state| StateRow::of(state, true)));
     let (freshness, agent) = (Freshness::of(freshness)?, request.agent);
     let history = History { freshness, incomplete, agent, states, clock };
-    args.file.give(options, &history, || history.sheet(), may_lack(incomplete), terminal)
+    args.file.emit(options, &history, || history.sheet(), incomplete_warning(incomplete), terminal)
 }
 
 #[derive(Debug, Serialize)]
@@ -81,7 +82,7 @@ struct History {
     /// The states, oldest first.
     states: Vec<StateRow>,
     #[serde(skip)]
-    clock: Clock,
+    clock: CentreClock,
 }
 
 /// A period that the agent spent in one state.
@@ -101,7 +102,7 @@ struct StateRow {
 }
 
 impl StateRow {
-    fn of(stored: stored::AgentRecord, goes_on: bool) -> Self {
+    fn of(stored: stored::AgentRecord, is_ongoing: bool) -> Self {
         let stored::AgentRecord { agent: _, site, state, began_ms, ended_ms, set_by } = stored;
         let (state, reason) = match state.and_then(|state| state.state) {
             Some(State::Ready(_)) => ("ready", None),
@@ -110,15 +111,15 @@ impl StateRow {
             None => (UNKNOWN, None),
         };
         let duration_ms = ended_ms.saturating_sub(began_ms);
-        let ended_ms = (!goes_on).then_some(ended_ms);
+        let ended_ms = (!is_ongoing).then_some(ended_ms);
         Self { state, reason, site, began_ms, ended_ms, duration_ms, set_by }
     }
 
     /// Returns the human-readable state, such as `not ready: lunch`.
-    fn words(&self) -> String {
-        let state = in_words(self.state);
+    fn state_text(&self) -> String {
+        let state = state_label(self.state);
         match &self.reason {
-            Some(why) => format!("{state}: {}", why.words()),
+            Some(why) => format!("{state}: {}", why.describe()),
             None => state.into_owned(),
         }
     }
@@ -127,14 +128,14 @@ impl StateRow {
 impl History {
     fn sheet(&self) -> Sheet {
         let columns = [
-            ("agent", Kind::Text),
-            ("began", Kind::Time),
-            ("ended", Kind::Time),
-            ("duration_s", Kind::Duration),
-            ("state", Kind::Text),
-            ("reason", Kind::Text),
-            ("site", Kind::Text),
-            ("set_by", Kind::Text),
+            ("agent", ColumnType::Text),
+            ("began", ColumnType::Time),
+            ("ended", ColumnType::Time),
+            ("duration_s", ColumnType::Duration),
+            ("state", ColumnType::Text),
+            ("reason", ColumnType::Text),
+            ("site", ColumnType::Text),
+            ("set_by", ColumnType::Text),
         ];
         let cells = |row: &StateRow| {
             let reason = row.reason.as_ref();
@@ -142,7 +143,7 @@ impl History {
             vec![
                 Cell::Text(self.agent.clone()),
                 Cell::Time(row.began_ms),
-                row.ended_ms.map_or(Cell::Nothing, Cell::Time),
+                row.ended_ms.map_or(Cell::Empty, Cell::Time),
                 Cell::Duration(row.duration_ms),
                 Cell::Text(row.state.into()),
                 Cell::text(reason),
@@ -152,7 +153,12 @@ impl History {
         };
         let columns = columns.into_iter().map(|(name, kind)| Heading::new(name, kind)).collect();
         let rows = self.states.iter().map(cells).collect();
-        Sheet { columns, rows, zone: self.clock.zone.rules().clone(), incomplete: self.incomplete }
+        Sheet {
+            columns,
+            rows,
+            zone: self.clock.zone.time_zone().clone(),
+            incomplete: self.incomplete,
+        }
     }
 }
 
@@ -173,16 +179,16 @@ impl Printable for History {
                     Some(_) => lasted,
                     None => tr!("agent-history-ongoing", duration = lasted),
                 },
-                row.words(),
+                row.state_text(),
                 row.site.clone(),
                 row.set_by.clone().unwrap_or_default(),
             ]);
         }
         let mut text = table.text("the agent was not logged in") + "\n";
-        if let Some(warning) = may_lack(self.incomplete) {
+        if let Some(warning) = incomplete_warning(self.incomplete) {
             text += warning;
             text.push('\n');
         }
-        text + &self.clock.line() + &self.freshness.line()
+        text + &self.clock.zone_footer() + &self.freshness.footer()
     }
 }

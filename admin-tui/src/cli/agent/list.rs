@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::filter::AgentFilter;
 use super::row::AgentRow;
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
 use crate::output::{AgentMetrics, Freshness, Printable, Table, duration, left, percent, right};
@@ -72,13 +72,13 @@ impl Printable for AgentList {
             left("SITE"),
             left("STATE").human_only(),
             right("SINCE").human_only(),
-            left("PRESENCE").for_programs(),
-            right("SINCE").for_programs(),
+            left("PRESENCE").machine_only(),
+            right("SINCE").machine_only(),
             right("CONTACTS"),
             right("ANSWERED"),
             right("OCCUPANCY"),
             left("QUEUES"),
-            left("ACTIVITY").for_programs(),
+            left("ACTIVITY").machine_only(),
         ]);
         for agent in &self.agents {
             let today = agent.metrics.as_ref().map(AgentMetrics::today);
@@ -105,6 +105,6 @@ impl Printable for AgentList {
             }
             _ => String::new(),
         };
-        format!("{}{more}\n{}", table.text("no agents"), self.freshness.line())
+        format!("{}{more}\n{}", table.text("no agents"), self.freshness.footer())
     }
 }

@@ -1,6 +1,6 @@
 //! `quorumcall agent listen`: monitor, whisper or barge from a phone.
 
-use acd::command::{ContactCommand, Overhearing};
+use acd::command::{ContactCommand, MonitorMode};
 use acd::config::{Phone, PhoneName};
 use acd::ids::{AgentId, ContactId, SiteId};
 use acd::text::Label;
@@ -10,8 +10,8 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::row::{AgentRow, WorkRow};
-use crate::cli::flow::Sent;
-use crate::conversation::ClusterConnection;
+use crate::cli::flow::SentCommand;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Printable, incomplete, print};
@@ -69,8 +69,8 @@ impl Printable for MonitorResult {
 
 pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let ask = api::GetAgentRequest { linearizable: true, agent: args.agent.to_string() };
-    let answer = conversation.read(ask)?;
+    let request = api::GetAgentRequest { linearizable: true, agent: args.agent.to_string() };
+    let answer = conversation.read(request)?;
     let agent = answer.agent.ok_or_else(|| incomplete(tr!("response-missing-agent")))?;
     let agent = AgentRow::of(agent)?;
     let contact = conversation_of(&agent, args.contact.as_ref())?;
@@ -84,9 +84,9 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
         }
     };
     let (how, word) = match (args.whisper, args.barge) {
-        (true, _) => (Overhearing::Whisper, "whisper"),
-        (_, true) => (Overhearing::Barge, "barge"),
-        _ => (Overhearing::Listen, "listen"),
+        (true, _) => (MonitorMode::Whisper, "whisper"),
+        (_, true) => (MonitorMode::Barge, "barge"),
+        _ => (MonitorMode::Listen, "listen"),
     };
     let listens = MonitorResult {
         agent: agent.id,
@@ -97,26 +97,26 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
     };
     let phone = Phone { name: args.phone.clone(), site };
     let command = ContactCommand::Overhear { contact, phone, how }.into();
-    let sent = Sent::command(&conversation, &command, Some(&args.reason))?;
+    let sent = SentCommand::command(&conversation, &command, Some(&args.reason))?;
     sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
     print(&listens, options.output)
 }
 
 /// Selects the conversation to monitor. The command names the contact, so that the next caller
 /// cannot be monitored by accident.
-fn conversation_of(agent: &AgentRow, meant: Option<&ContactId>) -> Result<ContactId, Failure> {
-    let talks = |work: &&WorkRow| matches!(&*work.stage, "connected" | "held");
-    let all: Vec<&str> = agent.work.iter().filter(talks).map(|work| &*work.contact).collect();
-    let found = match (meant, &all[..]) {
-        (Some(meant), all) if all.contains(&meant.as_str()) => return Ok(meant.clone()),
+fn conversation_of(agent: &AgentRow, requested: Option<&ContactId>) -> Result<ContactId, Failure> {
+    let is_talking = |work: &&WorkRow| matches!(&*work.stage, "connected" | "held");
+    let all: Vec<&str> = agent.work.iter().filter(is_talking).map(|work| &*work.contact).collect();
+    let found = match (requested, &all[..]) {
+        (Some(requested), all) if all.contains(&requested.as_str()) => return Ok(requested.clone()),
         (None, [one]) => {
             return ContactId::new(one).map_err(|_| incomplete(tr!("response-invalid-contact-id")));
         }
         (_, []) => tr!("agent-monitor-no-conversation", agent = agent.id),
-        (Some(meant), all) => tr!(
+        (Some(requested), all) => tr!(
             "agent-monitor-wrong-contact",
             agent = agent.id,
-            contact = meant,
+            contact = requested,
             others = all.join(", ")
         ),
         (None, all) => tr!(
@@ -136,61 +136,61 @@ fn conversation_of(agent: &AgentRow, meant: Option<&ContactId>) -> Result<Contac
 
 #[cfg(test)]
 mod tests {
-    use acd::command::{Command, ContactCommand, Overhearing, WorkCommand};
+    use acd::command::{Command, ContactCommand, MonitorMode, WorkCommand};
     use acd::ids::ContactId;
 
-    use crate::cli::tests::is_documented;
-    use crate::testing::Node;
+    use crate::cli::tests::assert_documented;
+    use crate::testing::TestNode;
 
     /// Returns a node and the agent who is connected to `c-1`.
-    fn talking() -> (Node, String) {
-        let node = Node::at_work();
+    fn connected_node() -> (TestNode, String) {
+        let node = TestNode::with_live_work();
         let agent = {
-            let mut inside = node.inside();
+            let mut inside = node.state();
             let contact = ContactId::new("c-1").expect("a valid ID");
             let stage = inside.centre.contact(&contact).expect("live").stage;
             let with = stage.engagement().expect("an offer");
             let agent = inside.centre.tables().agent(with.agent).id().to_string();
             let token = with.token;
-            inside.must(&agent, WorkCommand::Accept { contact: contact.clone(), token });
-            inside.must("edge", ContactCommand::Bridged { contact, token });
+            inside.must_apply(&agent, WorkCommand::Accept { contact: contact.clone(), token });
+            inside.must_apply("edge", ContactCommand::Bridged { contact, token });
             agent
         };
-        node.show();
+        node.refresh_dashboard();
         (node, agent)
     }
 
     #[test]
     fn supervisor_monitors_current_conversation() {
-        let (node, agent) = talking();
+        let (node, agent) = connected_node();
         let listen = ["agent", "listen", &agent, "--phone", "7001", "--reason", "training"];
-        let ran = node.run(&listen).ok();
+        let output = node.run(&listen).ok();
         assert_eq!(
-            ran.out,
+            output.out,
             format!("calling 7001 at kyiv: answer to monitor {agent} on contact c-1\n")
         );
-        let ran = node.run(&[&listen[..], &["--whisper", "-o", "json"]].concat()).ok();
-        is_documented(&ran.json());
+        let output = node.run(&[&listen[..], &["--whisper", "-o", "json"]].concat()).ok();
+        assert_documented(&output.json());
         let how: Vec<_> = node
-            .sent()
+            .sent_commands()
             .into_iter()
             .map(|command| match command {
                 Command::Contact(ContactCommand::Overhear { how, .. }) => how,
                 other => panic!("{other:?}"),
             })
             .collect();
-        assert_eq!(how, [Overhearing::Listen, Overhearing::Whisper]);
+        assert_eq!(how, [MonitorMode::Listen, MonitorMode::Whisper]);
     }
 
     #[test]
     fn monitoring_requires_the_named_conversation() {
-        let (node, agent) = talking();
+        let (node, agent) = connected_node();
         let listen = ["agent", "listen", &agent, "--phone", "7001", "--reason", "training"];
         let other = node.run(&[&listen[..], &["--contact", "c-2"]].concat());
         assert_eq!(other.error(), "E-PRECONDITION");
         assert!(other.err.contains("c-1"), "{}", other.err);
-        let nobody = ["agent", "listen", "olha", "--phone", "7001", "--reason", "training"];
-        assert!(node.run(&nobody).err.contains("olha is not in a conversation"));
-        assert_eq!(node.sent(), []);
+        let unknown_agent = ["agent", "listen", "olha", "--phone", "7001", "--reason", "training"];
+        assert!(node.run(&unknown_agent).err.contains("olha is not in a conversation"));
+        assert_eq!(node.sent_commands(), []);
     }
 }

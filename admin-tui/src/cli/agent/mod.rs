@@ -1,35 +1,35 @@
 //! `quorumcall agent`.
 
-mod each;
+mod actions;
+mod batch;
 mod filter;
 mod history;
 mod list;
 mod listen;
 mod moves;
 mod row;
+mod selection;
 mod show;
-mod steer;
-mod who;
 
 use clap::Subcommand;
 
 use super::effect::Effect;
-use crate::failure::{Answer, Failure};
+use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
 use crate::output::print;
 use crate::terminal::Terminal;
+use actions::AgentAction;
 use list::AgentList;
 use show::AgentDetails;
-use steer::Deed;
 
-pub(super) use each::send_each;
+pub use actions::{AgentActionArgs, AgentNotReadyArgs};
+pub(super) use batch::send_each;
 pub use history::AgentHistoryArgs;
 pub use list::AgentListArgs;
 pub use listen::AgentListenArgs;
 pub use moves::AgentMoveArgs;
 pub(crate) use row::{AgentRow, states};
 pub use show::AgentShowArgs;
-pub use steer::{AgentNotReadyArgs, AgentSteerArgs};
 
 /// Agent subcommands.
 #[derive(Debug, Subcommand)]
@@ -45,15 +45,15 @@ pub enum AgentVerb {
     /// Agents keep their current contacts. A temporary move expires automatically.
     Move(AgentMoveArgs),
     /// End temporary moves early and return agents to their usual queues.
-    EndMove(AgentSteerArgs),
+    EndMove(AgentActionArgs),
     /// Set logged-in agents to ready, so that they are offered contacts.
-    Ready(AgentSteerArgs),
+    Ready(AgentActionArgs),
     /// Set agents to not ready. Busy agents finish their current contacts first.
     NotReady(AgentNotReadyArgs),
     /// Log agents out. Offered contacts return to their queue positions; active conversations
     /// continue without the agent, as orphans.
     #[command(visible_alias = "logout")]
-    LogOut(AgentSteerArgs),
+    LogOut(AgentActionArgs),
     /// Ring your phone to monitor an agent's call.
     #[command(visible_alias = "monitor")]
     Listen(AgentListenArgs),
@@ -62,12 +62,12 @@ pub enum AgentVerb {
 impl AgentVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) | Self::Show(_) | Self::History(_) => Effect::Reads,
-            Self::Listen(_) => Effect::Changes,
-            Self::Move(args) => Effect::unless(args.consent.dry_run),
-            Self::NotReady(args) => Effect::unless(args.consent.dry_run),
+            Self::List(_) | Self::Show(_) | Self::History(_) => Effect::Read,
+            Self::Listen(_) => Effect::Change,
+            Self::Move(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::NotReady(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Ready(args) | Self::LogOut(args) | Self::EndMove(args) => {
-                Effect::unless(args.consent.dry_run)
+                Effect::for_dry_run(args.consent.dry_run)
             }
         }
     }
@@ -81,18 +81,22 @@ impl AgentVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         match self {
             Self::List(args) => print(&AgentList::read(options, args)?, options.output),
             Self::Show(args) => print(&AgentDetails::read(options, args)?, options.output),
             Self::History(args) => history::run(options, args, terminal),
             Self::Listen(args) => listen::run(options, args),
             Self::Move(args) => return moves::run(options, args, terminal),
-            Self::EndMove(args) => return steer::run(options, args, Deed::EndMove, terminal),
-            Self::Ready(args) => return steer::run(options, args, Deed::Ready, terminal),
-            Self::NotReady(args) => return steer::not_ready(options, args, terminal),
-            Self::LogOut(args) => return steer::run(options, args, Deed::LogOut, terminal),
+            Self::EndMove(args) => {
+                return actions::run(options, args, AgentAction::EndMove, terminal);
+            }
+            Self::Ready(args) => return actions::run(options, args, AgentAction::Ready, terminal),
+            Self::NotReady(args) => return actions::not_ready(options, args, terminal),
+            Self::LogOut(args) => {
+                return actions::run(options, args, AgentAction::LogOut, terminal);
+            }
         }
-        .map(Answer::from)
+        .map(CommandOutput::from)
     }
 }

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use acd::board::Doing;
+use acd::board::AgentActivity;
 use language::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
@@ -37,7 +37,7 @@ pub(crate) struct AgentRow {
     /// The agent's current queues and grades.
     pub queues: BTreeMap<String, u32>,
     /// A temporary move to other queues.
-    pub moved: Option<Moved>,
+    pub moved: Option<MoveStatus>,
     /// Offers and contacts, in order of arrival.
     pub work: Vec<WorkRow>,
     /// Media closed to the agent after a missed offer (RONA).
@@ -72,7 +72,7 @@ pub(crate) struct WorkRow {
 
 /// A temporary move to other queues.
 #[derive(Debug, Serialize)]
-pub(crate) struct Moved {
+pub(crate) struct MoveStatus {
     pub home_site: String,
     pub until_ms: u64,
 }
@@ -97,7 +97,7 @@ impl AgentRow {
             phone,
             alone,
             outgoing,
-            doing,
+            doing: activity,
             doing_since_ms,
             long_from_ms,
             set_by: _,
@@ -114,24 +114,24 @@ impl AgentRow {
         };
         let (served, moved) = match moved {
             Some(stored::TemporaryMove { queues, home_site, until_ms }) => {
-                (queues, Some(Moved { home_site, until_ms }))
+                (queues, Some(MoveStatus { home_site, until_ms }))
             }
             None => (config.queues, None),
         };
         let node = session.map(|session| session.node);
-        let (doing, doing_since_ms) = match doing.is_empty() {
+        let (activity, doing_since_ms) = match activity.is_empty() {
             // Nodes of earlier releases report only stages.
             true => {
-                let doing = work.first().map_or(presence, |work| match work.stage.as_str() {
+                let activity = work.first().map_or(presence, |work| match work.stage.as_str() {
                     "offered" => "ringing",
                     "accepted" => "connecting",
                     "held" => "on-hold",
                     "wrap-up" => "wrap-up",
                     _ => "talking",
                 });
-                (doing.to_owned(), activity_since_ms)
+                (activity.to_owned(), activity_since_ms)
             }
-            false => (doing, doing_since_ms),
+            false => (activity, doing_since_ms),
         };
         let work =
             work.into_iter().map(|api::agent_status::AgentWork { contact, stage, queue }| {
@@ -144,7 +144,7 @@ impl AgentRow {
             pending: pending.as_ref().map(NotReady::of),
             node,
             since_ms: activity_since_ms,
-            doing,
+            doing: activity,
             doing_since_ms,
             long_from_ms,
             queues: served.into_iter().map(|a| (a.queue, a.grade)).collect(),
@@ -175,7 +175,7 @@ impl AgentRow {
     pub(crate) fn state_text(&self) -> String {
         match self.reason.as_ref().filter(|_| self.doing == "not-ready") {
             Some(NotReady { kind: "said", said: Some(reason) }) => tr!("agent-state-break", reason),
-            Some(why) => why.words(),
+            Some(why) => why.describe(),
             None => self.activity_text(),
         }
     }
@@ -187,17 +187,17 @@ impl AgentRow {
             true => String::new(),
             false => {
                 let since = duration(now_ms.saturating_sub(self.doing_since_ms));
-                format!("{} {since}", in_words(&self.doing))
+                format!("{} {since}", state_label(&self.doing))
             }
         }
     }
 
     fn describe_activity(&self, word: &str) -> String {
         let reason = self.reason.as_ref().filter(|_| word == "not-ready");
-        let reason = reason.map(|why| format!(": {}", why.words()));
+        let reason = reason.map(|why| format!(": {}", why.describe()));
         let pending = self.pending.as_ref();
-        let pending = pending.map(|why| tr!("agent-state-pending-not-ready", why = why.words()));
-        let word = in_words(word);
+        let pending = pending.map(|why| tr!("agent-state-pending-not-ready", why = why.describe()));
+        let word = state_label(word);
         let by = self.phone.as_ref().filter(|_| self.alone);
         let by = by.map(|PhoneRow { name, site }| tr!("agent-state-by-phone", phone = name, site));
         let [pending, by] = [pending, by].map(|part| part.map(|part| format!(", {part}")));
@@ -213,16 +213,18 @@ impl AgentRow {
 /// Returns the machine-readable keyword of each activity and not-ready reason, with the prefix that
 /// [`AgentRow::state_text`] shows for it.
 pub(crate) fn states() -> Vec<(&'static str, String)> {
-    let doing = Doing::ALL.map(Doing::word).map(|word| (word, in_words(word).into_owned()));
-    let why = |kind, said| (kind, NotReady { kind, said }.words());
+    let activity = AgentActivity::ALL
+        .map(AgentActivity::word)
+        .map(|word| (word, state_label(word).into_owned()));
+    let why = |kind, text| (kind, NotReady { kind, said: text }.describe());
     let reasons = ["logged-in", "rona", "phone-off", "other-call"].map(|kind| why(kind, None));
-    let said =
+    let text =
         [("said", tr!("agent-state-break", reason = "")), why("supervisor", Some(String::new()))];
-    doing.into_iter().chain(reasons).chain(said).collect()
+    activity.into_iter().chain(reasons).chain(text).collect()
 }
 
 /// Returns the human-readable, translated name of a state.
-pub(super) fn in_words(state: &str) -> Cow<'_, str> {
+pub(super) fn state_label(state: &str) -> Cow<'_, str> {
     language::text(match state {
         "not-ready" => "not ready",
         "on-hold" => "on hold",

@@ -7,14 +7,14 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::row::{AgentRow, PhoneRow, WorkRow};
-use crate::centre_file::{Written, agent_file_form};
+use crate::centre_file::{ObjectEntry, agent_file_form};
 use crate::cli::queue::configuration;
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    AgentMetrics, Facts, Freshness, Printable, Table, ago, ahead, incomplete, is_machine_readable,
-    left, percent,
+    AgentMetrics, Freshness, Printable, PropertyList, Table, ago, ahead, incomplete,
+    is_machine_readable, left, percent,
 };
 use crate::values::parse_agent;
 
@@ -34,14 +34,15 @@ pub(super) struct AgentDetails {
     freshness: Freshness,
     agent: AgentRow,
     /// The configuration in `centre.toml` form.
-    config: Written,
+    config: ObjectEntry,
 }
 
 impl AgentDetails {
     pub(super) fn read(options: &Options, args: &AgentShowArgs) -> Result<Self, Failure> {
         let AgentShowArgs { agent, read: ReadArgs { linearizable } } = args;
-        let ask = api::GetAgentRequest { linearizable: *linearizable, agent: agent.to_string() };
-        let answer = ClusterConnection::open(options)?.read(ask)?;
+        let request =
+            api::GetAgentRequest { linearizable: *linearizable, agent: agent.to_string() };
+        let answer = ClusterConnection::open(options)?.read(request)?;
         let freshness = Freshness::of(answer.freshness)?;
         let stored = answer.agent.ok_or_else(|| incomplete(tr!("response-missing-agent")))?;
         let config = stored.config.clone().unwrap_or_default();
@@ -59,7 +60,7 @@ impl Printable for AgentDetails {
             (Some(site), Some(node)) => tr!("agent-show-session", site, node),
             _ => tr!("word-none").into(),
         };
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts.fact("agent", &agent.id).fact("name", &agent.name);
         match is_machine_readable() {
             // Scripts depend on these names.
@@ -102,7 +103,7 @@ impl Printable for AgentDetails {
                 .fact("occupancy today", percent(today.occupancy()));
         }
         if let Some(outgoing) = &agent.outgoing {
-            facts.fact("outbound today", outgoing.words());
+            facts.fact("outbound today", outgoing.describe());
         }
         facts.fact("revision", agent.revision.to_string());
         let mut work = Table::new([left("CONTACT"), left("STAGE"), left("QUEUE")]);
@@ -114,7 +115,7 @@ impl Printable for AgentDetails {
             facts.text(),
             work.text("no contacts"),
             configuration(&self.config),
-            self.freshness.line()
+            self.freshness.footer()
         )
     }
 }

@@ -6,24 +6,26 @@ use language::{received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::holder;
+use super::acknowledged_text;
 use crate::cli::queue::QueueRow;
-use crate::cli::status::{AlarmRow, Status};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::cli::status::{AlarmRow, StatusReport};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Facts, Freshness, Printable, Table, duration, is_machine_readable, left, print, right, time,
+    Freshness, Printable, PropertyList, Table, duration, is_machine_readable, left, print, right,
+    time,
 };
 
 /// The id prefix of the alarm for a queue with no agents.
 pub(crate) const UNSERVED_PREFIX: &str = "queue-unserved:";
 
-pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure> {
-    let status = Status::read(options, read)?;
+pub(super) fn list(options: &Options, read: ReadArgs) -> Result<CommandOutput, Failure> {
+    let status = StatusReport::read(options, read)?;
     let freshness = status.freshness().clone();
     // An island is its own leader, but monitoring must still see the lost quorum in the exit code.
-    let failure = status.undecided().or_else(|| freshness.island.then(|| partitioned(&freshness)));
+    let failure =
+        status.no_quorum_failure().or_else(|| freshness.island.then(|| partitioned(&freshness)));
     // The queues only add detail, so ignore a failure to read them.
     let queues: Vec<_> = ClusterConnection::open(options)?
         .read(api::ListQueuesRequest { linearizable: read.linearizable, queue: None })
@@ -34,7 +36,7 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure>
     let alarms = status.alarms.into_iter().map(|alarm| ListedAlarm::new(alarm, &queues)).collect();
     let closed_queues = queues.iter().filter_map(ClosedQueue::of).collect();
     let text = print(&AlarmList { alarms, closed_queues, freshness }, options.output)?;
-    Ok(Answer { text, failure })
+    Ok(CommandOutput { text, failure })
 }
 
 fn partitioned(island: &Freshness) -> Failure {
@@ -67,13 +69,13 @@ impl ClosedQueue {
     /// Returns `None` unless the queue was closed manually.
     fn of(row: &QueueRow) -> Option<Self> {
         let (until_ms, queue) = (row.manually_closed_until()?, row.id.clone());
-        let words = tr!(
+        let text = tr!(
             "alarm-queue-closed-until",
             queue,
             time = time(until_ms),
-            newcomers = row.newcomers()
+            newcomers = row.closed_treatment()
         );
-        Some(Self { queue, until_ms, words })
+        Some(Self { queue, until_ms, words: text })
     }
 }
 
@@ -93,7 +95,7 @@ impl ListedAlarm {
         Self { alarm, unserved }
     }
 
-    fn words(&self) -> Cow<'_, str> {
+    fn description(&self) -> Cow<'_, str> {
         match (self.alarm.id.strip_prefix(UNSERVED_PREFIX), self.unserved) {
             (Some(queue), Some(count)) => unserved_message(queue, count).into(),
             _ => received(&self.alarm.text),
@@ -112,20 +114,20 @@ impl Printable for AlarmList {
             left("ALARM"),
             left("SEVERITY"),
             right("AGE"),
-            left("ACKED BY").for_programs(),
+            left("ACKED BY").machine_only(),
             // Includes the time since the acknowledgement.
             left("ACKED BY").human_only(),
             left("SHELVED"),
             left("DETAIL"),
             // Human-readable output shows notes below the table.
-            left("NOTE").for_programs(),
+            left("NOTE").machine_only(),
         ]);
         let now_ms = self.freshness.now_ms.saturating_add(self.freshness.frozen_ms());
-        let mut notes = Facts::default();
+        let mut notes = PropertyList::default();
         for listed in &self.alarms {
             let alarm = &listed.alarm;
             let shelved = alarm.shelved_until_ms.map(|until| until.saturating_sub(now_ms));
-            let known = alarm.acknowledged_by.clone().unwrap_or_default();
+            let acknowledged_by = alarm.acknowledged_by.clone().unwrap_or_default();
             let note = alarm.note.clone().unwrap_or_default();
             if !note.is_empty() {
                 notes.fact(&alarm.id, &note);
@@ -138,17 +140,17 @@ impl Printable for AlarmList {
                     String::new()
                 },
                 duration(now_ms.saturating_sub(alarm.since_ms)),
-                known.clone(),
-                holder(&known, alarm.acknowledged_since_ms, now_ms),
+                acknowledged_by.clone(),
+                acknowledged_text(&acknowledged_by, alarm.acknowledged_since_ms, now_ms),
                 shelved
                     .map(|left| tr!("alarm-shelved-remaining", left = duration(left)))
                     .unwrap_or_default(),
-                listed.words().into_owned(),
+                listed.description().into_owned(),
                 note,
             ]);
         }
         // Only a leader with a quorum raises alarms.
-        let nothing = match (self.freshness.hears_a_leader(), &self.closed_queues[..]) {
+        let nothing = match (self.freshness.has_recent_leader(), &self.closed_queues[..]) {
             (false, _) => "alarm status is unknown",
             (true, []) => "no active alarms",
             (true, _) => "no alarms",
@@ -161,6 +163,6 @@ impl Printable for AlarmList {
         if !notes.is_empty() && !is_machine_readable() {
             text += &format!("\n{}\n{notes}", tr!("alarm-list-notes"));
         }
-        format!("{text}\n{}", self.freshness.line())
+        format!("{text}\n{}", self.freshness.footer())
     }
 }

@@ -4,12 +4,12 @@ use std::fs;
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-use acd::trail::AuditLink;
+use acd::audit_log::AuditLink;
 use language::tr;
 use proto::files::{self, Output};
 use serde::{Deserialize, Serialize};
 
-use super::Act;
+use super::AuditRow;
 use crate::failure::{ErrorCode, Failure};
 
 /// A cursor is about 130 bytes.
@@ -26,9 +26,9 @@ pub(super) struct Cursor {
 }
 
 impl Cursor {
-    pub fn at(act: &Act) -> Self {
-        let Act { at_ms, index, ordinal, number, .. } = *act;
-        Self { at_ms, index, ordinal, number, hash: act.hash.clone() }
+    pub fn at(entry: &AuditRow) -> Self {
+        let AuditRow { at_ms, index, ordinal, number, .. } = *entry;
+        Self { at_ms, index, ordinal, number, hash: entry.hash.clone() }
     }
 
     pub fn link(&self) -> Option<AuditLink> {
@@ -60,7 +60,7 @@ impl Cursor {
 }
 
 /// The default cursor file of an export: `.NAME.cursor` beside it. It is hidden so that logrotate's wildcards skip it.
-pub(super) fn beside(export: &Path) -> PathBuf {
+pub(super) fn default_cursor_path(export: &Path) -> PathBuf {
     files::hidden_sibling(export, "cursor")
 }
 

@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use acd::audit_log::{AuditLink, AuditVerifier, AuditViolation};
 use acd::codec::{audit_link_from_stored, audit_record_from_stored};
 use acd::limits::CLUSTER_VERSION_MAX;
-use acd::trail::{AuditLink, Broken, Followed};
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
@@ -16,11 +16,11 @@ use proto::files;
 
 use self::target::{Target, hashes_in};
 use super::cursor::{self, Cursor};
-use super::line::{Line, link_of};
+use super::line::{ExportLine, link_of};
 use super::{PAGE_SIZE, syslog};
-use crate::cli::part::keep_stdout_for_data;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::cli::output_file::keep_stdout_for_data;
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::plain;
 use crate::terminal::Terminal;
@@ -54,13 +54,13 @@ impl AuditExportArgs {
 fn audit_log_contains(
     conversation: &ClusterConnection,
     mut request: api::ListAuditRequest,
-    act: AuditLink,
+    entry: AuditLink,
 ) -> Result<bool, Failure> {
     loop {
         let page = conversation.read(request.clone())?;
         let mut links = page.entries.iter().filter_map(link_of);
-        if let Some(found) = links.find(|link| link.number >= act.number) {
-            return Ok(found == act);
+        if let Some(found) = links.find(|link| link.number >= entry.number) {
+            return Ok(found == entry);
         }
         request.after = page.next;
         if request.after.is_none() {
@@ -114,14 +114,15 @@ pub(super) fn run(
     options: &Options,
     args: &AuditExportArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let known = conversation.read(api::GetClusterRequest { linearizable: false })?;
-    let version = known.cluster.unwrap_or_default().version;
+    let existing = conversation.read(api::GetClusterRequest { linearizable: false })?;
+    let version = existing.cluster.unwrap_or_default().version;
     if version > CLUSTER_VERSION_MAX {
         return Err(binary_too_old(version));
     }
-    let default_cursor = || (!files::is_stream(&args.file)).then(|| cursor::beside(&args.file));
+    let default_cursor =
+        || (!files::is_stream(&args.file)).then(|| cursor::default_cursor_path(&args.file));
     let cursor_file = args.cursor_file.clone().or_else(default_cursor);
     let was_deleted =
         args.cursor_file.is_none() && !args.file.exists() && !cursor::has_rotated_copy(&args.file);
@@ -149,16 +150,16 @@ pub(super) fn run(
         (None, saved) => saved.clone().unwrap_or_default(),
     };
     let end = last.link();
-    let (mut followed, mut preceding, mut reached) = (Followed::after(end), end, last.clone());
+    let (mut followed, mut preceding, mut reached) = (AuditVerifier::after(end), end, last.clone());
     let mut request = entries_since(last.at_ms);
     // A restored cluster resumes from the time of the backup, and reuses the numbers of the lost
     // entries.
-    let mut known = BTreeSet::new();
+    let mut existing = BTreeSet::new();
     let mut is_behind = match end {
         Some(end) if audit_log_contains(&conversation, request.clone(), end)? => false,
         Some(_) => {
             if matches!(to, Target::File(..)) {
-                known = hashes_in(&args.file)?;
+                existing = hashes_in(&args.file)?;
             }
             request.from_ms = 0;
             true
@@ -172,7 +173,7 @@ pub(super) fn run(
             return Err(incomplete());
         }
         let cluster = page.freshness.map(|freshness| freshness.cluster).unwrap_or_default();
-        let mut acts = Vec::new();
+        let mut entries = Vec::new();
         for entry in page.entries {
             let (link, record) = (link_of(&entry), entry.record.clone().unwrap_or_default());
             let before = std::mem::replace(&mut preceding, link);
@@ -181,10 +182,10 @@ pub(super) fn run(
                 is_behind = link == end;
                 continue;
             }
-            let line = Line::of(entry, previous_hash(before, link))?;
+            let line = ExportLine::of(entry, previous_hash(before, link))?;
             let act = &line.act;
             let is_known = match link {
-                Some(link) => known.contains(&link.hash),
+                Some(link) => existing.contains(&link.hash),
                 None => {
                     (act.at_ms, act.index, act.ordinal) <= (last.at_ms, last.index, last.ordinal)
                 }
@@ -195,35 +196,35 @@ pub(super) fn run(
             match audit_record_from_stored(record) {
                 Ok(record) => broken.extend(followed.take(&record)),
                 // The record is from a later release.
-                Err(_) => followed = Followed::after(link),
+                Err(_) => followed = AuditVerifier::after(link),
             }
             reached = Cursor::at(act);
             let json = json(&line)?;
-            acts.push((line.act, json));
+            entries.push((line.act, json));
         }
-        count += acts.len() as u64;
+        count += entries.len() as u64;
         // Send before writing: the next export resumes from the file, so unsent entries must not be
         // in it.
         if let Some(server) = &args.send_to {
-            let new =
-                &acts[acts.partition_point(|(act, _)| sent.is_some() && act.number <= sent)..];
+            let new = &entries
+                [entries.partition_point(|(act, _)| sent.is_some() && act.number <= sent)..];
             syslog::send(server, new, &cluster).map_err(|error| send_failure(server, &error))?;
         }
-        let lines = acts.into_iter().map(|(act, json)| match args.syslog {
-            true => syslog::line(&act, &json, &cluster) + "\n",
+        let lines = entries.into_iter().map(|(act, json)| match args.syslog {
+            true => syslog::syslog_line(&act, &json, &cluster) + "\n",
             false => json + "\n",
         });
         to.write(&lines.collect::<String>())?;
         request.after = page.next;
         if request.after.is_none() {
-            let end = page.trail.and_then(|trail| audit_link_from_stored(trail.last?).ok());
+            let end = page.trail.and_then(|audit_log| audit_link_from_stored(audit_log.last?).ok());
             broken.extend(end.and_then(|end| followed.end(end)));
             break;
         }
     }
     let failure = (!broken.is_empty()).then(|| broken_chain_failure(&broken));
     match to {
-        Target::Text(text) => return Ok(Answer { text, failure }),
+        Target::Text(text) => return Ok(CommandOutput { text, failure }),
         Target::Stream(stream) => stream.publish()?,
         Target::File(path, file) => {
             file.sync_all().map_err(|error| Failure::unwritable(&path, &error))?;
@@ -239,7 +240,7 @@ pub(super) fn run(
         text += &tr!("audit-cursor-unwritable-warning", file = path.display(), error);
         text.push('\n');
     }
-    Ok(keep_stdout_for_data(&args.file, Answer { text, failure }, terminal))
+    Ok(keep_stdout_for_data(&args.file, CommandOutput { text, failure }, terminal))
 }
 
 /// Returns the hash that `link` is chained to, if `before` is its predecessor.
@@ -251,24 +252,24 @@ fn previous_hash(before: Option<AuditLink>, link: Option<AuditLink>) -> Option<u
 }
 
 /// Serialises an entry as one line of JSON.
-fn json(line: &Line) -> Result<String, Failure> {
+fn json(line: &ExportLine) -> Result<String, Failure> {
     serde_json::to_string(line).map_err(|error| Failure::unwritable(Path::new("-"), &error.into()))
 }
 
 /// The error for an audit log with missing or modified entries.
-fn broken_chain_failure(broken: &[Broken]) -> Failure {
-    let told = broken.iter().map(|broken| match broken {
-        Broken::Missing(from, to) if from == to => tr!("audit-gap-entry-missing", from),
-        Broken::Missing(from, to) => tr!("audit-gap-entries-missing", from, to),
-        Broken::Changed(number) => tr!("audit-gap-entry-altered", number),
-        Broken::Again(number) => {
+fn broken_chain_failure(broken: &[AuditViolation]) -> Failure {
+    let described = broken.iter().map(|broken| match broken {
+        AuditViolation::Missing(from, to) if from == to => tr!("audit-gap-entry-missing", from),
+        AuditViolation::Missing(from, to) => tr!("audit-gap-entries-missing", from, to),
+        AuditViolation::Changed(number) => tr!("audit-gap-entry-altered", number),
+        AuditViolation::Again(number) => {
             tr!("audit-gap-entry-diverged", number)
         }
     });
     Failure::new(
         ErrorCode::AuditBroken,
         tr!("audit-gap"),
-        plain(&told.collect::<Vec<_>>().join("; ")).into_owned(),
+        plain(&described.collect::<Vec<_>>().join("; ")).into_owned(),
         tr!("audit-gap-remedy"),
     )
 }

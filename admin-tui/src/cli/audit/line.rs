@@ -1,7 +1,7 @@
 //! The line format of audit exports: an entry as JSON, with the bytes from which a verifier recomputes it.
 
+use acd::audit_log::AuditLink;
 use acd::codec::{audit_link_from_stored, audit_record_from_stored};
-use acd::trail::AuditLink;
 use data_encoding::BASE64;
 use language::Language;
 use prost::Message;
@@ -9,18 +9,18 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::Act;
+use super::AuditRow;
 use crate::failure::Failure;
-use crate::output::for_programs;
+use crate::output::with_machine_output;
 
 /// The fields that only verification needs.
 pub(super) const PROOF_FIELDS: [&str; 3] = ["previous", "covered", "context"];
 
 /// One exported entry.
 #[derive(Serialize)]
-pub(super) struct Line {
+pub(super) struct ExportLine {
     #[serde(flatten)]
-    pub act: Act,
+    pub act: AuditRow,
     /// The hash of the preceding entry, in hex. Null: the cluster no longer has that entry.
     previous: Option<String>,
     /// The bytes that the hash covers, in base64. Null: the entry predates the chain.
@@ -29,7 +29,7 @@ pub(super) struct Line {
     context: Option<String>,
 }
 
-impl Line {
+impl ExportLine {
     /// `previous`: the hash of the preceding entry, if known. The text is English with times in UTC, so that it does not
     /// depend on who exports or verifies.
     pub fn of(entry: api::AuditEntry, previous: Option<u128>) -> Result<Self, Failure> {
@@ -49,7 +49,7 @@ impl Line {
         context: Option<&[u8]>,
     ) -> Result<Self, Failure> {
         Ok(Self {
-            act: Language::English.within(|| for_programs(|| Act::of(entry)))?,
+            act: Language::English.within(|| with_machine_output(|| AuditRow::of(entry)))?,
             previous: previous.map(hex),
             covered: covered.map(|bytes| BASE64.encode(bytes)),
             context: context.map(|bytes| BASE64.encode(bytes)),
@@ -71,7 +71,7 @@ impl Line {
         let submission = acd::codec::decode_submission(&submission[1..]).ok()?;
         let mut entry = api::AuditEntry::decode(context).ok()?;
         let stored::AuditRecord { refused, inverse, before, .. } = entry.record.take()?;
-        let message = refused.map(|refusal| refusal.message).unwrap_or_default();
+        let message = refused.map(|rejection| rejection.message).unwrap_or_default();
         entry.record = Some(stored::AuditRecord {
             at_ms: u64::from_be_bytes(*at_ms),
             principal: submission.principal.to_string(),
@@ -80,7 +80,7 @@ impl Line {
             command: Some(acd::codec::command_to_stored(&submission.command)),
             refused: (!code.is_empty()).then_some(stored::Refusal { code, message }),
             inverse,
-            way: submission.way.map(|way| way.to_string()),
+            way: submission.way.map(|origin| origin.to_string()),
             link: Some(stored::AuditLink {
                 number: u64::from_be_bytes(*number),
                 hash: hash.to_be_bytes().to_vec().into(),

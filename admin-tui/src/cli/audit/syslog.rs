@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use rustix::io::Errno;
 use serde_json::Value;
 
-use super::Act;
+use super::AuditRow;
 
 /// RFC 5424 priorities: facility "log audit", with severity "notice" for successes and "warning"
 /// for rejections.
@@ -23,14 +23,14 @@ const TRUNCATED_BYTES_MAX: usize = 8_000;
 /// The maximum number of characters per string in a truncated entry.
 const TRUNCATED_CHARS_MAX: usize = 200;
 
-fn severity(act: &Act) -> u8 {
-    if act.refused.is_some() { PRIORITY_REJECTED } else { PRIORITY_SUCCESS }
+fn severity(entry: &AuditRow) -> u8 {
+    if entry.refused.is_some() { PRIORITY_REJECTED } else { PRIORITY_SUCCESS }
 }
 
 /// Formats an entry and its JSON as an RFC 5424 line.
-pub(super) fn line(act: &Act, json: &str, cluster: &str) -> String {
-    let severity = severity(act);
-    let time = i64::try_from(act.at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
+pub(super) fn syslog_line(entry: &AuditRow, json: &str, cluster: &str) -> String {
+    let severity = severity(entry);
+    let time = i64::try_from(entry.at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
     let time = time.map_or_else(|| "-".to_owned(), |time| time.to_string());
     format!("<{severity}>1 {time} {} quorumcall - audit - {json}", host_name(cluster))
 }
@@ -46,22 +46,22 @@ fn host_name(cluster: &str) -> String {
 }
 
 /// Sends entries to a local socket or to `HOST:PORT`.
-pub(super) fn send(server: &str, acts: &[(Act, String)], cluster: &str) -> io::Result<()> {
-    match acts.is_empty() {
+pub(super) fn send(server: &str, entries: &[(AuditRow, String)], cluster: &str) -> io::Result<()> {
+    match entries.is_empty() {
         true => Ok(()),
-        false if server.starts_with('/') => send_local(server, acts),
-        false => send_by_tcp(server, acts, cluster),
+        false if server.starts_with('/') => send_local(server, entries),
+        false => send_by_tcp(server, entries, cluster),
     }
 }
 
 /// Sends in the format of syslog(3), because rsyslog and journald do not parse RFC 5424 headers on
 /// local sockets.
-fn send_local(socket: &str, acts: &[(Act, String)]) -> io::Result<()> {
+fn send_local(socket: &str, entries: &[(AuditRow, String)]) -> io::Result<()> {
     let server = UnixDatagram::unbound()?;
     server.connect(socket)?;
     server.set_write_timeout(Some(IO_TIMEOUT))?;
-    for (act, json) in acts {
-        let severity = severity(act);
+    for (entry, json) in entries {
+        let severity = severity(entry);
         let send = |json: &str| server.send(format!("<{severity}>quorumcall: {json}").as_bytes());
         match send(json) {
             Err(error) if is_too_long(&error) => send(&truncate_entry(json)?)?,
@@ -80,23 +80,23 @@ fn is_too_long(error: &io::Error) -> bool {
 /// Truncates an entry and marks it as `cut`: long strings end with `…`, and changes that do not fit
 /// are dropped.
 fn truncate_entry(json: &str) -> serde_json::Result<String> {
-    let mut act: Value = serde_json::from_str(json)?;
-    if let Some(fields) = act.as_object_mut() {
+    let mut entry: Value = serde_json::from_str(json)?;
+    if let Some(fields) = entry.as_object_mut() {
         // A shortened entry cannot be verified.
         fields.retain(|name, _| !super::line::PROOF_FIELDS.contains(&name.as_str()));
     }
-    shorten(&mut act);
-    act["cut"] = true.into();
-    let changes = act["changes"].take();
-    let mut room = TRUNCATED_BYTES_MAX.saturating_sub(act.to_string().len());
+    shorten(&mut entry);
+    entry["cut"] = true.into();
+    let changes = entry["changes"].take();
+    let mut room = TRUNCATED_BYTES_MAX.saturating_sub(entry.to_string().len());
     let fitting = changes.as_array().into_iter().flatten().take_while(|change| {
         let length = change.to_string().len() + 1;
         let fits = length <= room;
         room = room.saturating_sub(length);
         fits
     });
-    act["changes"] = fitting.cloned().collect();
-    Ok(act.to_string())
+    entry["changes"] = fitting.cloned().collect();
+    Ok(entry.to_string())
 }
 
 fn shorten(value: &mut Value) {
@@ -114,10 +114,10 @@ fn shorten(value: &mut Value) {
 }
 
 /// Sends with RFC 6587 octet counting, and waits until the server has read everything.
-fn send_by_tcp(address: &str, acts: &[(Act, String)], cluster: &str) -> io::Result<()> {
+fn send_by_tcp(address: &str, entries: &[(AuditRow, String)], cluster: &str) -> io::Result<()> {
     let mut lines = Vec::new();
-    for (act, json) in acts {
-        let line = line(act, json, cluster);
+    for (entry, json) in entries {
+        let line = syslog_line(entry, json, cluster);
         // The line feed is part of the frame. Receivers that ignore the length, such as syslog-ng's `network()`, split on it.
         writeln!(lines, "{} {line}", line.len() + 1)?;
     }

@@ -9,14 +9,14 @@ use clap::Args;
 use language::tr;
 use serde::Serialize;
 
-use super::{Act, Trail, ago, parse_request, parse_since};
+use super::{AuditListing, AuditRow, cluster_time_ago, parse_request, parse_since};
 use crate::cli::agent::send_each;
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Flow, Proposal, Sent};
-use crate::cli::forecast::{Forecast, preview_caveat};
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::cli::outcome::Outcome;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::cli::preview::{Preview, preview_caveat};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, Table, left, plain, print};
 use crate::terminal::Terminal;
@@ -60,32 +60,34 @@ struct UndoItem {
 
 impl UndoItem {
     /// Plans the undo of `act`, given the `later` entries. Returns `None` if it has no inverse.
-    fn of(act: &Act, later: &[Act]) -> Option<Self> {
-        let (undo, back) = (act.undo.clone()?, act.back.clone()?);
-        let inverse = act.inverse.as_ref().map(|inverse| inverse.command);
-        let is_same = |other: &&Act| {
-            let is_such = other.command == act.command || Some(other.command) == inverse;
-            is_such && other.about == act.about && other.refused.is_none()
+    fn of(entry: &AuditRow, later: &[AuditRow]) -> Option<Self> {
+        let (undo, back) = (entry.undo.clone()?, entry.back.clone()?);
+        let inverse = entry.inverse.as_ref().map(|inverse| inverse.command);
+        let is_same = |other: &&AuditRow| {
+            let is_such = other.command == entry.command || Some(other.command) == inverse;
+            is_such && other.about == entry.about && other.refused.is_none()
         };
         let changed_by = later.iter().rfind(is_same).map(|other| other.principal.clone());
         let outcome = if changed_by.is_some() { Outcome::unchanged() } else { Outcome::planned() };
-        let (command, subject) = (act.command, act.subject.clone());
+        let (command, subject) = (entry.command, entry.subject.clone());
         Some(Self { command, subject, undo, changed_by, outcome, back })
     }
 }
 
 impl UndoPlan {
-    fn of(trail: Trail, request: &str) -> Self {
-        let Trail { freshness, acts, .. } = trail;
-        let is_of_it = |act: &Act| act.request.as_ref().is_some_and(|id| id.starts_with(request));
-        let all = acts.iter().enumerate().filter(|(_, act)| is_of_it(act));
-        let undone = all.filter_map(|(at, act)| UndoItem::of(act, &acts[at + 1..])).collect();
+    fn of(audit_log: AuditListing, request: &str) -> Self {
+        let AuditListing { freshness, acts: entries, .. } = audit_log;
+        let is_of_it =
+            |entry: &AuditRow| entry.request.as_ref().is_some_and(|id| id.starts_with(request));
+        let all = entries.iter().enumerate().filter(|(_, entry)| is_of_it(entry));
+        let undone =
+            all.filter_map(|(at, entry)| UndoItem::of(entry, &entries[at + 1..])).collect();
         Self { freshness, acts: undone, consequences: Vec::new() }
     }
 
     /// Returns the commands that can still be undone.
-    fn to_do(&self) -> impl Iterator<Item = &UndoItem> {
-        self.acts.iter().filter(|act| act.changed_by.is_none())
+    fn pending(&self) -> impl Iterator<Item = &UndoItem> {
+        self.acts.iter().filter(|entry| entry.changed_by.is_none())
     }
 }
 
@@ -93,50 +95,50 @@ pub(super) fn run(
     options: &Options,
     args: &AuditUndoArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let AuditUndoArgs { request, since, consent } = args;
     let conversation = ClusterConnection::open(options)?;
     let read = ReadArgs { linearizable: true };
-    let from_ms = ago(&conversation, *since, read)?;
-    let trail = Trail::read(&conversation, (from_ms, None), |_| true, usize::MAX, read)?;
-    let mut plan = UndoPlan::of(trail, request);
+    let from_ms = cluster_time_ago(&conversation, *since, read)?;
+    let audit_log = AuditListing::read(&conversation, (from_ms, None), |_| true, usize::MAX, read)?;
+    let mut plan = UndoPlan::of(audit_log, request);
     if plan.acts.is_empty() {
         let why = tr!("audit-undo-not-found", request);
         let remedy = tr!("audit-undo-not-found-remedy");
         return Err(Failure::not_found(tr!("error-nothing-changed"), why, remedy.into()));
     }
-    let commands: Vec<Command> = plan.to_do().map(|act| act.back.clone()).collect();
+    let commands: Vec<Command> = plan.pending().map(|entry| entry.back.clone()).collect();
     if commands.is_empty() {
-        return print(&plan, options.output).map(Answer::from);
+        return print(&plan, options.output).map(CommandOutput::from);
     }
-    let forecast = Forecast::of(&conversation, &commands);
-    plan.consequences = forecast.as_ref().map(Forecast::words).unwrap_or_default();
+    let forecast = Preview::of(&conversation, &commands);
+    plan.consequences = forecast.as_ref().map(Preview::describe).unwrap_or_default();
     plan.consequences.extend(preview_caveat(forecast.as_ref()));
     let count = commands.len();
     let proposal = Proposal {
         text: plan.table(),
-        obstacle: None,
-        ask: Ask::YesOrNo(tr!("audit-undo-confirm", count)),
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!("audit-undo-confirm", count)),
         needs_reason: false,
         report: plan,
     };
-    let flow = Flow { options, consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |plan, reason, terminal| {
-        let sent = conversation.ask(|client| async move {
+    let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
+    flow.execute(proposal, |plan, reason, terminal| {
+        let sent = conversation.request(|client| async move {
             Ok::<_, Failure>(send_each(&client, &commands, reason.as_ref(), terminal).await)
         })?;
         let failure = sent.iter().flatten().find_map(failure);
-        let to_do = plan.acts.iter_mut().filter(|act| act.changed_by.is_none());
-        for (act, sent) in to_do.zip(sent) {
-            act.outcome = sent.map_or_else(Outcome::skipped, |sent| sent.outcome());
+        let to_do = plan.acts.iter_mut().filter(|entry| entry.changed_by.is_none());
+        for (entry, sent) in to_do.zip(sent) {
+            entry.outcome = sent.map_or_else(Outcome::skipped, |sent| sent.outcome());
         }
         Ok(failure)
     })
 }
 
 /// Returns the failure of a command, or `None` if it succeeded.
-fn failure(sent: &Sent) -> Option<Failure> {
-    let failure = Failure::from_error(sent.answer.as_ref().err()?);
+fn failure(sent: &SentCommand) -> Option<Failure> {
+    let failure = Failure::from_error(sent.reply.as_ref().err()?);
     Some(match failure.code {
         ErrorCode::OutcomeUnknown => {
             let whether = tr!("audit-undo-outcome-unknown");
@@ -156,13 +158,13 @@ impl Printable for UndoPlan {
                 undo.strip_prefix("quorumcall ").unwrap_or(undo).to_owned(),
                 match changed_by {
                     Some(who) => tr!("audit-undo-superseded", who),
-                    None => outcome.words(),
+                    None => outcome.describe(),
                 },
             ]);
         }
         let more: String =
             self.consequences.iter().map(|text| format!("{}\n", plain(text))).collect();
-        format!("{}{more}\n{}", table.text("no audit entries"), self.freshness.line())
+        format!("{}{more}\n{}", table.text("no audit entries"), self.freshness.footer())
     }
 }
 
@@ -170,68 +172,71 @@ impl Printable for UndoPlan {
 mod tests {
     use acd::ids::AgentId;
 
-    use crate::cli::tests::is_documented;
-    use crate::testing::{Node, Ran};
+    use crate::cli::tests::assert_documented;
+    use crate::testing::{CliRun, TestNode};
 
-    fn run(node: &Node, line: &str) -> Ran {
-        let ran = node.run(&line.split(' ').collect::<Vec<_>>());
-        node.show_acts();
-        ran
+    fn run(node: &TestNode, line: &str) -> CliRun {
+        let output = node.run(&line.split(' ').collect::<Vec<_>>());
+        node.refresh_audit_log();
+        output
     }
 
-    fn is_moved(node: &Node, agent: &str) -> bool {
+    fn is_moved(node: &TestNode, agent: &str) -> bool {
         let agent = AgentId::new(agent).expect("a slug");
-        node.inside().centre.agent(&agent).expect("there").moved.is_some()
+        node.state().centre.agent(&agent).expect("there").moved.is_some()
     }
 
     #[test]
     fn undo_reverts_whole_action_but_keeps_later_changes() {
-        let node = Node::at_work();
+        let node = TestNode::with_live_work();
         let for_an_hour = "--to general --for 1h --reason rush --yes";
         run(&node, &format!("agent move anna olha petro {for_an_hour}")).ok();
-        let trail = run(&node, "audit list -o json").ok().json();
-        let acts = trail["acts"].as_array().expect("acts").iter();
-        let moves: Vec<_> = acts
-            .filter(|act| act["command"] == "agent move")
-            .map(|act| act["request"].as_str().expect("a valid ID").to_owned())
+        let audit_log = run(&node, "audit list -o json").ok().json();
+        let entries = audit_log["acts"].as_array().expect("acts").iter();
+        let moves: Vec<_> = entries
+            .filter(|entry| entry["command"] == "agent move")
+            .map(|entry| entry["request"].as_str().expect("a valid ID").to_owned())
             .collect();
         assert_eq!(moves.len(), 3);
-        let act = &moves[0][..16];
-        assert!(moves.iter().all(|id| id.starts_with(act)), "{moves:?}");
+        let entry = &moves[0][..16];
+        assert!(moves.iter().all(|id| id.starts_with(entry)), "{moves:?}");
 
         run(&node, "agent move petro --to billing --for 2h").ok();
-        let plan = run(&node, &format!("audit undo {act} --dry-run -o json")).ok().json();
-        is_documented(&plan);
+        let plan = run(&node, &format!("audit undo {entry} --dry-run -o json")).ok().json();
+        assert_documented(&plan);
         let changed = ["anna", "olha", "petro"].map(|agent| {
-            let acts = plan["acts"].as_array().expect("acts");
-            let is_it = |act: &&serde_json::Value| {
-                act["subject"].as_str().is_some_and(|subject| subject.starts_with(agent))
+            let entries = plan["acts"].as_array().expect("acts");
+            let is_match = |entry: &&serde_json::Value| {
+                entry["subject"].as_str().is_some_and(|subject| subject.starts_with(agent))
             };
-            acts.iter().find(is_it).expect("an audit entry")["changed_by"].clone()
+            entries.iter().find(is_match).expect("an audit entry")["changed_by"].clone()
         });
         assert_eq!(serde_json::json!(changed), serde_json::json!([null, null, "olena"]));
-        assert_eq!(run(&node, &format!("audit undo {act}")).error(), "E-NEEDS-YES");
+        assert_eq!(run(&node, &format!("audit undo {entry}")).error(), "E-NEEDS-YES");
 
-        let done = run(&node, &format!("audit undo {act} --yes")).ok();
+        let done = run(&node, &format!("audit undo {entry} --yes")).ok();
         assert!(done.out.contains("agent end-move anna"), "{}", done.out);
         assert_eq!(["anna", "olha", "petro"].map(|it| is_moved(&node, it)), [false, false, true]);
-        let again = run(&node, &format!("audit undo {act} --yes")).ok();
+        let again = run(&node, &format!("audit undo {entry} --yes")).ok();
         assert!(again.out.contains("skipped: since changed by olena"), "{}", again.out);
         assert_eq!(run(&node, "audit undo 0123456789abcdef").error(), "E-NOT-FOUND");
     }
 
     #[test]
     fn undo_restores_each_agents_own_queues() {
-        let node = Node::at_work();
+        let node = TestNode::with_live_work();
         run(&node, "agent move olha --serve billing=2,general=1 --reason usual --yes").ok();
         run(&node, "agent move anna olha --to post --reason mail --yes").ok();
-        let trail = run(&node, "audit list -o json").ok().json();
-        let last = trail["acts"].as_array().and_then(|acts| acts.last()).expect("an audit entry");
-        let act = &last["request"].as_str().expect("a valid ID")[..16];
-        run(&node, &format!("audit undo {act} --yes")).ok();
+        let audit_log = run(&node, "audit list -o json").ok().json();
+        let last = audit_log["acts"]
+            .as_array()
+            .and_then(|entries| entries.last())
+            .expect("an audit entry");
+        let entry = &last["request"].as_str().expect("a valid ID")[..16];
+        run(&node, &format!("audit undo {entry} --yes")).ok();
         let serves = |agent: &str| {
             let agent = AgentId::new(agent).expect("a slug");
-            let inside = node.inside();
+            let inside = node.state();
             let queues = inside.centre.agent(&agent).expect("there").queues().to_vec();
             queues.iter().map(|a| format!("{} {}", a.queue, a.grade.get())).collect::<Vec<_>>()
         };

@@ -5,7 +5,7 @@ use std::fmt;
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 
-use acd::trail::AuditLink;
+use acd::audit_log::AuditLink;
 use clap::Args;
 use data_encoding::BASE64;
 use flate2::read::MultiGzDecoder;
@@ -15,10 +15,10 @@ use serde::de::{self, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::line::{Line, hex, json_of};
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::line::{ExportLine, hex, json_of};
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Facts, Printable, plain, print};
+use crate::output::{Printable, PropertyList, plain, print};
 
 /// The longest line: an entry has at most three objects of 128 KiB, each as text and as base64.
 const LINE_BYTES_MAX: u64 = 4 << 20;
@@ -49,7 +49,7 @@ struct VerificationResult {
 impl Printable for VerificationResult {
     fn table(&self) -> String {
         let Self { verified, unverified, first_number: first, last_number: last, last_hash } = self;
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts.fact("verified entries", verified.to_string());
         if *unverified > 0 {
             facts.fact("unverifiable leading entries", unverified.to_string());
@@ -159,8 +159,9 @@ impl Chain {
         };
         let link = AuditLink { number, hash: parse(hash)? };
         let stated = proof.previous.as_deref().map(parse).transpose()?;
-        let known = number.checked_sub(1).and_then(|number| self.hashes.get(&number).copied());
-        let previous = if number == 1 { Some(0) } else { known.or(stated) };
+        let previous_hash =
+            number.checked_sub(1).and_then(|number| self.hashes.get(&number).copied());
+        let previous = if number == 1 { Some(0) } else { previous_hash.or(stated) };
         let is_new = !self.hashes.contains_key(&number);
         let sequence = self.append_link(link);
         let (Some(covered), Some(context)) = (&proof.covered, &proof.context) else {
@@ -174,7 +175,7 @@ impl Chain {
         if ![previous, stated].into_iter().flatten().all(is_intact) {
             return Err(tr!("audit-verify-hash-mismatch", number));
         }
-        let rebuilt = Line::rebuild(&covered, &context, link.hash, stated);
+        let rebuilt = ExportLine::rebuild(&covered, &context, link.hash, stated);
         let expected = rebuilt.and_then(|line| serde_json::to_value(line).ok());
         let expected = expected.ok_or_else(|| tr!("audit-verify-undecodable", number))?;
         if let Some(field) = first_difference(&fields, &expected) {
@@ -192,7 +193,7 @@ impl Chain {
         let before = self.last_in_file.replace(link).map(|before| before.number);
         if self.hashes.insert(number, hash).is_some_and(|other| other != hash) {
             // The chain continues from this entry.
-            self.hashes.retain(|kept, _| *kept <= number);
+            self.hashes.retain(|entry_number, _| *entry_number <= number);
             return Err(tr!("audit-verify-two-hashes", number));
         }
         // Entries that predate the chain are followed by entry 1.
@@ -264,7 +265,7 @@ impl<'de> Visitor<'de> for UniqueKeys {
     }
 }
 
-pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<Answer, Failure> {
+pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<CommandOutput, Failure> {
     let mut inputs: Vec<_> =
         args.files.iter().map(|path| Input::open(path)).collect::<Result<_, _>>()?;
     inputs.sort_by_cached_key(Input::position);
@@ -288,7 +289,7 @@ pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<Answer, F
             let (first_number, last_number, last_hash) = (*first, *last, hex(*hash));
             let verified =
                 VerificationResult { verified, unverified, first_number, last_number, last_hash };
-            print(&verified, options.output).map(Answer::from)
+            print(&verified, options.output).map(CommandOutput::from)
         }
         None => Err(Failure::new(
             ErrorCode::AuditBroken,
@@ -309,21 +310,21 @@ mod tests {
 
     use flate2::write::GzEncoder;
 
-    use super::super::export::tests::{acts, has};
+    use super::super::export::tests::{audit_records, serve_records};
     use super::*;
-    use crate::cli::tests::is_documented;
-    use crate::testing::{Node, Ran};
+    use crate::cli::tests::assert_documented;
+    use crate::testing::{CliRun, TestNode};
 
     /// A node with six entries, and the lines of its export.
-    fn exported(options: &[&str]) -> (Node, Vec<String>) {
-        let (node, all) = (Node::start(), acts(6));
-        has(&node, &all, &all);
+    fn exported(options: &[&str]) -> (TestNode, Vec<String>) {
+        let (node, all) = (TestNode::start(), audit_records(6));
+        serve_records(&node, &all, &all);
         let text = node.run(&[&["audit", "export", "-"], options].concat()).ok().out;
         let lines = text.lines().map(|line| format!("{line}\n")).collect();
         (node, lines)
     }
 
-    fn verify(node: &Node, contents: &[&[u8]]) -> Ran {
+    fn verify(node: &TestNode, contents: &[&[u8]]) -> CliRun {
         let directory = tempfile::tempdir().expect("a directory");
         let mut args = ["audit", "verify", "-o", "json"].map(String::from).to_vec();
         for (number, content) in contents.iter().enumerate() {
@@ -341,8 +342,11 @@ mod tests {
             let from_notepad = format!("\u{feff}{}\r\n", lines.concat().replace('\n', "\r\n"));
             for text in [lines.concat(), from_notepad] {
                 let result = verify(&node, &[text.as_bytes()]).ok().json();
-                is_documented(&result);
-                assert_eq!(result["last_hash"], hex(acts(6)[5].link.expect("a link").hash));
+                assert_documented(&result);
+                assert_eq!(
+                    result["last_hash"],
+                    hex(audit_records(6)[5].link.expect("a link").hash)
+                );
                 assert_eq!((&result["verified"], &result["unverified"]), (&6.into(), &0.into()));
             }
         }
@@ -357,8 +361,8 @@ mod tests {
         let (middle, newest) = (lines[1..4].concat(), lines[4..].concat());
         let all = verify(&node, &[b"", newest.as_bytes(), middle.as_bytes(), &oldest]);
         assert_eq!(all.ok().json()["verified"], 6);
-        let alone = verify(&node, &[newest.as_bytes()]).ok().json();
-        assert_eq!((&alone["verified"], &alone["first_number"]), (&2.into(), &5.into()));
+        let single = verify(&node, &[newest.as_bytes()]).ok().json();
+        assert_eq!((&single["verified"], &single["first_number"]), (&2.into(), &5.into()));
         let gap = verify(&node, &[newest.as_bytes(), &oldest]);
         assert!(gap.err.contains("entries 3 to 4 are missing"), "{gap:?}");
     }
@@ -375,9 +379,9 @@ mod tests {
                 _ => "abcd".into(),
             };
             let text = format!("{}{altered}\n{}", lines[..2].concat(), lines[3..].concat());
-            let ran = verify(&node, &[text.as_bytes()]);
-            assert_eq!(ran.error(), "E-AUDIT-BROKEN", "{name}");
-            assert!(ran.err.contains(":3: "), "{name}: {ran:?}");
+            let output = verify(&node, &[text.as_bytes()]);
+            assert_eq!(output.error(), "E-AUDIT-BROKEN", "{name}");
+            assert!(output.err.contains(":3: "), "{name}: {output:?}");
         }
     }
 
@@ -389,10 +393,10 @@ mod tests {
         stripped["covered"].take();
         let mut unchained = stripped.clone();
         unchained["hash"].take();
-        let mut forged = acts(2);
+        let mut forged = audit_records(2);
         forged[1].principal = acd::ids::PrincipalId::new("olena").expect("a name");
         forged[1].link = Some(AuditLink::after(forged[0].link, &forged[1]));
-        has(&node, &forged, &forged);
+        serve_records(&node, &forged, &forged);
         let forged = node.run(&["audit", "export", "-"]).ok().out;
         for (text, problem) in [
             (picked(&[1, 2, 4]), "entry 3 is missing"),
@@ -405,9 +409,9 @@ mod tests {
             (lines[0].replacen('{', r#"{"principal":"olena","#, 1), "not an exported audit entry"),
             (String::new(), "no verifiable entries"),
         ] {
-            let ran = verify(&node, &[text.as_bytes()]);
-            assert_eq!(ran.error(), "E-AUDIT-BROKEN", "{problem}");
-            assert!(ran.err.contains(problem), "{problem}: {ran:?}");
+            let output = verify(&node, &[text.as_bytes()]);
+            assert_eq!(output.error(), "E-AUDIT-BROKEN", "{problem}");
+            assert!(output.err.contains(problem), "{problem}: {output:?}");
         }
     }
 

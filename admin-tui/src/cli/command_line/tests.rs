@@ -172,7 +172,7 @@ fn generated_lines_parse_as_mutating_commands() {
         assert_eq!(shell_line(&line), format!("quorumcall {expected}"));
         let args = ["quorumcall".to_owned()].into_iter().chain(line);
         let cli = Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{expected}: {error}"));
-        assert!(cli.command.changes(), "{expected}");
+        assert!(cli.command.is_mutating(), "{expected}");
     }
 }
 

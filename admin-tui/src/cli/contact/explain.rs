@@ -10,10 +10,10 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::super::offer::{PastOffer, With};
-use super::record::{Closed, Record};
+use super::super::offer::{CurrentOffer, PastOffer};
+use super::record::{ClosedSummary, Record};
 use super::{ContactExplainArgs, ContactRow};
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::options::{Options, ReadArgs};
@@ -22,43 +22,54 @@ use crate::output::{Freshness, Printable, Table, ago, ahead, duration, left, pla
 pub(super) fn run(options: &Options, args: &ContactExplainArgs) -> Result<String, Failure> {
     let contact = &args.contact;
     let conversation = ClusterConnection::open(options)?;
-    let answers =
-        conversation.ask(|client| async move { ask(&client, args.read, contact).await })?;
+    let answers = conversation
+        .request(|client| async move { read_contact(&client, args.read, contact).await })?;
     match answers {
-        Answers::Live { why, place, queue } => {
-            let story = Story::of(*why, *place, queue.map(|queue| *queue), args.agents)?;
+        ContactReads::Live { explanation, status, queue } => {
+            let story = ContactExplanation::of(
+                *explanation,
+                *status,
+                queue.map(|queue| *queue),
+                args.agents,
+            )?;
             print(&story, options.output)
         }
-        Answers::Over(place) => print(&Over::of(contact, *place)?, options.output),
+        ContactReads::Closed(status) => {
+            print(&ClosedExplanation::of(contact, *status)?, options.output)
+        }
     }
 }
 
 /// The responses to the reads about a contact.
-enum Answers {
+enum ContactReads {
     Live {
-        why: Box<api::ExplainContactResponse>,
+        explanation: Box<api::ExplainContactResponse>,
         /// The contact's status.
-        place: Box<api::GetContactResponse>,
+        status: Box<api::GetContactResponse>,
         /// The configuration of its queue, if the queue still exists.
         queue: Option<Box<stored::QueueConfig>>,
     },
-    Over(Box<api::GetContactResponse>),
+    Closed(Box<api::GetContactResponse>),
 }
 
-async fn ask(client: &Client, read: ReadArgs, contact: &ContactId) -> Result<Answers, ClientError> {
+async fn read_contact(
+    client: &Client,
+    read: ReadArgs,
+    contact: &ContactId,
+) -> Result<ContactReads, ClientError> {
     let (linearizable, contact) = (read.linearizable, contact.to_string());
     let explain = api::ExplainContactRequest { linearizable, contact: contact.clone() };
     let why = client.ask(explain).await;
-    let place = client.ask(api::GetContactRequest { linearizable, contact }).await;
-    let place = Box::new(match (&why, place) {
-        (_, Ok(place)) => place,
+    let status = client.ask(api::GetContactRequest { linearizable, contact }).await;
+    let status = Box::new(match (&why, status) {
+        (_, Ok(status)) => status,
         // The contact was closed between the two reads.
         (Ok(_), Err(ClientError::NotFound { .. })) => api::GetContactResponse::default(),
         (_, Err(error)) => return Err(error),
     });
     let why = match why {
         Ok(why) => why,
-        Err(ClientError::NotFound { .. }) => return Ok(Answers::Over(place)),
+        Err(ClientError::NotFound { .. }) => return Ok(ContactReads::Closed(status)),
         Err(error) => return Err(error),
     };
     let queue = api::ListQueuesRequest { linearizable, queue: Some(why.queue.clone()) };
@@ -68,12 +79,12 @@ async fn ask(client: &Client, read: ReadArgs, contact: &ContactId) -> Result<Ans
         Err(ClientError::NotFound { .. }) => None,
         Err(error) => return Err(error),
     };
-    Ok(Answers::Live { why: Box::new(why), place, queue: queue.map(Box::new) })
+    Ok(ContactReads::Live { explanation: Box::new(why), status, queue: queue.map(Box::new) })
 }
 
 /// The explanation of a live contact.
 #[derive(Debug, Serialize)]
-struct Story {
+struct ContactExplanation {
     freshness: Freshness,
     contact: String,
     queue: String,
@@ -89,9 +100,9 @@ struct Story {
     steps: u64,
     /// The contact's status. `None` if it closed between the two reads.
     live: Option<ContactRow>,
-    next: Next,
+    next: NextEvent,
     /// The current offer or assignment.
-    with: Option<With>,
+    with: Option<CurrentOffer>,
     /// Failed offers, oldest first.
     past_offers: Vec<PastOffer>,
     /// For a waiting contact, how many agents each rule excludes. An agent is counted only under
@@ -105,7 +116,7 @@ struct Story {
 
 /// The next event of a contact.
 #[derive(Debug, Serialize)]
-struct Next {
+struct NextEvent {
     /// `step`, `spill`, `cool-down`, `preferred`, `scheduled` or `offer-timeout`. `None` if no
     /// timed event is due.
     kind: Option<&'static str>,
@@ -131,7 +142,7 @@ struct ExcludedAgent {
     about: String,
 }
 
-impl Story {
+impl ContactExplanation {
     fn of(
         why: api::ExplainContactResponse,
         place: api::GetContactResponse,
@@ -146,7 +157,7 @@ impl Story {
             }
         }
         let live = place.live.map(|live| ContactRow::of(live, freshness.now_ms));
-        let next = Next::of(&why, live.as_ref(), queue.as_ref());
+        let next = NextEvent::of(&why, live.as_ref(), queue.as_ref());
         let api::ExplainContactResponse {
             contact,
             queue: in_queue,
@@ -187,7 +198,7 @@ impl Story {
             steps,
             live,
             next,
-            with: with.map(With::of),
+            with: with.map(CurrentOffer::of),
             past_offers: past_offers.into_iter().map(PastOffer::of).collect(),
             excluded: excluded.collect(),
             agents: agents.collect(),
@@ -196,7 +207,7 @@ impl Story {
     }
 }
 
-impl Next {
+impl NextEvent {
     fn of(
         why: &api::ExplainContactResponse,
         live: Option<&ContactRow>,
@@ -207,7 +218,7 @@ impl Next {
         if let (Some(at), "queued" | "scheduled") = (why.next_review_ms, &*why.stage) {
             let (kind, text) = match &*why.stage {
                 "scheduled" => ("scheduled", tr!("contact-next-scheduled").into()),
-                _ => review(at, why, live, queue),
+                _ => describe_timed_event(at, why, live, queue),
             };
             return by_itself(kind, at, text);
         }
@@ -230,7 +241,7 @@ impl Next {
 }
 
 /// Returns the kind and description of the timed event due at `at`.
-fn review(
+fn describe_timed_event(
     at: u64,
     why: &api::ExplainContactResponse,
     live: Option<&ContactRow>,
@@ -282,7 +293,7 @@ fn step_text(step: &stored::Step) -> String {
     }
 }
 
-impl Printable for Story {
+impl Printable for ContactExplanation {
     fn table(&self) -> String {
         let mut text = String::new();
         let mut line = |indent: &str, what: &str| {
@@ -327,7 +338,7 @@ impl Printable for Story {
             }
         };
         line("  ", &position);
-        if let Some(With { token, agent, site, offered_ms, reason }) = &self.with {
+        if let Some(CurrentOffer { token, agent, site, offered_ms, reason }) = &self.with {
             line("", "");
             let with = tr!(
                 "contact-explain-with-agent",
@@ -385,7 +396,7 @@ impl Printable for Story {
             text.push_str(&table.text("no agents are excluded"));
             text.push('\n');
         }
-        text + &self.freshness.line()
+        text + &self.freshness.footer()
     }
 }
 
@@ -407,18 +418,18 @@ fn position_text(arrived_ms: u64, effective_ms: i64) -> String {
 
 /// A closed contact.
 #[derive(Debug, Serialize)]
-struct Over {
+struct ClosedExplanation {
     freshness: Freshness,
     contact: String,
     /// Always `closed`.
     stage: &'static str,
     /// The closing summary, if the contact closed recently.
-    closed: Option<Closed>,
+    closed: Option<ClosedSummary>,
     /// The node's records for this id, newest first.
     records: Vec<Record>,
 }
 
-impl Over {
+impl ClosedExplanation {
     fn of(contact: &ContactId, place: api::GetContactResponse) -> Result<Self, Failure> {
         let freshness = Freshness::of(place.freshness)?;
         if place.closed.is_none() && place.records.is_empty() {
@@ -433,13 +444,13 @@ impl Over {
             freshness,
             contact: contact.as_str().to_owned(),
             stage: "closed",
-            closed: place.closed.map(Closed::of),
+            closed: place.closed.map(ClosedSummary::of),
             records: place.records.iter().map(Record::of).collect(),
         })
     }
 }
 
-impl Printable for Over {
+impl Printable for ClosedExplanation {
     fn table(&self) -> String {
         let now_ms = self.freshness.now_ms;
         let ended = match (self.records.first(), &self.closed) {
@@ -459,7 +470,7 @@ impl Printable for Over {
             text += &record.facts(now_ms).text();
             text.push('\n');
         }
-        text + &self.freshness.line()
+        text + &self.freshness.footer()
     }
 }
 

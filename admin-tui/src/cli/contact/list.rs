@@ -7,7 +7,7 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::ContactRow;
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, Table, duration, left, print, right};
@@ -62,7 +62,7 @@ pub enum StageArg {
 
 impl StageArg {
     /// Returns the stage's name in the API.
-    fn word(self) -> &'static str {
+    fn keyword(self) -> &'static str {
         match self {
             Self::Scheduled => "scheduled",
             Self::Queued => "queued",
@@ -81,7 +81,7 @@ pub(super) fn run(options: &Options, args: &ContactListArgs) -> Result<String, F
         linearizable: args.read.linearizable,
         queue: args.queue.as_ref().map(|id| id.as_str().to_owned()),
         site: args.site.as_ref().map(|id| id.as_str().to_owned()),
-        stage: args.stage.map(|stage| stage.word().to_owned()),
+        stage: args.stage.map(|stage| stage.keyword().to_owned()),
         text: args.text.clone(),
         skip: args.skip,
         page_size: args.limit,
@@ -139,6 +139,6 @@ impl Printable for ContactList {
             }
             None => String::new(),
         };
-        format!("{}{more}\n{}", table.text("no contacts"), self.freshness.line())
+        format!("{}{more}\n{}", table.text("no contacts"), self.freshness.footer())
     }
 }

@@ -1,11 +1,11 @@
 //! `quorumcall contact`.
 
+mod actions;
 mod explain;
+mod history;
 mod list;
 mod record;
 mod show;
-mod steer;
-mod way;
 
 use std::io::Write;
 
@@ -16,17 +16,17 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::effect::Effect;
-use super::offer::With;
-use crate::failure::{Answer, Failure};
+use super::offer::CurrentOffer;
+use crate::failure::{CommandOutput, Failure};
 use crate::labels;
 use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
 use crate::values::parse_contact;
 
+pub use actions::{ContactMoveArgs, ContactRemoveArgs};
 pub use list::ContactListArgs;
 pub(in crate::cli) use record::{Attribute, Record, add_multiline_fact};
-pub(in crate::cli) use show::Live;
-pub use steer::{ContactMoveArgs, ContactRemoveArgs};
+pub(in crate::cli) use show::LiveDetails;
 
 /// Contact subcommands.
 #[derive(Debug, Subcommand)]
@@ -71,9 +71,9 @@ pub struct ContactExplainArgs {
 impl ContactVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) | Self::Show(_) | Self::Explain(_) => Effect::Reads,
-            Self::Move(args) => Effect::unless(args.consent.dry_run),
-            Self::Remove(args) => Effect::unless(args.consent.dry_run),
+            Self::List(_) | Self::Show(_) | Self::Explain(_) => Effect::Read,
+            Self::Move(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -82,13 +82,13 @@ impl ContactVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         match self {
-            Self::List(args) => list::run(options, args).map(Answer::from),
-            Self::Show(args) => show::run(options, args).map(Answer::from),
-            Self::Explain(args) => explain::run(options, args).map(Answer::from),
-            Self::Move(args) => steer::to_queue(options, args, terminal, out),
-            Self::Remove(args) => steer::remove(options, args, terminal, out),
+            Self::List(args) => list::run(options, args).map(CommandOutput::from),
+            Self::Show(args) => show::run(options, args).map(CommandOutput::from),
+            Self::Explain(args) => explain::run(options, args).map(CommandOutput::from),
+            Self::Move(args) => actions::move_to_queue(options, args, terminal, out),
+            Self::Remove(args) => actions::remove(options, args, terminal, out),
         }
     }
 }
@@ -120,7 +120,7 @@ struct ContactRow {
     /// The zero-based routing step reached.
     step: u32,
     /// The current offer or assignment.
-    with: Option<With>,
+    with: Option<CurrentOffer>,
     failed_offers: u32,
     transfers: u32,
     /// Whether the agent or ingress was lost during the conversation.
@@ -178,7 +178,7 @@ impl ContactRow {
             effective_ms,
             entered_queue_ms,
             step,
-            with: with.map(With::of),
+            with: with.map(CurrentOffer::of),
             failed_offers,
             transfers,
             orphaned,

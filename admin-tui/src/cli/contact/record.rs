@@ -8,40 +8,42 @@ use prost::Message;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::way::{Moment, agents_in_wrap_up};
+use super::history::{HistoryRow, agents_in_wrap_up};
 use crate::labels;
-use crate::output::{Facts, ago, duration};
+use crate::output::{PropertyList, ago, duration};
 
 /// Returns whether `record` already contains everything in the amendment.
-pub(super) fn repeats(said: &Amendment, record: &ClosedContact) -> bool {
-    let has = |known: &Option<String>, said: &Option<String>| said.is_none() || said == known;
-    said.csat.is_none()
-        && said.passed_out.is_none()
-        && has(&record.disposition, &said.disposition)
-        && has(&record.recording, &said.recording)
-        && has(&record.notes, &said.notes)
-        && said.resolved.is_none_or(|said| Some(said) == record.resolved)
+pub(super) fn is_already_applied(amendment: &Amendment, record: &ClosedContact) -> bool {
+    let is_covered = |recorded: &Option<String>, amendment: &Option<String>| {
+        amendment.is_none() || amendment == recorded
+    };
+    amendment.csat.is_none()
+        && amendment.passed_out.is_none()
+        && is_covered(&record.disposition, &amendment.disposition)
+        && is_covered(&record.recording, &amendment.recording)
+        && is_covered(&record.notes, &amendment.notes)
+        && amendment.resolved.is_none_or(|amendment| Some(amendment) == record.resolved)
 }
 
 /// Formats an amendment to a record.
-pub(super) fn later(said: &Amendment) -> String {
-    let mut facts = Facts::default();
-    if let Some(score) = said.csat {
+pub(super) fn format_amendment(amendment: &Amendment) -> String {
+    let mut facts = PropertyList::default();
+    if let Some(score) = amendment.csat {
         facts.fact("customer rating", tr!("contact-survey-score", score));
     }
-    if let Some(number) = &said.passed_out {
+    if let Some(number) = &amendment.passed_out {
         facts.fact("transferred to", number);
     }
-    if let Some(disposition) = &said.disposition {
+    if let Some(disposition) = &amendment.disposition {
         facts.fact("later disposition", disposition);
     }
-    if let Some(resolved) = said.resolved {
+    if let Some(resolved) = amendment.resolved {
         facts.fact("resolved", yes_or_no(resolved));
     }
-    if let Some(recording) = &said.recording {
+    if let Some(recording) = &amendment.recording {
         facts.fact("recording", recording);
     }
-    if let Some(notes) = &said.notes {
+    if let Some(notes) = &amendment.notes {
         add_multiline_fact(&mut facts, tr!("label-notes"), notes);
     }
     facts.text()
@@ -66,27 +68,27 @@ pub(super) fn attributes(encoded: &[u8]) -> Vec<Attribute> {
 }
 
 /// Adds a fact without translating its name again, which would rename an attribute such as `queue`.
-fn add_translated_fact(facts: &mut Facts, name: &str, value: &str) {
+fn add_translated_fact(facts: &mut PropertyList, name: &str, value: &str) {
     Language::English.within(|| {
         facts.fact(name, value);
     });
 }
 
 /// Adds a multi-line text under an already translated name.
-pub(in crate::cli) fn add_multiline_fact(facts: &mut Facts, name: &str, text: &str) {
+pub(in crate::cli) fn add_multiline_fact(facts: &mut PropertyList, name: &str, text: &str) {
     for (name, line) in iter::once(name).chain(iter::repeat("")).zip(text.lines()) {
         add_translated_fact(facts, name, line);
     }
 }
 
 /// Adds a contact's history, one event per line.
-pub(super) fn add_history_facts(facts: &mut Facts, way: &[Moment]) {
-    for (after, what) in way.iter().map(Moment::line) {
+pub(super) fn add_history_facts(facts: &mut PropertyList, history: &[HistoryRow]) {
+    for (after, what) in history.iter().map(HistoryRow::line) {
         add_translated_fact(facts, &tr!("duration-after", duration = after), what);
     }
 }
 
-pub(super) fn add_attribute_facts(facts: &mut Facts, attributes: &[Attribute]) {
+pub(super) fn add_attribute_facts(facts: &mut PropertyList, attributes: &[Attribute]) {
     for Attribute { name, value } in attributes {
         add_translated_fact(facts, &tr!("label-attribute", name), value);
     }
@@ -94,7 +96,7 @@ pub(super) fn add_attribute_facts(facts: &mut Facts, attributes: &[Attribute]) {
 
 /// The summary of a recently closed contact.
 #[derive(Debug, Serialize)]
-pub(super) struct Closed {
+pub(super) struct ClosedSummary {
     pub(super) arrived_ms: u64,
     pub(super) closed_ms: u64,
     outcome: &'static str,
@@ -104,7 +106,7 @@ pub(super) struct Closed {
     pub(super) outcome_text: &'static str,
 }
 
-impl Closed {
+impl ClosedSummary {
     pub(super) fn of(stored: stored::ClosedContact) -> Self {
         let (outcome, outcome_text) = labels::outcome(stored.outcome());
         let stored::ClosedContact { arrived_ms, closed_ms, agent, .. } = stored;
@@ -123,7 +125,7 @@ pub(in crate::cli) struct Record {
     pub attributes: Vec<Attribute>,
     /// The contact's history. Empty if it only waited until it closed, or if the record predates
     /// feature level 3.
-    way: Vec<Moment>,
+    way: Vec<HistoryRow>,
     #[serde(skip)]
     pub outcome_text: &'static str,
 }
@@ -131,28 +133,28 @@ pub(in crate::cli) struct Record {
 impl Record {
     pub(in crate::cli) fn of(stored: &stored::ContactRecord) -> Self {
         let mut contact = ClosedContact::of(stored);
-        contact.channel.0 = labels::known(contact.channel.0);
-        contact.outcome.0 = labels::known(contact.outcome.0);
+        contact.channel.0 = labels::or_unknown(contact.channel.0);
+        contact.outcome.0 = labels::or_unknown(contact.outcome.0);
         Self {
             seq: stored.seq,
             contact,
             token: stored.token,
             consult_of: stored.consult_of.clone(),
             attributes: attributes(&stored.attributes),
-            way: stored.way.iter().filter_map(Moment::of).collect(),
+            way: stored.way.iter().filter_map(HistoryRow::of).collect(),
             outcome_text: labels::outcome(stored.outcome()).1,
         }
     }
 
     /// Returns the record in human-readable form.
-    pub(super) fn facts(&self, now_ms: u64) -> Facts {
+    pub(super) fn facts(&self, now_ms: u64) -> PropertyList {
         let contact = &self.contact;
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
-            .fact("ended", ended(contact.closed_ms, now_ms, self.outcome_text))
-            .fact("channel", channel(&contact.channel.0, contact.priority))
+            .fact("ended", format_closing(contact.closed_ms, now_ms, self.outcome_text))
+            .fact("channel", format_channel(&contact.channel.0, contact.priority))
             .fact("queue", &contact.queue)
-            .fact("arrived", arrived(contact.arrived_ms, now_ms, &contact.site))
+            .fact("arrived", format_arrival(contact.arrived_ms, now_ms, &contact.site))
             .fact("ingress", &contact.ingress);
         match (contact.answered_ms, &contact.agent) {
             (Some(answered), agent) => {
@@ -201,16 +203,16 @@ impl Record {
 }
 
 /// Formats a contact's closing time and outcome.
-pub(super) fn ended(closed_ms: u64, now_ms: u64, outcome: &str) -> String {
+pub(super) fn format_closing(closed_ms: u64, now_ms: u64, outcome: &str) -> String {
     format!("{}: {outcome}", ago(closed_ms, now_ms))
 }
 
-pub(super) fn channel(channel: &str, priority: u32) -> String {
+pub(super) fn format_channel(channel: &str, priority: u32) -> String {
     tr!("contact-channel-priority", channel = language::text(channel), priority)
 }
 
 /// Formats a contact's arrival time and site.
-pub(super) fn arrived(arrived_ms: u64, now_ms: u64, site: &str) -> String {
+pub(super) fn format_arrival(arrived_ms: u64, now_ms: u64, site: &str) -> String {
     tr!("contact-arrived-at-site", when = ago(arrived_ms, now_ms), site)
 }
 
@@ -267,7 +269,7 @@ mod tests {
             value: value.to_owned(),
         };
         let items = [("from", "+380500000001"), ("account", "A1"), ("customer", "A1")].map(item);
-        let moment = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
+        let entry = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
         let offered = Offered { agent: "petro".into(), site: "lviv".into() };
         let record = Record::of(&stored::ContactRecord {
             contact: "call-1".into(),
@@ -284,9 +286,9 @@ mod tests {
             failed_offers: 1,
             attributes: stored::Attributes { items: items.into() }.encode_to_vec().into(),
             way: vec![
-                moment(0, What::Enqueued("support".into())),
-                moment(0, What::Offered(offered)),
-                moment(37, What::OfferEnded(stored::OfferEnd::Abandoned.into())),
+                entry(0, What::Enqueued("support".into())),
+                entry(0, What::Offered(offered)),
+                entry(37, What::OfferEnded(stored::OfferEnd::Abandoned.into())),
             ],
             ..stored::ContactRecord::default()
         });
@@ -306,15 +308,15 @@ mod tests {
     #[test]
     fn record_shows_contact_history() {
         use stored::moment::{Offered, What};
-        let moment = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
+        let entry = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
         let offered = |agent: &str| Offered { agent: agent.into(), site: "lviv".into() };
         let record = Record::of(&stored::ContactRecord {
             way: vec![
-                moment(0, What::Enqueued("support".into())),
-                moment(2_000, What::Offered(offered("anna"))),
-                moment(22_000, What::OfferEnded(stored::OfferEnd::Rona.into())),
-                moment(23_000, What::Offered(offered("borys"))),
-                moment(25_000, What::Plain(stored::Plain::Connected.into())),
+                entry(0, What::Enqueued("support".into())),
+                entry(2_000, What::Offered(offered("anna"))),
+                entry(22_000, What::OfferEnded(stored::OfferEnd::Rona.into())),
+                entry(23_000, What::Offered(offered("borys"))),
+                entry(25_000, What::Plain(stored::Plain::Connected.into())),
                 stored::Moment { after_ms: 26_000, what: None },
             ],
             ..stored::ContactRecord::default()
@@ -339,31 +341,31 @@ mod tests {
     fn record_shows_gaps_in_history() {
         use stored::Plain;
         use stored::moment::{Offered, Shortened, What};
-        let moment = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
+        let entry = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
         let offered =
             |agent: &str| What::Offered(Offered { agent: agent.into(), site: "lviv".into() });
         let plain = |word: Plain| What::Plain(word.into());
         let record = Record::of(&stored::ContactRecord {
             closed_ms: 80_000,
             way: vec![
-                moment(0, offered("olha")),
-                moment(1_000, What::Transferred("billing".into())),
-                moment(1_000, plain(Plain::WrapUp)),
-                moment(20_000, What::LeftOut(12)),
-                moment(21_000, offered("anna")),
-                moment(22_000, plain(Plain::Connected)),
-                moment(29_000, What::Shortened(Shortened { count: 8, hold_ms: 4_000 })),
-                moment(30_000, What::Transferred("sales".into())),
-                moment(30_000, plain(Plain::WrapUp)),
-                moment(31_000, offered("borys")),
-                moment(32_000, plain(Plain::Connected)),
-                moment(50_000, What::Transferred("support".into())),
-                moment(50_000, plain(Plain::WrapUp)),
-                moment(51_000, offered("vira")),
-                moment(52_000, plain(Plain::Connected)),
-                moment(60_000, What::WrappedUp("borys".into())),
-                moment(70_000, plain(Plain::HungUp)),
-                moment(70_000, plain(Plain::WrapUp)),
+                entry(0, offered("olha")),
+                entry(1_000, What::Transferred("billing".into())),
+                entry(1_000, plain(Plain::WrapUp)),
+                entry(20_000, What::LeftOut(12)),
+                entry(21_000, offered("anna")),
+                entry(22_000, plain(Plain::Connected)),
+                entry(29_000, What::Shortened(Shortened { count: 8, hold_ms: 4_000 })),
+                entry(30_000, What::Transferred("sales".into())),
+                entry(30_000, plain(Plain::WrapUp)),
+                entry(31_000, offered("borys")),
+                entry(32_000, plain(Plain::Connected)),
+                entry(50_000, What::Transferred("support".into())),
+                entry(50_000, plain(Plain::WrapUp)),
+                entry(51_000, offered("vira")),
+                entry(52_000, plain(Plain::Connected)),
+                entry(60_000, What::WrappedUp("borys".into())),
+                entry(70_000, plain(Plain::HungUp)),
+                entry(70_000, plain(Plain::WrapUp)),
             ],
             ..stored::ContactRecord::default()
         });

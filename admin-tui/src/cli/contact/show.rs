@@ -5,41 +5,46 @@ use language::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
+use super::history::HistoryRow;
 use super::record::{
-    Attribute, Closed, Record, add_attribute_facts, add_history_facts, add_multiline_fact, arrived,
-    attributes, channel, ended, later, repeats,
+    Attribute, ClosedSummary, Record, add_attribute_facts, add_history_facts, add_multiline_fact,
+    attributes, format_amendment, format_arrival, format_channel, format_closing,
+    is_already_applied,
 };
-use super::way::Moment;
 use super::{ContactRow, ContactShowArgs};
 use crate::cli::find::SearchHit;
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printable, ago, duration, may_lack, print};
+use crate::output::{Freshness, Printable, PropertyList, ago, duration, incomplete_warning, print};
 
 pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, Failure> {
     let ContactShowArgs { contact, read: ReadArgs { linearizable } } = args;
-    let ask = api::GetContactRequest { linearizable: *linearizable, contact: contact.to_string() };
-    let answer = ClusterConnection::open(options)?.read(ask)?;
+    let request =
+        api::GetContactRequest { linearizable: *linearizable, contact: contact.to_string() };
+    let answer = ClusterConnection::open(options)?.read(request)?;
     let freshness = Freshness::of(answer.freshness)?;
-    let live = answer.live.map(|live| Live::of(live, freshness.now_ms));
-    let (live, attributes, notes, way) = match live {
-        Some(Live { row, attributes, notes, way }) => (Some(row), attributes, notes, way),
+    let live = answer.live.map(|live| LiveDetails::of(live, freshness.now_ms));
+    let (live, attributes, notes, history) = match live {
+        Some(LiveDetails { row, attributes, notes, way: history }) => {
+            (Some(row), attributes, notes, history)
+        }
         None => Default::default(),
     };
     let records: Vec<_> = answer.records.iter().map(Record::of).collect();
     let mut amendments: Vec<_> = answer.amendments.iter().filter_map(Amendment::of).collect();
     // Desktops retry unacknowledged messages, and the earliest amendments may duplicate the record.
     amendments.dedup();
-    let is_known =
-        |said: &mut Amendment| records.iter().any(|record| repeats(said, &record.contact));
+    let is_known = |amendment: &mut Amendment| {
+        records.iter().any(|record| is_already_applied(amendment, &record.contact))
+    };
     while amendments.pop_if(is_known).is_some() {}
     let shown = ContactDetails {
         live,
         attributes,
         notes,
-        way,
-        closed: answer.closed.map(Closed::of),
+        way: history,
+        closed: answer.closed.map(ClosedSummary::of),
         records,
         amendments,
         incomplete: answer.incomplete,
@@ -59,34 +64,34 @@ pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, F
 
 /// A live contact with all its details.
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct Live {
+pub(in crate::cli) struct LiveDetails {
     #[serde(flatten)]
     row: ContactRow,
     attributes: Vec<Attribute>,
     /// The agents' notes so far.
     notes: Option<String>,
-    way: Vec<Moment>,
+    way: Vec<HistoryRow>,
 }
 
-impl Live {
+impl LiveDetails {
     pub(in crate::cli) fn of(stored: api::ContactStatus, now_ms: u64) -> Self {
         Self {
             attributes: attributes(&stored.attributes),
             notes: Some(stored.notes.clone()).filter(|notes| !notes.is_empty()),
-            way: stored.way.iter().filter_map(Moment::of).collect(),
+            way: stored.way.iter().filter_map(HistoryRow::of).collect(),
             row: ContactRow::of(stored, now_ms),
         }
     }
 
     /// Converts the contact to a search result.
-    pub(in crate::cli) fn hit(self) -> SearchHit {
+    pub(in crate::cli) fn search_hit(self) -> SearchHit {
         let Self { row, attributes, .. } = self;
         SearchHit {
             arrived_ms: Some(row.arrived_ms),
             queue: Some(row.now.queue),
             agent: row.with.map(|with| with.agent),
             waited_ms: row.waited_ms,
-            ..SearchHit::contact(&row.id, row.channel, &attributes).in_state(&row.stage)
+            ..SearchHit::contact(&row.id, row.channel, &attributes).with_state(&row.stage)
         }
     }
 }
@@ -101,9 +106,9 @@ struct ContactDetails {
     /// The agents' notes so far, if the contact is live.
     notes: Option<String>,
     /// The history so far, if the contact is live.
-    way: Vec<Moment>,
+    way: Vec<HistoryRow>,
     /// The closing summary, if the contact closed recently.
-    closed: Option<Closed>,
+    closed: Option<ClosedSummary>,
     /// The node's records for this id, newest first.
     records: Vec<Record>,
     /// Amendments to the records, newest first.
@@ -117,13 +122,13 @@ impl Printable for ContactDetails {
         let now_ms = self.freshness.now_ms;
         let mut parts = Vec::new();
         if let Some(live) = &self.live {
-            let mut facts = Facts::default();
+            let mut facts = PropertyList::default();
             facts
                 .fact("contact", &live.id)
                 .fact("stage", live.stage_text())
-                .fact("channel", channel(live.channel, live.priority))
+                .fact("channel", format_channel(live.channel, live.priority))
                 .fact("queue", &live.queue)
-                .fact("arrived", arrived(live.arrived_ms, now_ms, &live.site))
+                .fact("arrived", format_arrival(live.arrived_ms, now_ms, &live.site))
                 .fact("ingress", &live.ingress);
             if let Some(waited) = live.waited_ms {
                 facts.fact("waited", duration(waited));
@@ -155,9 +160,9 @@ impl Printable for ContactDetails {
             parts.push(facts.text());
         }
         if let Some(closed) = self.closed.as_ref().filter(|_| self.records.is_empty()) {
-            let mut facts = Facts::default();
+            let mut facts = PropertyList::default();
             facts
-                .fact("ended", ended(closed.closed_ms, now_ms, closed.outcome_text))
+                .fact("ended", format_closing(closed.closed_ms, now_ms, closed.outcome_text))
                 .fact("arrived", ago(closed.arrived_ms, now_ms));
             if let Some(agent) = &closed.agent {
                 facts.fact("agent", agent);
@@ -165,9 +170,9 @@ impl Printable for ContactDetails {
             parts.push(facts.text());
         }
         parts.extend(self.records.iter().map(|record| record.facts(now_ms).text()));
-        parts.extend(self.amendments.iter().map(later));
-        let warning = may_lack(self.incomplete).map(|warning| format!("{warning}\n"));
-        parts.push(warning.unwrap_or_default() + &self.freshness.line());
+        parts.extend(self.amendments.iter().map(format_amendment));
+        let warning = incomplete_warning(self.incomplete).map(|warning| format!("{warning}\n"));
+        parts.push(warning.unwrap_or_default() + &self.freshness.footer());
         parts.join("\n")
     }
 }
@@ -177,18 +182,18 @@ mod tests {
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
 
-    use crate::testing::Node;
+    use crate::testing::TestNode;
 
     #[test]
     fn live_contact_shows_history_and_notes() {
         use stored::moment::{Offered, What};
-        let node = Node::start();
+        let node = TestNode::start();
         let offered = Offered { agent: "anna".into(), site: "lviv".into() };
-        let moment = stored::Moment { after_ms: 2_000, what: Some(What::Offered(offered)) };
+        let entry = stored::Moment { after_ms: 2_000, what: Some(What::Offered(offered)) };
         let live = api::ContactStatus {
             id: "c-1".into(),
             notes: "lost card\nwants a new one".into(),
-            way: vec![moment],
+            way: vec![entry],
             ..api::ContactStatus::default()
         };
         let later = |what| stored::Amendment { contact: "c-1".into(), what: Some(what) };
@@ -197,7 +202,7 @@ mod tests {
             later(stored::amendment::What::Notes("call back at 15:00".into())),
         ];
         let live = Some(live);
-        node.inside().boards.contact =
+        node.state().canned.contact =
             Some(api::GetContactResponse { live, amendments, ..Default::default() });
         let text = node.run(&["contact", "show", "c-1"]).ok().out;
         for line in [

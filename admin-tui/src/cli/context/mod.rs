@@ -8,7 +8,8 @@ use language::tr;
 use serde::Serialize;
 
 use crate::access::{
-    CONTEXTS_MAX, Context, Contexts, ENDPOINTS_MAX, Environment, Store, identity_here,
+    CONTEXTS_MAX, Context, ContextStore, Contexts, ENDPOINTS_MAX, Environment,
+    default_identity_path,
 };
 use crate::client_failure::no_identity;
 use crate::failure::{ErrorCode, Failure};
@@ -44,26 +45,26 @@ impl ContextVerb {
         match self {
             Self::Add(args) => add(options, &environment, &store, &args.name),
             Self::Use(args) => {
-                let row = store.change(|contexts| {
-                    let row = Row::of(contexts, &args.name)?;
+                let row = store.update(|contexts| {
+                    let row = ContextRow::of(contexts, &args.name)?;
                     contexts.in_use = Some(args.name.clone());
-                    Ok(Row { in_use: true, ..row })
+                    Ok(ContextRow { in_use: true, ..row })
                 })?;
                 let mut text = tr!("context-switched", name = row.name) + "\n";
                 if let Some(variable) = environment.overriding_variable() {
                     text += &tr!("context-variable-overrides", variable);
                     text.push('\n');
                 }
-                print(&Told { row, text }, options.output)
+                print(&ContextOutcome { row, text }, options.output)
             }
             Self::List => {
                 let contexts = store.read()?;
-                let rows = contexts.contexts.keys().map(|name| Row::of(&contexts, name));
+                let rows = contexts.contexts.keys().map(|name| ContextRow::of(&contexts, name));
                 print(&ContextList { contexts: rows.collect::<Result<_, _>>()? }, options.output)
             }
             Self::Remove(args) => {
-                let row = store.change(|contexts| {
-                    let row = Row::of(contexts, &args.name)?;
+                let row = store.update(|contexts| {
+                    let row = ContextRow::of(contexts, &args.name)?;
                     contexts.contexts.remove(&args.name);
                     contexts.in_use.take_if(|name| *name == args.name);
                     Ok(row)
@@ -72,7 +73,7 @@ impl ContextVerb {
                     true => tr!("context-removed-current", name = row.name),
                     false => tr!("context-removed", name = row.name),
                 };
-                print(&Told { row, text: text + "\n" }, options.output)
+                print(&ContextOutcome { row, text: text + "\n" }, options.output)
             }
         }
     }
@@ -81,7 +82,7 @@ impl ContextVerb {
 fn add(
     options: &Options,
     environment: &Environment,
-    store: &Store,
+    store: &ContextStore,
     name: &str,
 ) -> Result<String, Failure> {
     let refused = |why: String, remedy: &str| {
@@ -89,7 +90,7 @@ fn add(
     };
     // A new context does not inherit the identity of the current context.
     let given = options.identity.clone().or_else(|| environment.identity.clone());
-    let path = given.unwrap_or_else(identity_here);
+    let path = given.unwrap_or_else(default_identity_path);
     let identity = std::path::absolute(&path).map_err(|error| {
         refused(format!("{}: {error}", path.display()), tr!("context-identity-path-remedy"))
     })?;
@@ -103,7 +104,7 @@ fn add(
         let why = tr!("context-too-many-endpoints", max = ENDPOINTS_MAX);
         return Err(refused(why, tr!("context-too-many-endpoints-remedy")));
     }
-    let row = store.change(|contexts| {
+    let row = store.update(|contexts| {
         if contexts.contexts.contains_key(name) {
             let remedy = tr!("context-exists-remedy");
             return Err(refused(tr!("context-exists").into(), remedy));
@@ -113,14 +114,14 @@ fn add(
             return Err(refused(why, tr!("context-limit-reached-remedy")));
         }
         contexts.contexts.insert(name.to_owned(), Context { identity, endpoints });
-        Row::of(contexts, name)
+        ContextRow::of(contexts, name)
     })?;
     let text = tr!("context-added", name);
-    print(&Told { row, text: text + "\n" }, options.output)
+    print(&ContextOutcome { row, text: text + "\n" }, options.output)
 }
 
 #[derive(Debug, Serialize)]
-struct Row {
+struct ContextRow {
     name: String,
     /// The absolute path of the identity file.
     identity: PathBuf,
@@ -130,7 +131,7 @@ struct Row {
     in_use: bool,
 }
 
-impl Row {
+impl ContextRow {
     fn of(contexts: &Contexts, name: &str) -> Result<Self, Failure> {
         let Context { identity, endpoints } = contexts.find(name)?.clone();
         let in_use = contexts.in_use.as_deref() == Some(name);
@@ -140,14 +141,14 @@ impl Row {
 
 /// The result of a context command.
 #[derive(Debug, Serialize)]
-struct Told {
+struct ContextOutcome {
     #[serde(flatten)]
-    row: Row,
+    row: ContextRow,
     #[serde(skip)]
     text: String,
 }
 
-impl Printable for Told {
+impl Printable for ContextOutcome {
     fn table(&self) -> String {
         self.text.clone()
     }
@@ -155,7 +156,7 @@ impl Printable for Told {
 
 #[derive(Debug, Serialize)]
 struct ContextList {
-    contexts: Vec<Row>,
+    contexts: Vec<ContextRow>,
 }
 
 impl Printable for ContextList {

@@ -10,12 +10,12 @@ fn options(args: &[&str]) -> Options {
     Cli::try_parse_from(all).expect("proper").options
 }
 
-fn store_in(folder: &std::path::Path) -> Store {
-    Store::in_dir(folder.join("quorumcall"))
+fn store_in(dir: &std::path::Path) -> ContextStore {
+    ContextStore::in_dir(dir.join("quorumcall"))
 }
 
 /// Creates two contexts, with `here` as the current context.
-fn two(folder: &std::path::Path) -> Environment {
+fn two_contexts(dir: &std::path::Path) -> Environment {
     let context = |name: &str| Context {
         identity: PathBuf::from(format!("/{name}.identity")),
         endpoints: vec![format!("{name}:1")],
@@ -26,14 +26,14 @@ fn two(folder: &std::path::Path) -> Environment {
         contexts.in_use = Some("here".into());
         Ok(())
     };
-    store_in(folder).change(put).expect("writable");
-    Environment { folder: Some(folder.to_owned()), ..Environment::default() }
+    store_in(dir).update(put).expect("writable");
+    Environment { dir: Some(dir.to_owned()), ..Environment::default() }
 }
 
 #[test]
 fn explicit_options_override_current_context() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let bare = two(folder.path());
+    let dir = tempfile::tempdir().expect("a folder");
+    let bare = two_contexts(dir.path());
     let context = Environment { context: Some("there".into()), ..bare.clone() };
     let all = Environment { identity: Some("variable".into()), ..context.clone() };
     for (args, environment, identity, endpoints) in [
@@ -50,22 +50,22 @@ fn explicit_options_override_current_context() {
         assert_eq!(access.identity, PathBuf::from(identity), "{args:?}");
         assert_eq!(access.endpoints, endpoints, "{args:?}");
     }
-    let nowhere = options(&["--context", "nowhere"]).access_in(&bare);
-    assert_eq!(nowhere.map_err(|failure| failure.code), Err(ErrorCode::NotFound));
+    let unknown = options(&["--context", "nowhere"]).access_in(&bare);
+    assert_eq!(unknown.map_err(|failure| failure.code), Err(ErrorCode::NotFound));
 }
 
 #[test]
 fn unreadable_file_is_reported_and_preserved() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let environment = two(folder.path());
-    let path = folder.path().join("quorumcall/contexts.toml");
+    let dir = tempfile::tempdir().expect("a folder");
+    let environment = two_contexts(dir.path());
+    let path = dir.path().join("quorumcall/contexts.toml");
     let mode = std::fs::metadata(&path).expect("written").permissions().mode() & 0o777;
     assert_eq!(mode, 0o600);
     for damaged in ["in_use = ", "colour = \"red\"\n", "[context.a]\n", "\u{0}"] {
         std::fs::write(&path, damaged).expect("writable");
         let read = options(&[]).access_in(&environment);
         assert_eq!(read.map_err(|failure| failure.code), Err(ErrorCode::Contexts), "{damaged:?}");
-        let changed = store_in(folder.path()).change(|contexts| {
+        let changed = store_in(dir.path()).update(|contexts| {
             contexts.in_use = None;
             Ok(())
         });
@@ -78,9 +78,9 @@ fn unreadable_file_is_reported_and_preserved() {
 
 #[test]
 fn interrupted_write_does_not_block_later_updates() {
-    let folder = tempfile::tempdir().expect("a folder");
-    two(folder.path());
-    std::fs::write(folder.path().join("quorumcall/contexts.toml.new"), "half").expect("writable");
-    two(folder.path());
-    assert_eq!(store_in(folder.path()).read().expect("whole").contexts.len(), 2);
+    let dir = tempfile::tempdir().expect("a folder");
+    two_contexts(dir.path());
+    std::fs::write(dir.path().join("quorumcall/contexts.toml.new"), "half").expect("writable");
+    two_contexts(dir.path());
+    assert_eq!(store_in(dir.path()).read().expect("whole").contexts.len(), 2);
 }

@@ -3,21 +3,21 @@
 use std::io::Write;
 use std::path::PathBuf;
 
-use acd::naming::without_fillers;
+use acd::customer_id::without_fillers;
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
 use proto::stored::v1::Channel;
 use serde::Serialize;
 
-use super::erased::all;
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Flow, Proposal, Sent};
+use super::erased::read_erasures;
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::cli::outcome::Outcome;
-use crate::cli::part::{Part, keep_stdout_for_data};
-use crate::cli::plan::{Plan, Report, outline};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::cli::output_file::{OutputFile, keep_stdout_for_data};
+use crate::cli::plan::{Plan, PlanReport, outline};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, plain};
 use crate::terminal::Terminal;
@@ -72,25 +72,25 @@ impl Plan for ErasePlan {
             customer = plain(customer),
             recordings
         );
-        format!("{title}\n{}{}", outline(&[], consequences), freshness.line())
+        format!("{title}\n{}{}", outline(&[], consequences), freshness.footer())
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         format!("quorumcall customer show {}", self.customer)
     }
 
-    fn overtaken(&self) -> Option<String> {
+    fn conflict_message(&self) -> Option<String> {
         None
     }
 
-    fn told(&self, outcome: &Outcome) -> String {
-        let told = format!("{}: {}", plain(&self.name()), outcome.words());
+    fn format_outcome(&self, outcome: &Outcome) -> String {
+        let text = format!("{}: {}", plain(&self.name()), outcome.describe());
         let list = match &self.listed_in {
-            _ if !outcome.is_done() => return format!("{told}\n"),
+            _ if !outcome.is_done() => return format!("{text}\n"),
             Some(file) => tr!("customer-erase-list-written", file = file.display()),
             None => tr!("customer-erase-list-reminder").to_owned(),
         };
-        format!("{told}\n{list}\n")
+        format!("{text}\n{list}\n")
     }
 }
 
@@ -100,7 +100,7 @@ pub(super) fn run(
     args: &CustomerEraseArgs,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let CustomerEraseArgs { customer, erased, consent } = args;
     let conversation = ClusterConnection::open(options)?;
     let read = ReadArgs { linearizable: true };
@@ -123,7 +123,7 @@ pub(super) fn run(
     let digits = without_fillers(customer);
     let is_whole = |number: &String| number.strip_prefix('+') == Some(digits.as_str());
     let is_dialled = customer.starts_with(['0', '(']) || alike.iter().any(is_whole);
-    let obstacle = (is_dialled && !alike.is_empty()).then(|| {
+    let failed_precondition = (is_dialled && !alike.is_empty()).then(|| {
         Failure::new(
             ErrorCode::Precondition,
             tr!("customer-erase-failed"),
@@ -133,15 +133,15 @@ pub(super) fn run(
     });
     let mut consequences = vec![tr!("plan-irreversible-emphatic").to_owned(), then];
     // If another node has the records, the erasure finds them there.
-    let lacking = records.incomplete.then(|| tr!("customer-erase-damaged-records"));
-    consequences.extend(lacking.map(str::to_owned));
+    let incomplete_note = records.incomplete.then(|| tr!("customer-erase-damaged-records"));
+    consequences.extend(incomplete_note.map(str::to_owned));
     let (callbacks, others): (Vec<_>, Vec<_>) =
         records.live.iter().partition(|it| is_pending_callback(it));
     consequences.extend(
-        named(&callbacks).map(|contacts| tr!("customer-erase-callbacks-cancelled", contacts)),
+        list_ids(&callbacks).map(|contacts| tr!("customer-erase-callbacks-cancelled", contacts)),
     );
     consequences
-        .extend(named(&others).map(|contacts| tr!("customer-erase-active-contacts", contacts)));
+        .extend(list_ids(&others).map(|contacts| tr!("customer-erase-active-contacts", contacts)));
     consequences.push(tr!("customer-erase-backups-remain").to_owned());
     let plan = ErasePlan {
         customer: customer.clone(),
@@ -155,31 +155,34 @@ pub(super) fn run(
     };
     let proposal = Proposal {
         text: plan.text(),
-        ask: Ask::Name { name: customer.clone(), deed: tr!("customer-erase-confirm-action") },
-        report: Report::planned(plan),
-        obstacle,
+        confirmation: Confirmation::Name {
+            name: customer.clone(),
+            action: tr!("customer-erase-confirm-action"),
+        },
+        report: PlanReport::planned(plan),
+        failed_precondition,
         needs_reason: false,
     };
     let mut stderr = std::io::stderr();
     let list_to_stdout = erased.as_deref().filter(|path| proto::files::is_stdout(path));
     let out: &mut dyn Write = if list_to_stdout.is_some() { &mut stderr } else { out };
-    let flow = Flow { options, consent, terminal: &mut *terminal, out };
-    let answer = flow.carry_out(proposal, |report, reason, _| {
+    let flow = ChangeFlow { options, consent, terminal: &mut *terminal, out };
+    let answer = flow.execute(proposal, |report, reason, _| {
         // Detect an unwritable file before erasing anything.
-        let part = erased.as_deref().map(Part::create).transpose()?;
-        let sent = Sent::by(&conversation, |client, request| async move {
+        let part = erased.as_deref().map(OutputFile::create).transpose()?;
+        let sent = SentCommand::by(&conversation, |client, request| async move {
             let reason = reason.as_ref().map(|reason| reason.as_str());
             client.erase_customer(customer, request, reason).await
         })?;
         report.outcome = sent.outcome();
         let failure = sent.failure(&report.plan);
         let Some(part) = part.filter(|_| failure.is_none()) else { return Ok(failure) };
-        let kept = write_erasure_list(&conversation, part).map_err(|failure| Failure {
+        let saved = write_erasure_list(&conversation, part).map_err(|failure| Failure {
             remedy: tr!("customer-erase-list-failed-remedy").into(),
             ..failure
         });
-        report.plan.listed_in = erased.clone().filter(|_| kept.is_ok());
-        Ok(kept.err())
+        report.plan.listed_in = erased.clone().filter(|_| saved.is_ok());
+        Ok(saved.err())
     })?;
     Ok(match list_to_stdout {
         Some(path) => keep_stdout_for_data(path, answer, terminal),
@@ -194,7 +197,7 @@ fn is_pending_callback(live: &api::ContactStatus) -> bool {
 }
 
 /// Lists the ids of up to `LIVE_LISTED_MAX` contacts. Returns `None` if there are none.
-fn named(contacts: &[&api::ContactStatus]) -> Option<String> {
+fn list_ids(contacts: &[&api::ContactStatus]) -> Option<String> {
     let mut named: Vec<_> =
         contacts.iter().take(LIVE_LISTED_MAX).map(|it| it.id.as_str()).collect();
     if contacts.len() > LIVE_LISTED_MAX {
@@ -204,8 +207,11 @@ fn named(contacts: &[&api::ContactStatus]) -> Option<String> {
 }
 
 /// Writes the list of all erased customers.
-fn write_erasure_list(conversation: &ClusterConnection, mut file: Part) -> Result<(), Failure> {
-    let list = all(conversation, ReadArgs { linearizable: true })?;
+fn write_erasure_list(
+    conversation: &ClusterConnection,
+    mut file: OutputFile,
+) -> Result<(), Failure> {
+    let list = read_erasures(conversation, ReadArgs { linearizable: true })?;
     file.write(list.to_string().as_bytes())?;
     file.publish()
 }
@@ -216,12 +222,12 @@ mod tests {
     use proto::stored::v1::Channel;
 
     use super::super::tests::caller;
-    use crate::cli::tests::is_documented;
-    use crate::testing::Node;
+    use crate::cli::tests::assert_documented;
+    use crate::testing::TestNode;
 
     #[test]
     fn erased_customer_is_listed_by_hash() {
-        let node = Node::at_work();
+        let node = TestNode::with_live_work();
         let none = node.run(&["customer", "erased"]).ok();
         assert!(none.out.starts_with("# ") && !none.out.contains("\nkey"), "{}", none.out);
         let erase = ["customer", "erase", "+380441234567"];
@@ -232,7 +238,7 @@ mod tests {
             let (id, channel, attributes) =
                 (id.into(), channel.into(), "from +380441234567".into());
             let live = api::ContactStatus { id, channel, attributes, ..Default::default() };
-            node.inside().boards.contacts.push(live);
+            node.state().canned.contacts.push(live);
         }
         let plan = plan();
         assert!(
@@ -240,11 +246,11 @@ mod tests {
             "{plan}"
         );
         assert!(plan.contains("will be stored without customer data: c-9"), "{plan}");
-        let ran =
+        let output =
             node.run(&[&erase[..], &["--yes", "--reason", "asked for it", "-o", "json"]].concat());
-        is_documented(&ran.ok().json());
+        assert_documented(&output.ok().json());
         let listed = node.run(&["customer", "erased", "-o", "json"]).ok().json();
-        is_documented(&listed);
+        assert_documented(&listed);
         assert_eq!(listed["customers"].as_array().map(Vec::len), Some(1));
         let audit = node.run(&["audit", "list"]).ok();
         assert!(!audit.out.contains("380441234567"), "{}", audit.out);
@@ -252,8 +258,8 @@ mod tests {
 
     #[test]
     fn erasure_rejects_number_missing_its_country_code() {
-        let node = Node::at_work();
-        node.inside().boards.alike = vec![caller("+380441234567")];
+        let node = TestNode::with_live_work();
+        node.state().canned.search_hits = vec![caller("+380441234567")];
         let erase = |customer| node.run(&["customer", "erase", customer, "--yes"]);
         let listed = || node.run(&["customer", "erased"]).ok().out;
         let none = listed();
@@ -269,18 +275,18 @@ mod tests {
 
     #[test]
     fn plan_warns_that_unknown_recordings_may_remain() {
-        let node = Node::at_work();
+        let node = TestNode::with_live_work();
         let plan = || node.run(&["customer", "erase", "+380441234567", "--dry-run"]).ok().out;
         let warning = "some records are missing or corrupt";
         assert!(!plan().contains(warning));
-        node.inside().boards.incomplete = true;
+        node.state().canned.incomplete = true;
         assert!(plan().contains(warning));
     }
 
     #[test]
     fn erasure_writes_list_or_advises_keeping_it() {
-        let node = Node::at_work();
-        let file = node.file("erased.txt", "of yesterday");
+        let node = TestNode::with_live_work();
+        let file = node.write_file("erased.txt", "of yesterday");
         let path = file.to_str().expect("UTF-8");
         let erase = |customer, list: &[&str]| {
             node.run(&[&["customer", "erase", customer, "--yes"][..], list].concat())
@@ -289,11 +295,11 @@ mod tests {
         let none = listed();
         assert_eq!(erase("+380441234567", &["--erased", &format!("{path}/a")]).error(), "E-OUTPUT");
         assert_eq!(listed(), none, "no records were erased");
-        let told = erase("+380441234567", &["--erased", path]).ok().out;
-        assert!(told.ends_with("erased.txt; it is required to restore a backup\n"));
+        let text = erase("+380441234567", &["--erased", path]).ok().out;
+        assert!(text.ends_with("erased.txt; it is required to restore a backup\n"));
         assert_eq!(std::fs::read_to_string(&file).expect("a list"), listed());
         assert_ne!(listed(), none);
-        let told = erase("+380447654321", &[]).ok().out;
-        assert!(told.contains("save the output of `quorumcall customer erased`"), "{told}");
+        let text = erase("+380447654321", &[]).ok().out;
+        assert!(text.contains("save the output of `quorumcall customer erased`"), "{text}");
     }
 }

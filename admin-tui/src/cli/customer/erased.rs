@@ -3,18 +3,18 @@
 
 use std::collections::BTreeSet;
 
-use acd::naming::{canonical, plain};
+use acd::customer_id::{canonical, plain};
 use clap::Args;
 use language::tr;
 use proto::api::v1 as api;
 use proto::erased::{ErasedList, hashed};
 use serde::Serialize;
 
-use crate::cli::audit::{Act, audit_entries_at};
-use crate::conversation::ClusterConnection;
+use crate::cli::audit::{AuditRow, audit_entries_at};
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Printable, incomplete, may_lack, print, time};
+use crate::output::{Printable, PropertyList, incomplete, incomplete_warning, print, time};
 use crate::values::parse_customer;
 
 /// Arguments of `quorumcall customer erased`.
@@ -32,7 +32,7 @@ pub(super) fn run(options: &Options, args: &CustomerErasedArgs) -> Result<String
     let conversation = ClusterConnection::open(options)?;
     match &args.proof {
         Some(customer) => print(&ErasureProof::find(&conversation, customer)?, options.output),
-        None => print(&ErasureList::of(all(&conversation, args.read)?), options.output),
+        None => print(&ErasureList::of(read_erasures(&conversation, args.read)?), options.output),
     }
 }
 
@@ -74,7 +74,7 @@ struct ErasureProof {
     /// The log index of the most recent erasure.
     index: u64,
     /// The audit entry. `None` if it has expired, or if `incomplete` is set.
-    act: Option<Act>,
+    act: Option<AuditRow>,
     /// Whether the audit entry may merely be missing from the responding node.
     incomplete: bool,
 }
@@ -82,7 +82,7 @@ struct ErasureProof {
 impl ErasureProof {
     fn find(conversation: &ClusterConnection, name: &str) -> Result<Self, Failure> {
         // A lagging node may not have applied the erasure yet.
-        let list = all(conversation, ReadArgs { linearizable: true })?;
+        let list = read_erasures(conversation, ReadArgs { linearizable: true })?;
         let hashes = list
             .key
             .map(|key| [&*canonical(name), &*plain(name), name].map(|name| hashed(key, name)));
@@ -96,22 +96,23 @@ impl ErasureProof {
             )
         })?;
         let customer = hex(hash);
-        let (acts, incomplete) = audit_entries_at(conversation, index)?;
+        let (entries, incomplete) = audit_entries_at(conversation, index)?;
         // A restore erases many customers in one entry.
-        let is_theirs = |act: &Act| act.subject.split(", ").any(|erased| erased == customer);
-        let act = acts.into_iter().find(is_theirs);
-        let incomplete = incomplete && act.is_none();
-        Ok(Self { customer, index, act, incomplete })
+        let is_theirs =
+            |entry: &AuditRow| entry.subject.split(", ").any(|erased| erased == customer);
+        let entry = entries.into_iter().find(is_theirs);
+        let incomplete = incomplete && entry.is_none();
+        Ok(Self { customer, index, act: entry, incomplete })
     }
 }
 
 impl Printable for ErasureProof {
     fn table(&self) -> String {
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         match &self.act {
-            Some(act) => {
-                facts.fact("erased", time(act.at_ms)).fact("principal", &act.principal);
-                if let Some(reason) = &act.reason {
+            Some(entry) => {
+                facts.fact("erased", time(entry.at_ms)).fact("principal", &entry.principal);
+                if let Some(reason) = &entry.reason {
                     facts.fact("reason", reason);
                 }
             }
@@ -123,7 +124,7 @@ impl Printable for ErasureProof {
             }
         }
         facts.fact("in the audit log", format!("customer erase {}", self.customer));
-        let warning = may_lack(self.incomplete).map(|warning| format!("{warning}\n"));
+        let warning = incomplete_warning(self.incomplete).map(|warning| format!("{warning}\n"));
         facts.text() + &warning.unwrap_or_default()
     }
 }
@@ -133,12 +134,15 @@ fn hex(number: u128) -> String {
 }
 
 /// Reads the complete erasure list.
-pub(super) fn all(conversation: &ClusterConnection, args: ReadArgs) -> Result<ErasedList, Failure> {
+pub(super) fn read_erasures(
+    conversation: &ClusterConnection,
+    args: ReadArgs,
+) -> Result<ErasedList, Failure> {
     let mut list = ErasedList::default();
     let mut after = None;
     loop {
-        let ask = api::ListErasuresRequest { linearizable: args.linearizable, after };
-        let page = conversation.read(ask)?;
+        let request = api::ListErasuresRequest { linearizable: args.linearizable, after };
+        let page = conversation.read(request)?;
         list.key = page.key.as_deref().map(number).transpose()?;
         // Nodes of earlier releases do not report the epoch.
         list.epoch = Some(page.epoch).filter(|epoch| *epoch > 0);
@@ -167,51 +171,51 @@ mod tests {
     use acd::time::LogTime;
     use proto::api::v1 as api;
 
-    use crate::cli::tests::is_documented;
-    use crate::testing::{ADMIN, Node, principal};
+    use crate::cli::tests::assert_documented;
+    use crate::testing::{ADMIN, TestNode, principal};
 
     #[test]
     fn erasure_proof_is_found_by_customer_name() {
         const CUSTOMER: &str = "+380441234567";
-        let node = Node::at_work();
+        let node = TestNode::with_live_work();
         let proof = |more: &[&str]| {
             node.run(&[&["customer", "erased", "--proof", CUSTOMER][..], more].concat())
         };
         node.run(&["customer", "erase", "+380447654321", "--yes"]).ok();
         assert_eq!(proof(&[]).error(), "E-NOT-FOUND", "a different customer was erased");
         node.run(&["customer", "erase", CUSTOMER, "--yes"]).ok();
-        node.inside().boards.audit.clear();
+        node.state().canned.audit.clear();
         for is_lacking in [false, true] {
-            node.inside().boards.incomplete = is_lacking;
-            let told = proof(&[]).ok().out;
-            let is_deleted = told.contains("the audit entry has expired");
+            node.state().canned.incomplete = is_lacking;
+            let text = proof(&[]).ok().out;
+            let is_deleted = text.contains("the audit entry has expired");
             assert_eq!(
-                (is_deleted, told.contains("is missing some records")),
+                (is_deleted, text.contains("is missing some records")),
                 (!is_lacking, is_lacking)
             );
         }
 
         let (customer, index) = {
-            let inside = node.inside();
+            let inside = node.state();
             let last = inside.centre.erasures().iter().max_by_key(|erasure| erasure.index);
             last.map(|erasure| (erasure.customer, erasure.index)).expect("an erasure")
         };
         let (recordings, contacts) = (Vec::new(), Vec::new());
         let customers = vec![1, customer];
         let erase = ClusterCommand::Erase { key: 0, customers, recordings, contacts };
-        let act = AuditRecord {
+        let entry = AuditRecord {
             reason: Some(Label::new("asked for it").expect("a label")),
             ..AuditRecord::new(LogTime(1_797_854_400_000), principal(ADMIN), erase.into())
         };
-        let record = Some(audit_record_to_stored(&act));
-        node.inside().boards.audit = vec![api::AuditEntry { index, ordinal: 0, record }];
-        let told = proof(&[]).ok().out;
+        let record = Some(audit_record_to_stored(&entry));
+        node.state().canned.audit = vec![api::AuditEntry { index, ordinal: 0, record }];
+        let text = proof(&[]).ok().out;
         for part in ["2026-12-21 12:00:00Z", ADMIN, "asked for it", "customer erase "] {
-            assert!(told.contains(part), "{part}: {told}");
+            assert!(text.contains(part), "{part}: {text}");
         }
-        assert!(!told.contains(CUSTOMER), "{told}");
+        assert!(!text.contains(CUSTOMER), "{text}");
         let json = proof(&["-o", "json"]).ok().json();
         assert_eq!((&json["index"], &json["act"]["principal"]), (&index.into(), &ADMIN.into()));
-        is_documented(&json);
+        assert_documented(&json);
     }
 }

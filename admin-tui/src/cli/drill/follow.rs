@@ -10,45 +10,45 @@ use proto::api::v1 as api;
 use tokio::time::{Instant, sleep};
 
 use super::report::{Aborted, DrillSummary};
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{duration, incomplete, plain};
-use crate::stop::Stop;
+use crate::stop::StopSignals;
 use crate::terminal::Terminal;
 
 /// The polling interval.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The timeout for requests to the remaining nodes.
-const PATIENCE: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Creates a client for the nodes outside `site`.
-pub(super) fn others(
+pub(super) fn other_sites_client(
     conversation: &ClusterConnection,
     cluster: &api::ClusterStatus,
     site: &str,
 ) -> Result<Client, Failure> {
-    let addresses = |there: bool| {
-        let nodes = cluster.nodes.iter().filter(move |node| (node.site == site) == there);
+    let addresses = |is_drilled: bool| {
+        let nodes = cluster.nodes.iter().filter(move |node| (node.site == site) == is_drilled);
         nodes.map(|node| node.address.clone()).filter(|address| !address.is_empty())
     };
     let drilled: BTreeSet<String> = addresses(true).collect();
     // Prefer the configured addresses, which are known to be reachable from here.
     let named = conversation.endpoints().iter();
-    let mut ways: Vec<String> = named.filter(|way| !drilled.contains(*way)).cloned().collect();
+    let mut endpoints: Vec<String> = named.filter(|way| !drilled.contains(*way)).cloned().collect();
     for address in addresses(false) {
-        if !ways.contains(&address) {
-            ways.push(address);
+        if !endpoints.contains(&address) {
+            endpoints.push(address);
         }
     }
-    Ok(Client::only_at(conversation.identity(), &ways, PATIENCE)?)
+    Ok(Client::only_at(conversation.identity(), &endpoints, REQUEST_TIMEOUT)?)
 }
 
 /// The result of following a drill to its end.
-pub(super) struct Followed {
+pub(super) struct FollowResult {
     /// The last response.
-    pub answer: api::GetDrillResponse,
+    pub response: api::GetDrillResponse,
     /// The longest gap between two responses.
-    pub seen_ms: u64,
+    pub longest_gap_ms: u64,
 }
 
 /// Waits until the drill's record is closed, reporting progress.
@@ -56,12 +56,12 @@ pub(super) struct Followed {
 /// # Errors
 ///
 /// Fails on Ctrl-C, or if the cluster does not know the drill.
-pub(super) async fn until_over(
+pub(super) async fn wait_until_finished(
     others: Client,
     drill: u64,
     terminal: &mut dyn Terminal,
-) -> Result<Followed, Failure> {
-    let stop = Stop::listen().map_err(|error| {
+) -> Result<FollowResult, Failure> {
+    let stop = StopSignals::listen().map_err(|error| {
         Failure::new(
             ErrorCode::System,
             tr!("drill-follow-failed", drill),
@@ -69,41 +69,44 @@ pub(super) async fn until_over(
             tr!("drill-follow-failed-remedy", drill),
         )
     })?;
-    let mut said = String::new();
+    let mut last_progress = String::new();
     let mut answered = Instant::now();
     let mut longest = Duration::ZERO;
     loop {
         // A linearizable read proves that the cluster has a quorum.
-        let answer = tokio::select! {
+        let response = tokio::select! {
             biased;
-            () = stop.asked() => return Err(interrupted(drill)),
-            answer = others.ask(api::GetDrillRequest { linearizable: true, drill }) => answer,
+            () = stop.requested() => return Err(interrupted(drill)),
+            response = others.ask(api::GetDrillRequest { linearizable: true, drill }) => response,
         };
-        let line = match answer {
-            Ok(answer) => {
+        let line = match response {
+            Ok(response) => {
                 let now = Instant::now();
                 longest = longest.max(now - answered);
                 answered = now;
-                let report = answer.drill.clone();
+                let report = response.drill.clone();
                 let report = report.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
-                let told = DrillSummary::of(report, None)?;
-                if told.phase == "over" {
-                    return Ok(Followed { answer, seen_ms: longest.as_millis() as u64 });
+                let summary = DrillSummary::of(report, None)?;
+                if summary.phase == "over" {
+                    return Ok(FollowResult {
+                        response,
+                        longest_gap_ms: longest.as_millis() as u64,
+                    });
                 }
-                progress(&told)
+                progress(&summary)
             }
             Err(ClientError::Unavailable { last, .. }) => {
                 tr!("progress-no-response-retrying", why = plain(&received(&last)))
             }
             Err(error) => return Err(error.into()),
         };
-        if line != said {
+        if line != last_progress {
             terminal.say(&tr!("drill-progress-line", drill, line));
-            said = line;
+            last_progress = line;
         }
         tokio::select! {
             biased;
-            () = stop.asked() => return Err(interrupted(drill)),
+            () = stop.requested() => return Err(interrupted(drill)),
             () = sleep(POLL_INTERVAL) => {}
         }
     }
@@ -111,18 +114,18 @@ pub(super) async fn until_over(
 
 /// Describes the drill's progress. Omits the elapsed time, which would print a new line every
 /// second.
-fn progress(told: &DrillSummary) -> String {
-    let since = |at: u64| duration(at.saturating_sub(told.times.fault_ms));
-    let times = &told.times;
-    let site = &told.site;
+fn progress(summary: &DrillSummary) -> String {
+    let since = |at: u64| duration(at.saturating_sub(summary.times.fault_ms));
+    let times = &summary.times;
+    let site = &summary.site;
     if let Some(at) = times.full_return_ms {
         return tr!("drill-progress-in-service", site, time = since(at));
     }
-    if let Some(Aborted { by, why, .. }) = &told.aborted {
+    if let Some(Aborted { by, why, .. }) = &summary.aborted {
         let why = received(why);
         return tr!("drill-progress-aborted", by, why, site);
     }
-    match (told.phase.as_str(), times.returning_ms, times.detected_ms, times.suspect_ms) {
+    match (summary.phase.as_str(), times.returning_ms, times.detected_ms, times.suspect_ms) {
         ("recovering", Some(at), ..) => {
             tr!("drill-progress-reconnected", site, time = since(at))
         }

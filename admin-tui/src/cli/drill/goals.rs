@@ -3,7 +3,7 @@
 use language::tr;
 use serde::Serialize;
 
-use super::report::Times;
+use super::report::Milestones;
 use crate::output::duration;
 
 /// Targets for the first offer at another site after the leader's site is lost, by node profile.
@@ -36,7 +36,7 @@ pub(super) struct Goal {
 
 impl Goal {
     /// Evaluates all targets. If `is_over`, a milestone that was not reached counts as missed.
-    pub(super) fn all(times: &Times, is_over: bool) -> Vec<Self> {
+    pub(super) fn all(times: &Milestones, is_over: bool) -> Vec<Self> {
         let met = |at: Option<u64>, limit_ms| match at {
             Some(at) => Some(at.saturating_sub(times.fault_ms) <= limit_ms),
             None => is_over.then_some(false),
@@ -60,7 +60,7 @@ impl Goal {
     }
 
     /// Formats the target, such as `metro 1.3s`.
-    fn words(&self) -> String {
+    fn text(&self) -> String {
         let limit = duration(self.limit_ms);
         self.profile.map_or_else(|| limit.clone(), |profile| format!("{profile} {limit}"))
     }
@@ -72,7 +72,7 @@ pub(super) fn verdict(goals: &[Goal], time: &str) -> [String; 2] {
     if goals.is_empty() {
         return ["–", "–"].map(str::to_owned);
     }
-    let words: Vec<_> = goals.iter().map(|goal| goal.words()).collect();
+    let texts: Vec<_> = goals.iter().map(|goal| goal.text()).collect();
     let met: Vec<_> = goals.iter().filter(|goal| goal.met == Some(true)).collect();
     let verdict = match met.len() {
         0 if goals.iter().any(|goal| goal.met.is_none()) => tr!("drill-goal-pending").to_owned(),
@@ -83,7 +83,7 @@ pub(super) fn verdict(goals: &[Goal], time: &str) -> [String; 2] {
             tr!("drill-goal-met-for", profiles = profiles.join(", "))
         }
     };
-    [words.join(", "), verdict]
+    [texts.join(", "), verdict]
 }
 
 #[cfg(test)]
@@ -91,9 +91,13 @@ mod tests {
     use super::*;
     use crate::cli::drill::report::Leader;
 
-    fn times(has_new_leader: bool, detected_ms: Option<u64>, first_offer_ms: Option<u64>) -> Times {
+    fn times(
+        has_new_leader: bool,
+        detected_ms: Option<u64>,
+        first_offer_ms: Option<u64>,
+    ) -> Milestones {
         let leader = Leader { node: 1, site: "kyiv".into(), at_ms: 1_470, gap_ms: 460 };
-        Times {
+        Milestones {
             fault_ms: 1_000,
             suspect_ms: Some(1_520),
             detected_ms,
@@ -110,23 +114,26 @@ mod tests {
 
     #[test]
     fn verdict_names_profiles_whose_target_is_met() {
-        let told = |times: &Times, is_over, time| {
+        let verdict_of = |times: &Milestones, is_over, time| {
             let [goal, verdict] = verdict(&Goal::all(times, is_over), time);
             format!("{goal}: {verdict}")
         };
         let soon = times(true, Some(4_480), Some(1_560));
-        assert_eq!(told(&soon, true, "detected_ms"), "6s: met");
+        assert_eq!(verdict_of(&soon, true, "detected_ms"), "6s: met");
         let goals = "city 800ms, metro 1.3s, wan 4s";
-        assert_eq!(told(&soon, true, "first_offer_ms"), format!("{goals}: met"));
+        assert_eq!(verdict_of(&soon, true, "first_offer_ms"), format!("{goals}: met"));
         let later = times(true, Some(9_000), Some(2_100));
-        assert_eq!(told(&later, true, "detected_ms"), "6s: MISSED");
-        assert_eq!(told(&later, true, "first_offer_ms"), format!("{goals}: met for metro, wan"));
+        assert_eq!(verdict_of(&later, true, "detected_ms"), "6s: MISSED");
+        assert_eq!(
+            verdict_of(&later, true, "first_offer_ms"),
+            format!("{goals}: met for metro, wan")
+        );
         let never = times(true, None, None);
-        assert_eq!(told(&never, false, "first_offer_ms"), format!("{goals}: not yet"));
-        assert_eq!(told(&never, true, "first_offer_ms"), format!("{goals}: MISSED"));
+        assert_eq!(verdict_of(&never, false, "first_offer_ms"), format!("{goals}: not yet"));
+        assert_eq!(verdict_of(&never, true, "first_offer_ms"), format!("{goals}: MISSED"));
         // The leader was at another site.
         let calm = times(false, Some(4_100), Some(1_010));
-        assert_eq!(told(&calm, true, "detected_ms"), "4s: met");
-        assert_eq!(told(&calm, true, "first_offer_ms"), "–: –");
+        assert_eq!(verdict_of(&calm, true, "detected_ms"), "4s: met");
+        assert_eq!(verdict_of(&calm, true, "first_offer_ms"), "–: –");
     }
 }

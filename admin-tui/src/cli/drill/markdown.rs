@@ -2,16 +2,16 @@
 
 use language::{received, text, tr};
 
-use super::Watched;
+use super::DrillObservation;
 use super::goals::verdict;
-use super::report::{Aborted, DrillSummary, Island, Leader, Log, MovedOffer, Times};
+use super::report::{Aborted, DrillSummary, Island, Leader, Log, Milestones, MovedOffer};
 use crate::cli::status::MergeRow;
 use crate::output::{QueueCounters, duration, percent, plain, time};
 
 pub(super) fn markdown(drill: &DrillSummary) -> String {
     let mut report = String::new();
-    let mut line = |words: &str| {
-        report.push_str(&plain(words));
+    let mut line = |text: &str| {
+        report.push_str(&plain(text));
         report.push('\n');
     };
     line(&match drill.island {
@@ -32,7 +32,7 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
     ));
     let reason = drill.reason.as_deref().unwrap_or(tr!("drill-report-no-reason"));
     line(&tr!("drill-report-run-by", who = drill.by, reason));
-    line(&tr!("drill-report-abort-conditions", when = stops(drill)));
+    line(&tr!("drill-report-abort-conditions", when = stop_rules_text(drill)));
     line(&tr!("drill-report-state", state = drill.state_text()));
     if let Some(Aborted { at_ms, by, why }) = &drill.aborted {
         let after = duration(at_ms.saturating_sub(drill.times.fault_ms));
@@ -66,7 +66,7 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
         line(&tr!("drill-report-leaderless", gap));
     }
     line(&describe_observed_outage(drill));
-    line(&tr!("drill-report-operations-lost", lost = lost(drill)));
+    line(&tr!("drill-report-operations-lost", lost = data_loss_text(drill)));
     line("");
     line(tr!("drill-report-impact-heading"));
     line("");
@@ -83,8 +83,8 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
         line("");
         line(&tr!("drill-report-island-heading", site = drill.site));
         line("");
-        for words in describe_island(drill, island) {
-            line(&words);
+        for text in describe_island(drill, island) {
+            line(&text);
         }
     }
     line("");
@@ -113,11 +113,11 @@ fn describe_observed_outage(drill: &DrillSummary) -> String {
     if let Some(ms) = drill.recovery.seen_by_this_terminal_ms {
         return tr!("drill-report-observed-other-sites", silent = duration(ms));
     }
-    let Some(Watched { from_ms, to_ms, silence_ms, .. }) = drill.watched else {
+    let Some(DrillObservation { from_ms, to_ms, longest_gap_ms, .. }) = drill.watched else {
         return tr!("drill-report-not-observed").to_owned();
     };
     let [from, to] = [from_ms, to_ms].map(|at| duration(at.saturating_sub(drill.times.fault_ms)));
-    tr!("drill-report-observed-partly", from, to, silent = duration(silence_ms))
+    tr!("drill-report-observed-partly", from, to, silent = duration(longest_gap_ms))
 }
 
 /// Describes what a partitioned site did in island mode.
@@ -140,7 +140,7 @@ fn describe_island(drill: &DrillSummary, island: &Island) -> Vec<String> {
     all
 }
 
-fn stops(drill: &DrillSummary) -> String {
+fn stop_rules_text(drill: &DrillSummary) -> String {
     let mut all = vec![tr!("drill-abort-on-unreachable").to_owned()];
     if let Some(ms) = drill.abort_if.longest_wait_ms {
         all.push(tr!("drill-abort-on-wait", wait = duration(ms)));
@@ -152,7 +152,7 @@ fn stops(drill: &DrillSummary) -> String {
 }
 
 /// Returns each milestone's label, time and target name. The name is empty if there is no target.
-fn milestones(times: &Times) -> [(String, Option<u64>, &'static str); 10] {
+fn milestones(times: &Milestones) -> [(String, Option<u64>, &'static str); 10] {
     let (leader, led) = match &times.leader {
         Some(Leader { node, site, at_ms, .. }) => {
             (tr!("drill-event-new-leader", node, site), Some(*at_ms))
@@ -180,7 +180,7 @@ fn milestones(times: &Times) -> [(String, Option<u64>, &'static str); 10] {
     ]
 }
 
-fn lost(drill: &DrillSummary) -> String {
+fn data_loss_text(drill: &DrillSummary) -> String {
     let log =
         |log: &Log| tr!("drill-report-node-verdict", node = log.node, verdict = text(log.verdict));
     let logs: Vec<String> = drill.logs.iter().map(log).collect();

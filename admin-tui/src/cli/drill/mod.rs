@@ -30,12 +30,12 @@ use report::{DrillSummary, Report};
 use serde::Serialize;
 
 pub(crate) use self::goals::{OFFER_GOALS_MS, detection_goal_ms};
-use super::consent::{Ask, Consent, no_reason};
+use super::consent::{Confirmation, Consent, no_reason};
 use super::effect::Effect;
-use super::flow::{Flow, Proposal, Sent};
+use super::flow::{ChangeFlow, Proposal, SentCommand};
 use super::outcome::Outcome;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, Table, duration, incomplete, left, print, right, time};
 use crate::terminal::Terminal;
@@ -81,7 +81,7 @@ pub struct SiteLossArgs {
     /// Abort condition, such as `longest-wait=60s` or `service-level=80%`; repeatable. A drill
     /// always aborts if another voter or site becomes unreachable.
     #[arg(long = "abort-if", value_name = "RULE", value_parser = parse_rule)]
-    pub abort_if: Vec<Rule>,
+    pub abort_if: Vec<AbortCondition>,
     /// Partition the site instead of taking it down: it serves its own callers in island mode, then
     /// merges.
     #[arg(long)]
@@ -103,7 +103,7 @@ pub struct SiteLossArgs {
 
 /// A condition that aborts a drill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rule {
+pub enum AbortCondition {
     /// A contact waits longer than this.
     LongestWait(Millis),
     /// The service level falls below this percentage.
@@ -139,12 +139,12 @@ fn parse_drill_span(text: &str) -> Result<Millis, String> {
         .ok_or_else(|| tr!("drill-invalid-duration").into())
 }
 
-fn parse_rule(text: &str) -> Result<Rule, String> {
+fn parse_rule(text: &str) -> Result<AbortCondition, String> {
     let rule = match text.split_once('=') {
-        Some(("longest-wait", wait)) => parse_span(wait).map(Rule::LongestWait).ok(),
+        Some(("longest-wait", wait)) => parse_span(wait).map(AbortCondition::LongestWait).ok(),
         Some(("service-level", level)) => {
             let percent = level.strip_suffix('%').and_then(|level| level.parse().ok());
-            percent.filter(|percent| (1..=100).contains(percent)).map(Rule::ServiceLevel)
+            percent.filter(|percent| (1..=100).contains(percent)).map(AbortCondition::ServiceLevel)
         }
         _ => None,
     };
@@ -152,12 +152,12 @@ fn parse_rule(text: &str) -> Result<Rule, String> {
 }
 
 /// Combines the rules. The last of each kind wins.
-fn stop_rule(rules: &[Rule]) -> StopRule {
+fn stop_rule(rules: &[AbortCondition]) -> StopRule {
     let mut stop = StopRule::default();
     for rule in rules {
         match rule {
-            Rule::LongestWait(wait) => stop.longest_wait = Some(*wait),
-            Rule::ServiceLevel(percent) => stop.service_level = Some(*percent),
+            AbortCondition::LongestWait(wait) => stop.longest_wait = Some(*wait),
+            AbortCondition::ServiceLevel(percent) => stop.service_level = Some(*percent),
         }
     }
     stop
@@ -166,9 +166,9 @@ fn stop_rule(rules: &[Rule]) -> StopRule {
 impl DrillVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) | Self::Show(_) => Effect::Reads,
-            Self::Run(DrillRun::SiteLoss(args)) => Effect::unless(args.consent.dry_run),
-            Self::Abort(args) => Effect::unless(args.consent.dry_run),
+            Self::List(_) | Self::Show(_) => Effect::Read,
+            Self::Run(DrillRun::SiteLoss(args)) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Abort(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -177,11 +177,11 @@ impl DrillVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         match self {
             Self::Run(DrillRun::SiteLoss(args)) => run::run_site_loss(options, args, terminal, out),
-            Self::List(read) => list(options, *read).map(Answer::from),
-            Self::Show(args) => show(options, args).map(Answer::from),
+            Self::List(read) => list(options, *read).map(CommandOutput::from),
+            Self::Show(args) => show(options, args).map(CommandOutput::from),
             Self::Abort(args) => abort(options, args, terminal, out),
         }
     }
@@ -197,7 +197,7 @@ pub(crate) fn drill_report(
 
 /// What a console observed during a drill, based on the dashboard snapshots it received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Watched {
+pub struct DrillObservation {
     /// The drill's id.
     pub drill: u64,
     /// The log time of the first snapshot.
@@ -205,7 +205,7 @@ pub struct Watched {
     /// The log time of the last snapshot.
     pub to_ms: u64,
     /// The longest gap between snapshots, accurate to a second.
-    pub silence_ms: u64,
+    pub longest_gap_ms: u64,
 }
 
 fn show(options: &Options, args: &DrillShowArgs) -> Result<String, Failure> {
@@ -260,7 +260,7 @@ impl Printable for DrillList {
                 drill.objective.clone().unwrap_or_default(),
             ]);
         }
-        format!("{}\n{}", table.text("no drills"), self.freshness.line())
+        format!("{}\n{}", table.text("no drills"), self.freshness.footer())
     }
 }
 
@@ -272,7 +272,7 @@ struct AbortResult {
 
 impl Printable for AbortResult {
     fn table(&self) -> String {
-        let (drill, outcome) = (self.drill, self.outcome.words());
+        let (drill, outcome) = (self.drill, self.outcome.describe());
         format!("{}\n", tr!("drill-abort-outcome", drill, outcome))
     }
 }
@@ -282,18 +282,18 @@ fn abort(
     args: &DrillAbortArgs,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let DrillAbortArgs { drill, consent } = args;
     let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetDrillRequest { linearizable: true, drill: *drill })?;
     let now_ms = answer.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
-    let told = answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
-    let told = DrillSummary::of(told, None)?;
-    if told.phase != "failing" {
+    let summary = answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
+    let summary = DrillSummary::of(summary, None)?;
+    if summary.phase != "failing" {
         return Err(Failure::new(
             ErrorCode::Precondition,
             tr!("drill-abort-too-late", drill),
-            tr!("drill-abort-too-late-cause", state = told.state_text()),
+            tr!("drill-abort-too-late-cause", state = summary.state_text()),
             tr!("drill-abort-too-late-remedy", drill),
         ));
     }
@@ -303,21 +303,27 @@ fn abort(
         tr!(
             "drill-abort-plan-remaining",
             drill,
-            site = told.site,
-            time = duration(told.times.until_ms.saturating_sub(now_ms))
+            site = summary.site,
+            time = duration(summary.times.until_ms.saturating_sub(now_ms))
         ),
         tr!("drill-abort-plan-effect")
     );
-    let ask = Ask::YesOrNo(tr!("drill-abort-confirm", drill));
-    let proposal = Proposal { text, report: planned, obstacle: None, ask, needs_reason: true };
-    let flow = Flow { options, consent, terminal, out };
-    flow.carry_out(proposal, |abortion, reason, _| {
+    let confirmation = Confirmation::YesOrNo(tr!("drill-abort-confirm", drill));
+    let proposal = Proposal {
+        text,
+        report: planned,
+        failed_precondition: None,
+        confirmation,
+        needs_reason: true,
+    };
+    let flow = ChangeFlow { options, consent, terminal, out };
+    flow.execute(proposal, |abortion, reason, _| {
         let why = reason.ok_or_else(no_reason)?;
         let command = DrillCommand::Abort { drill: DrillId(*drill), why: why.clone() }.into();
-        let sent = Sent::command(&conversation, &command, Some(&why))?;
+        let sent = SentCommand::command(&conversation, &command, Some(&why))?;
         abortion.outcome = sent.outcome();
-        let look = format!("quorumcall drill show {drill}");
-        Ok(sent.committed(&tr!("drill-abort-outcome-unknown", drill), &look).err())
+        let hint = format!("quorumcall drill show {drill}");
+        Ok(sent.committed(&tr!("drill-abort-outcome-unknown", drill), &hint).err())
     })
 }
 

@@ -6,13 +6,13 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::run::DrillObjective;
-use super::{Rule, SiteLossArgs};
-use crate::cli::forecast::{Forecast, preview_caveat};
+use super::{AbortCondition, SiteLossArgs};
 use crate::cli::plan::{Plan, Precondition, outline};
-use crate::cli::site::{Impact, ImpactScenario, load};
+use crate::cli::preview::{Preview, preview_caveat};
+use crate::cli::site::{ImpactReport, ImpactScenario, format_load};
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
-use crate::output::{Facts, Freshness, duration, plain};
+use crate::output::{Freshness, PropertyList, duration, plain};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct SiteLossPlan {
@@ -31,7 +31,7 @@ pub(super) struct SiteLossPlan {
     /// Descriptions of the consequences.
     pub consequences: Vec<String>,
     /// The site's current state and the impact of losing it.
-    pub impact: Impact,
+    pub impact: ImpactReport,
 }
 
 impl SiteLossPlan {
@@ -40,9 +40,9 @@ impl SiteLossPlan {
         args: &SiteLossArgs,
         aim: &DrillObjective,
         freshness: Freshness,
-        impact: Impact,
+        impact: ImpactReport,
         cluster: &api::ClusterStatus,
-        loss: Option<&Forecast>,
+        loss: Option<&Preview>,
     ) -> Self {
         let site = args.site.as_str();
         Self {
@@ -65,7 +65,7 @@ impl Plan for SiteLossPlan {
         tr!("drill-plan-name", site = self.site)
     }
 
-    fn obstacle(&self) -> Option<Failure> {
+    fn failed_precondition(&self) -> Option<Failure> {
         let first = self.preconditions.iter().find(|p| !p.holds)?;
         let remedy = match self.impact.quorum.two_sites_warning() {
             Some(why) if !self.impact.quorum.kept => why,
@@ -82,8 +82,8 @@ impl Plan for SiteLossPlan {
     fn text(&self) -> String {
         let (site, time) = (&self.site, duration(self.duration_ms));
         let outline = outline(&self.preconditions, &self.consequences);
-        let mut facts = Facts::default();
-        self.impact.tell(&mut facts, ImpactScenario::WithoutSite);
+        let mut facts = PropertyList::default();
+        self.impact.add_facts(&mut facts, ImpactScenario::WithoutSite);
         let title = match self.island {
             true => tr!("drill-plan-title-partition", site, time),
             false => tr!("drill-plan-title-loss", site, time),
@@ -92,26 +92,26 @@ impl Plan for SiteLossPlan {
             "{title}\n{outline}\n{}\n{}\n{}",
             facts.text(),
             self.impact.table(ImpactScenario::WithoutSite),
-            self.freshness.line()
+            self.freshness.footer()
         )
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         "quorumcall drill list".into()
     }
 
-    fn overtaken(&self) -> Option<String> {
+    fn conflict_message(&self) -> Option<String> {
         None
     }
 
-    fn doubt(&self) -> String {
+    fn uncertainty(&self) -> String {
         tr!("drill-start-outcome-unknown", site = self.site)
     }
 }
 
 fn preconditions(
     args: &SiteLossArgs,
-    impact: &Impact,
+    impact: &ImpactReport,
     cluster: &api::ClusterStatus,
 ) -> Vec<Precondition> {
     let so = |holds, yes: &str, no: String| Precondition {
@@ -148,7 +148,7 @@ fn preconditions(
         }),
         Precondition {
             holds: impact.quorum.kept,
-            text: tr!("plan-check-quorum", state = impact.quorum.words()),
+            text: tr!("plan-check-quorum", state = impact.quorum.describe()),
         },
         load,
     ]
@@ -159,10 +159,11 @@ fn preconditions(
 pub(super) fn island_precondition(
     site: &str,
     Millis(span): Millis,
-    told: Vec<(String, api::GetIslandResponse)>,
+    island_status: Vec<(String, api::GetIslandResponse)>,
 ) -> Option<Precondition> {
-    let (_, told) = told.into_iter().find(|(_, told)| told.site == site)?;
-    Some(match told.after_ms {
+    let (_, island_status) =
+        island_status.into_iter().find(|(_, island_status)| island_status.site == site)?;
+    Some(match island_status.after_ms {
         Some(ms) if ms >= span => Precondition {
             holds: false,
             text: tr!("drill-check-island-too-late", site, time = duration(ms)),
@@ -178,8 +179,8 @@ pub(super) fn island_precondition(
 fn consequences(
     args: &SiteLossArgs,
     span: Millis,
-    impact: &Impact,
-    loss: Option<&Forecast>,
+    impact: &ImpactReport,
+    loss: Option<&Preview>,
 ) -> Vec<String> {
     let site = args.site.as_str();
     let time = duration(span.0);
@@ -199,16 +200,18 @@ fn consequences(
     let offers = tr!("drill-effect-offers", offered = impact.offered);
     let conversations = tr!("drill-effect-conversations", talking = impact.talking);
     all.push(format!("{offers}; {conversations}"));
-    all.extend(loss.and_then(Forecast::describe_stranded));
+    all.extend(loss.and_then(Preview::describe_stranded));
     all.extend(preview_caveat(loss));
-    all.push(tr!("drill-effect-load", load = load(impact.load_then)));
+    all.push(tr!("drill-effect-load", load = format_load(impact.load_then)));
     all.push(tr!("drill-effect-abort-unreachable").into());
     for rule in &args.abort_if {
         all.push(match rule {
-            Rule::LongestWait(Millis(ms)) => {
+            AbortCondition::LongestWait(Millis(ms)) => {
                 tr!("drill-effect-abort-wait", time = duration(*ms))
             }
-            Rule::ServiceLevel(percent) => tr!("drill-effect-abort-service-level", percent),
+            AbortCondition::ServiceLevel(percent) => {
+                tr!("drill-effect-abort-service-level", percent)
+            }
         });
     }
     all.push(match impact.return_after_ms {

@@ -6,7 +6,7 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::goals::Goal;
-use super::{Watched, markdown};
+use super::{DrillObservation, markdown};
 use crate::cli::status::MergeRow;
 use crate::failure::Failure;
 use crate::output::{Freshness, Printable, QueueCounters, incomplete};
@@ -43,7 +43,7 @@ pub(super) struct DrillSummary {
     pub island: Option<Island>,
     /// The abort, if there was one.
     pub aborted: Option<Aborted>,
-    pub times: Times,
+    pub times: Milestones,
     /// The targets for `times`.
     pub goals: Vec<Goal>,
     pub recovery: Recovery,
@@ -52,13 +52,13 @@ pub(super) struct DrillSummary {
     /// The log comparisons from which `acknowledged_operations_lost` is derived.
     pub logs: Vec<Log>,
     pub moved: Moved,
-    pub service: Service,
+    pub service: ServiceStats,
     /// Deviations from the expected behaviour.
     pub deviations: Vec<String>,
     /// The console's own observations. `None` outside the console, or if it did not watch the
     /// drill.
     #[serde(skip)]
-    pub watched: Option<Watched>,
+    pub watched: Option<DrillObservation>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -76,7 +76,7 @@ pub(super) struct Aborted {
 
 /// The log time of each milestone in milliseconds, or `None` if it was not reached.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Times {
+pub(super) struct Milestones {
     /// When the failure began.
     pub fault_ms: u64,
     /// When the site became suspect.
@@ -163,7 +163,7 @@ pub(super) struct Island {
 
 /// Service statistics, summed over all queues.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Service {
+pub(super) struct ServiceStats {
     /// For the interval in which the drill began and the preceding interval.
     pub before: QueueCounters,
     /// During the failure.
@@ -192,9 +192,9 @@ impl DrillSummary {
         };
         let stop = plan.stop.unwrap_or_default();
         let logs: Vec<Log> = drill.logs.iter().map(Log::of).collect();
-        let lost = lost(&drill.nodes, &logs);
+        let lost = lost_operations(&drill.nodes, &logs);
         let failed_until = drill.aborted.as_ref().map_or(drill.until_ms, |aborted| aborted.at_ms);
-        let times = Times {
+        let times = Milestones {
             fault_ms: drill.started_ms,
             suspect_ms: drill.suspect_ms,
             detected_ms: drill.lost_ms,
@@ -253,7 +253,7 @@ impl DrillSummary {
                 agents_unreachable: drill.agents_unreachable,
                 log_ins_elsewhere: drill.log_ins_elsewhere,
             },
-            service: Service {
+            service: ServiceStats {
                 before: QueueCounters::of(drill.before),
                 during: QueueCounters::of(drill.during),
                 after: QueueCounters::of(drill.after),
@@ -290,7 +290,7 @@ impl DrillSummary {
 ///
 /// By Raft's log matching property, none are lost if each node's last entry before the partition
 /// matches the cluster's log. Each node that differs has lost at least one.
-fn lost(nodes: &[u64], logs: &[Log]) -> Option<u64> {
+fn lost_operations(nodes: &[u64], logs: &[Log]) -> Option<u64> {
     let differ = logs.iter().filter(|log| log.verdict == "different").count() as u64;
     let same = |node: &u64| logs.iter().any(|log| log.node == *node && log.verdict == "same");
     (differ > 0 || nodes.iter().all(same)).then_some(differ)
@@ -311,6 +311,6 @@ impl Log {
 impl Printable for Report {
     /// Markdown is readable on a terminal too.
     fn table(&self) -> String {
-        format!("{}\n{}", markdown::markdown(&self.drill), self.freshness.line())
+        format!("{}\n{}", markdown::markdown(&self.drill), self.freshness.footer())
     }
 }

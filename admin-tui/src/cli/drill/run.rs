@@ -17,15 +17,15 @@ use super::plan::{SiteLossPlan, island_precondition};
 use super::report::{DrillSummary, Report};
 use super::{SiteLossArgs, follow, markdown, parse_drill_span, stop_rule};
 use crate::access::addresses;
-use crate::cli::consent::{Ask, unasked};
-use crate::cli::flow::{Flow, Proposal, Sent};
-use crate::cli::forecast::Forecast;
+use crate::cli::consent::{Confirmation, prompt_failed};
+use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Plan, stale};
+use crate::cli::plan::{Plan, stale_plan};
+use crate::cli::preview::Preview;
 use crate::cli::site::read_impact;
-use crate::cli::status::{ANSWER_WITHIN, read_cluster_linearizable};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::cli::status::{QUERY_TIMEOUT, read_cluster_linearizable};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Printable, plain};
 use crate::terminal::Terminal;
@@ -36,7 +36,7 @@ const DEFAULT_DURATION: Millis = Millis::minutes(2);
 
 /// A plan, its outcome, and the report if the command waited for it.
 #[derive(Debug, Serialize)]
-struct Run {
+struct DrillOutput {
     plan: SiteLossPlan,
     outcome: Outcome,
     /// The drill's id. `None` if it did not start or the outcome is unknown.
@@ -45,15 +45,15 @@ struct Run {
     drill: Option<DrillSummary>,
 }
 
-impl Printable for Run {
+impl Printable for DrillOutput {
     fn table(&self) -> String {
         match (&self.drill, self.id) {
             (Some(drill), _) => markdown::markdown(drill),
             (None, Some(id)) => {
-                let begun = tr!("drill-started", id, site = self.plan.site);
-                format!("{begun}\n")
+                let started = tr!("drill-started", id, site = self.plan.site);
+                format!("{started}\n")
             }
-            (None, None) => format!("{}: {}\n", self.plan.name(), self.outcome.words()),
+            (None, None) => format!("{}: {}\n", self.plan.name(), self.outcome.describe()),
         }
     }
 }
@@ -70,12 +70,12 @@ impl DrillObjective {
         let (mut duration, mut objective) = (args.duration, args.objective.clone());
         if !args.consent.yes && !args.consent.dry_run {
             if duration.is_none() {
-                let question = tr!("drill-duration-prompt");
-                duration = answer(terminal, question, parse_drill_span)?;
+                let prompt = tr!("drill-duration-prompt");
+                duration = prompt_parsed(terminal, prompt, parse_drill_span)?;
             }
             if objective.is_none() {
-                let question = tr!("drill-objective-prompt");
-                objective = answer(terminal, question, parse_reason)?;
+                let prompt = tr!("drill-objective-prompt");
+                objective = prompt_parsed(terminal, prompt, parse_reason)?;
             }
         }
         Ok(Self { duration: duration.unwrap_or(DEFAULT_DURATION), objective })
@@ -83,18 +83,19 @@ impl DrillObjective {
 }
 
 /// Prompts until the answer parses. Returns `None` for an empty answer.
-fn answer<T>(
+fn prompt_parsed<T>(
     terminal: &mut dyn Terminal,
-    question: &str,
+    prompt: &str,
     parse: fn(&str) -> Result<T, String>,
 ) -> Result<Option<T>, Failure> {
-    let mut asked = question.to_owned();
+    let mut current_prompt = prompt.to_owned();
     loop {
-        let text = terminal.ask_typist(&asked).map_err(|error| unasked(&error))?;
+        let text =
+            terminal.prompt_if_typed(&current_prompt).map_err(|error| prompt_failed(&error))?;
         match parse(text.trim()) {
             Ok(value) => return Ok(Some(value)),
             Err(_) if text.trim().is_empty() => return Ok(None),
-            Err(why) => asked = format!("{why}. {question}"),
+            Err(why) => current_prompt = format!("{why}. {prompt}"),
         }
     }
 }
@@ -105,7 +106,7 @@ pub(super) fn run_site_loss(
     args: &SiteLossArgs,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let SiteLossArgs { site, consent, .. } = args;
     let aim = DrillObjective::of(args, terminal)?;
     let conversation = ClusterConnection::open(options)?;
@@ -113,61 +114,63 @@ pub(super) fn run_site_loss(
     let cluster = read_cluster_linearizable(&conversation)?;
     let lost = SiteCommand::DeclareLost { site: site.clone(), expected: None };
     // A user who may start a drill is not necessarily allowed to declare a site lost.
-    let loss = Forecast::of(&conversation, [&lost.into()]).filter(|it| it.refusal().is_none());
+    let loss = Preview::of(&conversation, [&lost.into()]).filter(|it| it.refusal().is_none());
     let mut plan = SiteLossPlan::new(args, &aim, freshness, impact, &cluster, loss.as_ref());
     if args.island {
-        let told = conversation
-            .ask(|client| async move { Ok::<_, Failure>(client.islands(ANSWER_WITHIN).await) })?;
-        plan.preconditions.extend(island_precondition(site.as_str(), aim.duration, told));
+        let response = conversation.request(|client| async move {
+            Ok::<_, Failure>(client.islands(QUERY_TIMEOUT).await)
+        })?;
+        plan.preconditions.extend(island_precondition(site.as_str(), aim.duration, response));
     }
-    let stale = stale(&tr!("site-named", site), plan.revision, args.expected);
+    let stale = stale_plan(&tr!("site-named", site), plan.revision, args.expected);
     let is_here = options.visit.is_some() && plan.freshness.site == site.as_str();
     let cuts_off = || is_here.then(|| check_operator_lockout(&conversation, &cluster, site))?;
-    let obstacle = stale.or_else(|| plan.obstacle()).or_else(cuts_off);
+    let failed_precondition = stale.or_else(|| plan.failed_precondition()).or_else(cuts_off);
     let proposal = Proposal {
         text: plan.text(),
-        obstacle,
-        ask: Ask::Name {
+        failed_precondition,
+        confirmation: Confirmation::Name {
             name: site.to_string(),
-            deed: match args.island {
+            action: match args.island {
                 true => tr!("drill-confirm-partition"),
                 false => tr!("drill-confirm-loss"),
             },
         },
         needs_reason: true,
-        report: Run { plan, outcome: Outcome::planned(), id: None, drill: None },
+        report: DrillOutput { plan, outcome: Outcome::planned(), id: None, drill: None },
     };
-    let flow = Flow { options, consent, terminal, out };
-    flow.carry_out(proposal, |run, reason, terminal| {
+    let flow = ChangeFlow { options, consent, terminal, out };
+    flow.execute(proposal, |run, reason, terminal| {
         // Create the client before starting, because the current node may be at the drilled site.
-        let others = conversation
-            .ask(|_| async { follow::others(&conversation, &cluster, site.as_str()) })?;
+        let others = conversation.request(|_| async {
+            follow::other_sites_client(&conversation, &cluster, site.as_str())
+        })?;
         let command = start(args, aim, run.plan.revision).into();
         let reason = reason.as_ref().map(Label::as_str);
         let way = &others;
-        let begun = Sent::by(&conversation, |client, request| async move {
+        let started = SentCommand::by(&conversation, |client, request| async move {
             // `client` may be able to reach only the drilled site.
             match client.administer_as(request.clone(), &command, reason).await {
                 Err(ClientError::Unknown { .. }) => {
                     way.administer_as(request, &command, reason).await
                 }
-                known => known,
+                definite => definite,
             }
         })?;
-        run.outcome = begun.outcome();
-        run.id = match &begun.answer {
+        run.outcome = started.outcome();
+        run.id = match &started.reply {
             Ok(committed) => match committed.reply {
                 Reply::DrillStarted { drill, .. } => Some(drill.0),
                 _ => None,
             },
             Err(_) => None,
         };
-        match (begun.failure(&run.plan), run.id) {
+        match (started.failure(&run.plan), run.id) {
             (None, Some(number)) if !args.no_wait => {
-                let followed =
-                    conversation.ask(|_| follow::until_over(others, number, terminal))?;
-                let follow::Followed { answer, seen_ms } = followed;
-                let drill = Report::of(answer, Some(seen_ms))?.drill;
+                let followed = conversation
+                    .request(|_| follow::wait_until_finished(others, number, terminal))?;
+                let follow::FollowResult { response: answer, longest_gap_ms } = followed;
+                let drill = Report::of(answer, Some(longest_gap_ms))?.drill;
                 let failure = failure_of(&drill, number);
                 run.drill = Some(drill);
                 Ok(failure)
@@ -187,8 +190,8 @@ fn check_operator_lockout(
 ) -> Option<Failure> {
     // Save the addresses now: the operator may disconnect during the partition.
     conversation.identity().remember(&addresses(cluster));
-    let answer = conversation.ask(|_| async {
-        let others = follow::others(conversation, cluster, site.as_str())?;
+    let answer = conversation.request(|_| async {
+        let others = follow::other_sites_client(conversation, cluster, site.as_str())?;
         Ok::<_, Failure>(others.ask(api::GetClusterRequest::default()).await?)
     });
     answer.is_err().then(|| {
@@ -252,7 +255,7 @@ fn missing_island(drill: &DrillSummary, number: u64) -> Option<Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{ADMIN, Fault, Node};
+    use crate::testing::{ADMIN, Fault, TestNode};
 
     #[test]
     fn island_drill_fails_if_site_started_no_island() {
@@ -273,8 +276,8 @@ mod tests {
 
     #[test]
     fn drill_of_own_site_requires_another_reachable_site() {
-        let kyiv = Node::start();
-        let lviv = kyiv.another();
+        let kyiv = TestNode::start();
+        let lviv = kyiv.start_peer();
         let nodes = [("kyiv", &kyiv), ("lviv", &lviv)].map(|(site, node)| api::NodeStatus {
             site: site.into(),
             address: node.address.to_string(),
@@ -282,15 +285,15 @@ mod tests {
         });
         let cluster = api::ClusterStatus { nodes: nodes.into(), ..api::ClusterStatus::default() };
         for node in [&kyiv, &lviv] {
-            node.inside().boards.cluster = Some(cluster.clone());
+            node.state().canned.cluster = Some(cluster.clone());
         }
         let options = Options::of(kyiv.identity(ADMIN, &[kyiv.address]));
         let conversation = ClusterConnection::open(&options).expect("an identity");
-        let here = SiteId::new("kyiv").expect("a slug");
-        let obstacle = || check_operator_lockout(&conversation, &cluster, &here);
+        let local_site = SiteId::new("kyiv").expect("a slug");
+        let obstacle = || check_operator_lockout(&conversation, &cluster, &local_site);
         // Retry, since a response may be late on a busy machine.
         assert!((0..10).any(|_| obstacle().is_none()));
-        lviv.inside().fault = Fault::Unavailable;
+        lviv.state().fault = Fault::Unavailable;
         let refused = obstacle().expect("only the Kyiv node responds");
         assert_eq!(refused.code, ErrorCode::Precondition);
         assert!(refused.remedy.contains("log in at another site"), "{refused}");

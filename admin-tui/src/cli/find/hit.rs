@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use acd::naming::plain;
+use acd::customer_id::plain;
 use language::{SearchTerm, text, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
@@ -72,7 +72,7 @@ impl SearchHit {
     }
 
     /// Sets the stage or outcome.
-    pub(in crate::cli) fn in_state(self, state: &str) -> Self {
+    pub(in crate::cli) fn with_state(self, state: &str) -> Self {
         Self { state: state.to_owned(), state_text: text(state).into_owned(), ..self }
     }
 
@@ -96,7 +96,7 @@ impl SearchHit {
             name: Some(config.name.clone()),
             ..Self::default()
         };
-        let found = found.in_state(if queue.open { "open" } else { "closed" });
+        let found = found.with_state(if queue.open { "open" } else { "closed" });
         Some(match queue.opens_ms.or(queue.closed_until_ms).filter(|_| !queue.open) {
             Some(until) => {
                 Self { state_text: tr!("queue-closed-until", time = time(until)), ..found }
@@ -113,7 +113,7 @@ impl SearchHit {
             name: Some(site.name),
             ..Self::default()
         };
-        found.in_state(state)
+        found.with_state(state)
     }
 
     pub(super) fn code(code: &'static str) -> Self {
@@ -123,10 +123,10 @@ impl SearchHit {
     }
 
     /// Returns whether every word occurs in the id or name.
-    pub(super) fn has(&self, words: &[SearchTerm]) -> bool {
+    pub(super) fn matches_all(&self, terms: &[SearchTerm]) -> bool {
         let name = self.name.as_deref().unwrap_or_default();
         let text = language::fold(&format!("{} {name}", self.id));
-        words.iter().all(|word| word.is_in(&text))
+        terms.iter().all(|word| word.is_in(&text))
     }
 
     pub(super) fn number_ends_with(&self, digits: &str) -> bool {

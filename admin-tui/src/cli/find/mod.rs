@@ -1,9 +1,9 @@
 //! `quorumcall find`: free-text search for contacts, agents, queues, sites and error codes.
 
 mod hit;
-mod remembered;
+mod search_query;
 
-use acd::naming::without_fillers;
+use acd::customer_id::without_fillers;
 use acd::time::Millis;
 use clap::Args;
 use futures::future::try_join3;
@@ -12,18 +12,18 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 pub(crate) use self::hit::{SearchHit, SearchHitKind};
-use self::remembered::Remembered;
-use super::report::{Clock, Records, read_contacts};
+use self::search_query::SearchQuery;
+use super::report::{CentreClock, ContactRecords, read_contacts};
 use super::{AgentRow, Cli, Command, ReportVerb};
-use crate::codes::explained;
-use crate::conversation::ClusterConnection;
+use crate::codes::explainable_codes;
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, Output, ReadArgs};
-use crate::output::{Freshness, Printable, Table, left, may_lack, print, whole};
+use crate::output::{Freshness, Printable, Table, incomplete_warning, left, print, whole};
 use crate::values::parse_span;
 
 /// The maximum number of results, for contacts and for agents separately.
-const FOUND_MAX: u32 = 1_000;
+const RESULTS_MAX: u32 = 1_000;
 /// How long after the searched time a matching contact may have closed.
 const CONTACT_DURATION_MAX: Millis = Millis::days(1);
 /// The minimum word length for searching codes. Shorter words match too many.
@@ -46,7 +46,7 @@ pub struct FindArgs {
 
 /// Search results, best match first.
 #[derive(Debug, Serialize)]
-pub(crate) struct Found {
+pub(crate) struct FindOutput {
     pub freshness: Freshness,
     /// Whether the responding nodes may be missing contacts.
     pub incomplete: bool,
@@ -57,26 +57,26 @@ pub(crate) struct Found {
     #[serde(skip)]
     pub warning: Option<String>,
     #[serde(skip)]
-    pub(in crate::cli) clock: Clock,
+    pub(in crate::cli) clock: CentreClock,
 }
 
-impl Found {
+impl FindOutput {
     /// Formats a timestamp in the time zone of these results.
-    pub(crate) fn time(&self, ms: u64) -> String {
+    pub(crate) fn format_time(&self, ms: u64) -> String {
         self.clock.text(ms)
     }
 }
 
 impl FindArgs {
     pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
-        print(&look_for(&ClusterConnection::open(options)?, self)?, options.output)
+        print(&search(&ClusterConnection::open(options)?, self)?, options.output)
     }
 }
 
 impl Cli {
     /// Returns whether the output is a list of contacts or search results, which the console shows
     /// in its own view.
-    pub(crate) fn finds(&self) -> bool {
+    pub(crate) fn is_search(&self) -> bool {
         let is_list = match &self.command {
             Command::Find(_) => true,
             Command::Report(ReportVerb::Contacts(args)) => {
@@ -88,24 +88,24 @@ impl Cli {
     }
 
     /// Runs the search. Returns `None` if the command is not a search.
-    pub(crate) fn found(&self) -> Result<Option<Found>, Failure> {
+    pub(crate) fn run_search(&self) -> Result<Option<FindOutput>, Failure> {
         let conversation = || ClusterConnection::open(&self.options);
         Ok(Some(match &self.command {
-            Command::Find(args) => look_for(&conversation()?, args)?,
+            Command::Find(args) => search(&conversation()?, args)?,
             Command::Report(ReportVerb::Contacts(args)) => {
-                read_contacts(&conversation()?, args, true)?.found()
+                read_contacts(&conversation()?, args, true)?.search_results()
             }
             _ => return Ok(None),
         }))
     }
 }
 
-fn look_for(conversation: &ClusterConnection, args: &FindArgs) -> Result<Found, Failure> {
-    let clock = Clock::of(conversation, args.read)?.of_people();
-    let remembered = Remembered::parse(&args.words, clock.now_ms, clock.zone.rules());
-    let mut found = contacts(conversation, args, &remembered, clock)?;
+fn search(conversation: &ClusterConnection, args: &FindArgs) -> Result<FindOutput, Failure> {
+    let clock = CentreClock::of(conversation, args.read)?.in_user_zone();
+    let remembered = SearchQuery::parse(&args.words, clock.now_ms, clock.zone.time_zone());
+    let mut found = search_contacts(conversation, args, &remembered, clock)?;
     if remembered.time.is_none() {
-        found.found.extend(others(conversation, args.read, &remembered.words)?);
+        found.found.extend(search_objects(conversation, args.read, &remembered.words)?);
     }
     let digits = digits(&remembered.words);
     let now_ms = found.freshness.now_ms;
@@ -127,34 +127,35 @@ fn digits(words: &[String]) -> Option<String> {
 }
 
 /// Searches live and closed contacts.
-fn contacts(
+fn search_contacts(
     conversation: &ClusterConnection,
     args: &FindArgs,
-    remembered: &Remembered,
-    clock: Clock,
-) -> Result<Found, Failure> {
+    remembered: &SearchQuery,
+    clock: CentreClock,
+) -> Result<FindOutput, Failure> {
     let time = remembered.time;
     let request = api::ListRecordsRequest {
         linearizable: args.read.linearizable,
-        from_ms: time.map_or_else(|| clock.before(args.within), |time| time.from_ms),
+        from_ms: time.map_or_else(|| clock.ago(args.within), |time| time.from_ms),
         to_ms: time.map(|time| time.to_ms.saturating_add(CONTACT_DURATION_MAX.0)),
         arrived_before_ms: time.map(|time| time.to_ms),
         text: Some(remembered.words.join(" ")).filter(|text| !text.is_empty()),
         live: true,
         ..api::ListRecordsRequest::default()
     };
-    let mut found = Records::read(conversation, request, FOUND_MAX as usize, clock)?.found();
+    let mut found =
+        ContactRecords::read(conversation, request, RESULTS_MAX as usize, clock)?.search_results();
     // Nodes of earlier releases ignore `arrived_before_ms`.
     found.found.retain(|hit| time.is_none_or(|time| hit.arrived_ms < Some(time.to_ms)));
     let more = || tr!("find-more-results").to_owned();
-    let lines = [may_lack(found.incomplete).map(str::to_owned), found.more.then(more)];
+    let lines = [incomplete_warning(found.incomplete).map(str::to_owned), found.more.then(more)];
     let lines: Vec<_> = lines.into_iter().flatten().collect();
     found.warning = (!lines.is_empty()).then(|| lines.join("\n"));
     Ok(found)
 }
 
 /// Searches agents, queues, sites and codes.
-fn others(
+fn search_objects(
     conversation: &ClusterConnection,
     read: ReadArgs,
     words: &[String],
@@ -165,12 +166,12 @@ fn others(
     let agents = api::ListAgentsRequest {
         linearizable,
         text,
-        page_size: FOUND_MAX,
+        page_size: RESULTS_MAX,
         ..api::ListAgentsRequest::default()
     };
     let queues = api::ListQueuesRequest { linearizable, queue: None };
     let cluster = api::GetClusterRequest { linearizable };
-    let (agents, queues, cluster) = conversation.ask(|client| async move {
+    let (agents, queues, cluster) = conversation.request(|client| async move {
         try_join3(client.ask(agents), client.ask(queues), client.ask(cluster)).await
     })?;
     let mut hits = Vec::new();
@@ -181,9 +182,11 @@ fn others(
     let sites = cluster.cluster.map(|cluster| cluster.sites).unwrap_or_default();
     hits.extend(sites.into_iter().map(SearchHit::site));
     let sought: Vec<_> = words.iter().map(|word| SearchTerm::new(word)).collect();
-    hits.retain(|hit| hit.has(&sought));
+    hits.retain(|hit| hit.matches_all(&sought));
     if words.iter().any(|word| word.len() >= CODE_CHARS_MIN) {
-        hits.extend(explained().map(SearchHit::code).filter(|hit| hit.has(&sought)));
+        hits.extend(
+            explainable_codes().map(SearchHit::code).filter(|hit| hit.matches_all(&sought)),
+        );
     }
     Ok(hits)
 }
@@ -192,7 +195,7 @@ fn others(
 pub(crate) const NO_RESULTS: &str =
     "no results; add a day to search further back: `find 0138 2026-12-20`";
 
-impl Printable for Found {
+impl Printable for FindOutput {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("KIND"),
@@ -207,7 +210,7 @@ impl Printable for Found {
         for hit in &self.found {
             table.row([
                 hit.kind_text().into_owned(),
-                hit.arrived_ms.map(|ms| self.time(ms)).unwrap_or_default(),
+                hit.arrived_ms.map(|ms| self.format_time(ms)).unwrap_or_default(),
                 hit.number.clone().unwrap_or_default(),
                 hit.name.clone().unwrap_or_default(),
                 hit.queue.clone().unwrap_or_default(),
@@ -218,8 +221,8 @@ impl Printable for Found {
         }
         let warning = self.warning.as_ref().map(|warning| format!("{warning}\n"));
         let warning = warning.unwrap_or_default();
-        let (table, times) = (table.text(NO_RESULTS), self.clock.line());
-        format!("{table}\n{warning}{times}{}", self.freshness.line())
+        let (table, times) = (table.text(NO_RESULTS), self.clock.zone_footer());
+        format!("{table}\n{warning}{times}{}", self.freshness.footer())
     }
 }
 

@@ -1,13 +1,13 @@
 //! Tests of `find` against an in-process node.
 
-use crate::cli::tests::is_documented;
+use crate::cli::tests::assert_documented;
 use crate::codes;
-use crate::testing::Node;
+use crate::testing::TestNode;
 
 /// Returns the kind and id of each result.
-fn found(node: &Node, words: &[&str]) -> Vec<(String, String)> {
+fn search(node: &TestNode, words: &[&str]) -> Vec<(String, String)> {
     let json = node.run(&[&["find"], words, &["-o", "json"]].concat()).ok().json();
-    is_documented(&json);
+    assert_documented(&json);
     let text = |value: &serde_json::Value| value.as_str().expect("a text").to_owned();
     let hits = json["found"].as_array().expect("a list").iter();
     hits.map(|hit| (text(&hit["kind"]), text(&hit["id"]))).collect()
@@ -16,22 +16,22 @@ fn found(node: &Node, words: &[&str]) -> Vec<(String, String)> {
 #[test]
 fn agents_queues_and_codes_match_by_substring() {
     codes::register_codes(|| vec!["E-DISK", "stale-revision"]);
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let hit = |kind: &str, id: &str| vec![(kind.to_owned(), id.to_owned())];
-    assert_eq!(found(&node, &["Анна"]), hit("agent", "anna"), "the search matches across scripts");
-    assert_eq!(found(&node, &["gener"]), hit("queue", "general"));
+    assert_eq!(search(&node, &["Анна"]), hit("agent", "anna"), "the search matches across scripts");
+    assert_eq!(search(&node, &["gener"]), hit("queue", "general"));
     {
-        let mut inside = node.inside();
-        let general = &mut inside.boards.queues[1];
+        let mut inside = node.state();
+        let general = &mut inside.canned.queues[1];
         (general.open, general.closed_until_ms) = (false, Some(1_801_476_000_000));
     }
     let closed = node.run(&["find", "gener"]).ok().out;
     assert!(closed.contains("closed until 2027-02-01 10:00:00Z"), "{closed}");
-    assert_eq!(found(&node, &["e-disk"]), hit("code", "E-DISK"));
-    assert_eq!(found(&node, &["site-lo"]), hit("code", "site-lost"));
-    assert_eq!(found(&node, &["anna", "general"]), [], "all words must match");
+    assert_eq!(search(&node, &["e-disk"]), hit("code", "E-DISK"));
+    assert_eq!(search(&node, &["site-lo"]), hit("code", "site-lost"));
+    assert_eq!(search(&node, &["anna", "general"]), [], "all words must match");
     let nothing = node.run(&["find", "nobody"]).ok().out;
     assert!(nothing.starts_with("no results; add a day to search further back"), "{nothing}");
-    let told = node.run(&["find", "anna"]).ok().out;
-    assert!(told.starts_with("KIND ") && told.contains("\nagent "), "{told}");
+    let text = node.run(&["find", "anna"]).ok().out;
+    assert!(text.starts_with("KIND ") && text.contains("\nagent "), "{text}");
 }

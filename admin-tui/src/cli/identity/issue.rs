@@ -14,17 +14,17 @@ use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use super::{
-    IdentityIssueArgs, IdentityRotateArgs, Listed, NewArgs, format_roles, look_up, roles,
-    serial_text,
+    IdentityIssueArgs, IdentityRotateArgs, ListedCertificate, NewIdentityArgs, format_roles,
+    look_up, roles, serial_text,
 };
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Flow, Proposal, Sent, request_id};
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, Proposal, SentCommand, request_id};
 use crate::cli::outcome::{Outcome, hex};
-use crate::cli::part::keep_stdout_for_data;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::cli::output_file::keep_stdout_for_data;
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Facts, Printable, incomplete, plain, time};
+use crate::output::{Printable, PropertyList, incomplete, plain, time};
 use crate::terminal::Terminal;
 
 /// The delay before retrying a node that has not applied the new certificate yet.
@@ -32,7 +32,7 @@ const APPLY_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// An identity that was written to a file.
 #[derive(Clone, Debug, Serialize)]
-struct Issued {
+struct IssuedIdentity {
     principal: String,
     /// The serial number, in hex.
     serial: String,
@@ -42,7 +42,7 @@ struct Issued {
     roles: Vec<&'static str>,
 }
 
-impl Printable for Issued {
+impl Printable for IssuedIdentity {
     fn table(&self) -> String {
         let Self { principal, serial, expires_ms, file, roles: _ } = self;
         let expires = time(*expires_ms);
@@ -55,37 +55,38 @@ struct NewIdentityParts {
     key: NewKey,
     certificate: api::IssuedCertificate,
     identity: Identity,
-    issued: Issued,
+    issued: IssuedIdentity,
 }
 
 /// Requests a certificate and writes the identity. The pending key file stays next to it until the
 /// whole operation completes.
-fn make(
+fn create_identity(
     conversation: &ClusterConnection,
-    args: &NewArgs,
+    args: &NewIdentityArgs,
     reason: Option<&Label>,
 ) -> Result<NewIdentityParts, Failure> {
     let own = conversation.identity();
     let dated = |client: Client| async move { Ok::<_, Failure>(client.new_dated_request().await) };
-    let request = conversation.ask(dated)?;
+    let request = conversation.request(dated)?;
     let mut key = NewKey::begin(&args.out, &args.principal, args.days, args.replace, request)?;
     let ask = |key: &NewKey| {
         let ask = key.ask(reason.map(Label::as_str))?;
-        conversation.ask(|client| async move { Ok::<_, Failure>(client.issue(own, &ask).await) })
+        conversation
+            .request(|client| async move { Ok::<_, Failure>(client.issue(own, &ask).await) })
     };
-    let mut asked = ask(&key)?;
+    let mut attempt = ask(&key)?;
     let is_malformed =
-        matches!(&asked, Err(ClientError::Refused { code, .. }) if code == "malformed");
+        matches!(&attempt, Err(ClientError::Refused { code, .. }) if code == "malformed");
     if is_malformed && !key.is_ed25519() {
         key.use_ed25519()?;
-        asked = ask(&key)?;
+        attempt = ask(&key)?;
     }
-    let certificate = match asked {
+    let certificate = match attempt {
         Ok(certificate) => certificate,
         Err(error) => return Err(issue_failure(key, &error)),
     };
     let identity = key.write(&certificate, own, &conversation.identity_endpoints())?;
-    let issued = Issued {
+    let issued = IssuedIdentity {
         principal: args.principal.to_string(),
         serial: serial_text(&certificate.serial),
         expires_ms: certificate.expires_ms,
@@ -127,15 +128,15 @@ fn issue_failure(key: NewKey, error: &ClientError) -> Failure {
 
 /// Appends to `remedy` the command that shows whether the request was executed.
 fn with_trace_hint(remedy: &str, request: RequestId) -> String {
-    let trail = tr!("identity-issue-audit-hint", request = hex(request));
-    format!("{remedy}; {trail}")
+    let audit_hint = tr!("identity-issue-audit-hint", request = hex(request));
+    format!("{remedy}; {audit_hint}")
 }
 
 pub(super) fn issue(
     options: &Options,
     args: &IdentityIssueArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let planned = IssuePlan::of(&conversation, &args.new)?;
     // Check only in a dry run. A real run may be resuming an interrupted run that already wrote the
@@ -144,20 +145,23 @@ pub(super) fn issue(
         args.dry_run && proto::files::would_overwrite(&args.new.out) && !args.new.replace;
     let proposal = Proposal {
         text: planned.table(),
-        report: New::Planned(planned),
-        obstacle: is_taken.then(|| NewKeyError::Exists { path: args.new.out.clone() }.into()),
+        report: IssueOutput::Planned(planned),
+        failed_precondition: is_taken
+            .then(|| NewKeyError::Exists { path: args.new.out.clone() }.into()),
         // No confirmation: the identity can be revoked, and grants only the roles its principal
         // already has.
-        ask: Ask::Nothing,
+        confirmation: Confirmation::NotNeeded,
         needs_reason: false,
     };
     let consent = Consent { reason: args.reason.clone(), yes: false, dry_run: args.dry_run };
-    let flow = Flow { options, consent: &consent, terminal: &mut *terminal, out: &mut io::sink() };
-    let answer = flow.carry_out(proposal, |new, reason, terminal| {
-        let NewIdentityParts { key, issued, .. } = make(&conversation, &args.new, reason.as_ref())?;
+    let flow =
+        ChangeFlow { options, consent: &consent, terminal: &mut *terminal, out: &mut io::sink() };
+    let answer = flow.execute(proposal, |new, reason, terminal| {
+        let NewIdentityParts { key, issued, .. } =
+            create_identity(&conversation, &args.new, reason.as_ref())?;
         print_next_steps(&issued, &key, terminal);
         key.end()?;
-        *new = New::Issued(issued);
+        *new = IssueOutput::Issued(issued);
         Ok(None)
     })?;
     Ok(keep_stdout_for_data(&args.new.out, answer, terminal))
@@ -166,12 +170,12 @@ pub(super) fn issue(
 /// The command's output: the plan, or the issued identity.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-enum New {
+enum IssueOutput {
     Planned(IssuePlan),
-    Issued(Issued),
+    Issued(IssuedIdentity),
 }
 
-impl Printable for New {
+impl Printable for IssueOutput {
     fn table(&self) -> String {
         match self {
             Self::Planned(planned) => planned.table(),
@@ -181,7 +185,7 @@ impl Printable for New {
 }
 
 /// Prints any follow-up steps for the operator.
-fn print_next_steps(issued: &Issued, key: &NewKey, terminal: &mut dyn Terminal) {
+fn print_next_steps(issued: &IssuedIdentity, key: &NewKey, terminal: &mut dyn Terminal) {
     if key.is_ed25519() {
         terminal.say(&tr!("identity-ed25519-warning", file = issued.file));
     }
@@ -197,18 +201,18 @@ struct IssuePlan {
     /// The roles that the identity would grant.
     roles: Vec<&'static str>,
     /// The principal's existing listed certificates, which stay valid.
-    certificates: Vec<Listed>,
+    certificates: Vec<ListedCertificate>,
     days: u32,
     file: String,
 }
 
 impl IssuePlan {
-    fn of(conversation: &ClusterConnection, args: &NewArgs) -> Result<Self, Failure> {
+    fn of(conversation: &ClusterConnection, args: &NewIdentityArgs) -> Result<Self, Failure> {
         let row = look_up(conversation, &args.principal)?;
         Ok(Self {
             principal: row.principal,
             roles: roles(&row.roles),
-            certificates: row.certificates.iter().map(Listed::of).collect(),
+            certificates: row.certificates.iter().map(ListedCertificate::of).collect(),
             days: args.days,
             file: args.out.display().to_string(),
         })
@@ -222,7 +226,7 @@ impl Printable for IssuePlan {
             _ => format_roles(&self.roles),
         };
         let plan = tr!("identity-issue-plan", days = self.days, principal = self.principal);
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts.fact("plan", plan).fact("roles", roles).fact("new identity", &self.file);
         for certificate in &self.certificates {
             facts.fact("remains valid", certificate.text());
@@ -239,7 +243,7 @@ struct RotationPlan {
     /// The revision of the certificates.
     revision: u64,
     /// Listed certificates that will be revoked.
-    certificates: Vec<Listed>,
+    certificates: Vec<ListedCertificate>,
     /// Whether unlisted certificates are currently valid, and so will be revoked too.
     unlisted: bool,
     file: String,
@@ -247,7 +251,7 @@ struct RotationPlan {
 
 impl RotationPlan {
     fn text(&self) -> String {
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts.fact("principal", self.principal.clone());
         facts.fact("new identity", self.file.clone());
         for certificate in &self.certificates {
@@ -266,15 +270,15 @@ impl RotationPlan {
 struct RotationReport {
     plan: RotationPlan,
     /// The new identity, if one was issued.
-    issued: Option<Issued>,
+    issued: Option<IssuedIdentity>,
     /// The outcome of revoking the other certificates.
     outcome: Outcome,
 }
 
 impl Printable for RotationReport {
     fn table(&self) -> String {
-        let issued = self.issued.as_ref().map(Issued::table).unwrap_or_default();
-        let others = tr!("identity-rotate-others-outcome", outcome = self.outcome.words());
+        let issued = self.issued.as_ref().map(IssuedIdentity::table).unwrap_or_default();
+        let others = tr!("identity-rotate-others-outcome", outcome = self.outcome.describe());
         format!("{issued}{others}\n")
     }
 }
@@ -285,39 +289,42 @@ pub(super) fn rotate(
     options: &Options,
     args: &IdentityRotateArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let row = look_up(&conversation, &args.new.principal)?;
     let plan = RotationPlan {
         principal: row.principal,
         revision: row.revision,
-        certificates: row.certificates.iter().map(Listed::of).collect(),
+        certificates: row.certificates.iter().map(ListedCertificate::of).collect(),
         unlisted: row.unlisted,
         file: args.new.out.display().to_string(),
     };
     let proposal = Proposal {
         text: plan.text(),
-        obstacle: None,
-        ask: Ask::YesOrNo(tr!("identity-rotate-confirm", principal = plan.principal)),
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!(
+            "identity-rotate-confirm",
+            principal = plan.principal
+        )),
         needs_reason: true,
         report: RotationReport { plan, issued: None, outcome: Outcome::planned() },
     };
     let consent = &args.consent;
-    let flow = Flow { options, consent, terminal: &mut *terminal, out: &mut io::sink() };
-    let answer = flow.carry_out(proposal, |report, reason, terminal| {
-        let made = make(&conversation, &args.new, reason.as_ref())?;
-        let revision = check_plan_current(&conversation, args, &report.plan, &made)?;
+    let flow = ChangeFlow { options, consent, terminal: &mut *terminal, out: &mut io::sink() };
+    let answer = flow.execute(proposal, |report, reason, terminal| {
+        let created = create_identity(&conversation, &args.new, reason.as_ref())?;
+        let revision = check_plan_current(&conversation, args, &report.plan, &created)?;
         let sent = revoke_other_certificates(
             &conversation,
             options,
             args,
-            &made,
+            &created,
             revision,
             reason.as_ref(),
         )?;
         report.outcome = sent.outcome();
-        let NewIdentityParts { key, issued, .. } = made;
-        let failure = match sent.answer {
+        let NewIdentityParts { key, issued, .. } = created;
+        let failure = match sent.reply {
             Ok(_) => {
                 print_next_steps(&issued, &key, terminal);
                 key.end()?;
@@ -336,7 +343,7 @@ pub(super) fn rotate(
 
 fn revocation_failure(
     key: &NewKey,
-    issued: &Issued,
+    issued: &IssuedIdentity,
     failure: Failure,
     request: RequestId,
 ) -> Failure {
@@ -366,19 +373,19 @@ fn check_plan_current(
     conversation: &ClusterConnection,
     args: &IdentityRotateArgs,
     plan: &RotationPlan,
-    made: &NewIdentityParts,
+    created: &NewIdentityParts,
 ) -> Result<Revision, Failure> {
     let row = look_up(conversation, &args.new.principal)?;
-    let mut listed = row.certificates.iter().map(Listed::of);
+    let mut listed = row.certificates.iter().map(ListedCertificate::of);
     let is_known = |serial: &str| {
-        serial == made.issued.serial || plan.certificates.iter().any(|old| old.serial == serial)
+        serial == created.issued.serial || plan.certificates.iter().any(|old| old.serial == serial)
     };
     if row.unlisted == plan.unlisted && listed.all(|listed| is_known(&listed.serial)) {
         return Ok(Revision(row.revision));
     }
     Err(Failure::new(
         ErrorCode::StalePlan,
-        tr!("identity-rotate-stale", file = made.issued.file),
+        tr!("identity-rotate-stale", file = created.issued.file),
         tr!("identity-rotate-stale-cause"),
         tr!("identity-rotate-stale-remedy"),
     ))
@@ -392,35 +399,35 @@ fn revoke_other_certificates(
     conversation: &ClusterConnection,
     options: &Options,
     args: &IdentityRotateArgs,
-    made: &NewIdentityParts,
+    created: &NewIdentityParts,
     expected: Revision,
     reason: Option<&Label>,
-) -> Result<Sent, Failure> {
-    let serial = <[u8; 16]>::try_from(&*made.certificate.serial);
+) -> Result<SentCommand, Failure> {
+    let serial = <[u8; 16]>::try_from(&*created.certificate.serial);
     let serial = serial.map_err(|_| incomplete(tr!("response-missing-certificate-serial")))?;
     let command = Command::Identity(IdentityCommand::Issue {
         principal: args.new.principal.clone(),
         serial: u128::from_be_bytes(serial),
-        expires: LogTime(made.certificate.expires_ms),
+        expires: LogTime(created.certificate.expires_ms),
         instead: true,
         expected: Some(expected),
     });
     if conversation.principal() != &args.new.principal {
-        return Sent::command(conversation, &command, reason);
+        return SentCommand::command(conversation, &command, reason);
     }
     let reason = reason.map(Label::as_str);
-    conversation.ask(|asked| async move {
+    conversation.request(|attempt| async move {
         let endpoints: Vec<String> =
-            asked.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
-        let client = Client::new(&made.identity, &endpoints, options.timeout)?;
+            attempt.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
+        let client = Client::new(&created.identity, &endpoints, options.timeout)?;
         let until = Instant::now() + options.timeout;
-        let sent = Sent::with_new_request(&asked, |request| async move {
+        let sent = SentCommand::with_new_request(&attempt, |request| async move {
             loop {
                 match client.administer_as(request.clone(), &command, reason).await {
                     Err(ClientError::NotPermitted { .. }) if Instant::now() < until => {
                         sleep(APPLY_RETRY_DELAY).await;
                     }
-                    known => return known,
+                    definite => return definite,
                 }
             }
         });

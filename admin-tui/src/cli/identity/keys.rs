@@ -11,12 +11,12 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Flow, Proposal, Sent};
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::{Plan, outline};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, Table, ahead, left, plain, right};
 use crate::terminal::Terminal;
@@ -43,16 +43,16 @@ pub struct GrantArgs {
 impl GrantArgs {
     /// Returns the expiry of a key added at `now_ms`, which should be cluster time since the local
     /// clock may be wrong.
-    pub(super) fn end(&self, now_ms: u64) -> Option<LogTime> {
+    pub(super) fn expiry(&self, now_ms: u64) -> Option<LogTime> {
         self.days.map(|days| LogTime(now_ms + u64::from(days) * DAY_MS))
     }
 }
 
 /// The human-readable identifier of one kind of key.
-pub(super) trait Mark: Serialize {
+pub(super) trait KeyLabel: Serialize {
     const HEADING: &'static str;
     /// The command line that lists the keys.
-    const LOOK_UP: &'static str;
+    const LIST_COMMAND: &'static str;
 
     fn text(&self) -> &str;
 
@@ -73,7 +73,7 @@ pub(super) struct KeyRow<M> {
     pub expires_ms: Option<u64>,
 }
 
-impl<M: Mark> KeyRow<M> {
+impl<M: KeyLabel> KeyRow<M> {
     pub(super) fn table(keys: &[Self], freshness: &Freshness) -> String {
         let mut table =
             Table::new([left("PRINCIPAL"), left("NAME"), left(M::HEADING), right("EXPIRES")]);
@@ -82,7 +82,7 @@ impl<M: Mark> KeyRow<M> {
             let mark = mark.text().to_owned();
             table.row([principal.clone(), name.clone(), mark, expires.unwrap_or_default()]);
         }
-        format!("{}\n{}", table.text("no keys"), freshness.line())
+        format!("{}\n{}", table.text("no keys"), freshness.footer())
     }
 }
 
@@ -98,8 +98,9 @@ pub(super) fn list(
     };
     let mut keys = Vec::new();
     loop {
-        let asked = ask.clone();
-        let page = conversation.ask(|client| async move { client.identities(asked).await })?;
+        let page_request = ask.clone();
+        let page =
+            conversation.request(|client| async move { client.identities(page_request).await })?;
         let last = page.identities.last().map(|last| last.principal.clone());
         keys.extend(page.identities.into_iter().flat_map(|row| row.ssh_keys));
         match last {
@@ -119,7 +120,7 @@ struct KeyPlan<M> {
     consequences: Vec<String>,
 }
 
-impl<M: Mark> Plan for KeyPlan<M> {
+impl<M: KeyLabel> Plan for KeyPlan<M> {
     fn name(&self) -> String {
         let KeyRow { principal, name, .. } = &self.key;
         match self.adds {
@@ -134,11 +135,11 @@ impl<M: Mark> Plan for KeyPlan<M> {
         format!("{plan}\n{}", outline(&[], &self.consequences))
     }
 
-    fn look(&self) -> String {
-        M::LOOK_UP.into()
+    fn inspect_command(&self) -> String {
+        M::LIST_COMMAND.into()
     }
 
-    fn doubt(&self) -> String {
+    fn uncertainty(&self) -> String {
         tr!("key-change-outcome-unknown").into()
     }
 }
@@ -153,10 +154,10 @@ struct KeyReport<M> {
     outcome: Outcome,
 }
 
-impl<M: Mark> Printable for KeyReport<M> {
+impl<M: KeyLabel> Printable for KeyReport<M> {
     fn table(&self) -> String {
         if self.action.is_none() {
-            return self.plan.told(&self.outcome);
+            return self.plan.format_outcome(&self.outcome);
         }
         let KeyRow { principal, name, mark, .. } = &self.plan.key;
         let (name, key) = (plain(name), mark.text());
@@ -174,7 +175,7 @@ impl<M: Mark> Printable for KeyReport<M> {
 
 /// Adds or updates a key. No confirmation is needed: the key can be revoked, and grants only its
 /// owner's roles.
-pub(super) fn add<M: Mark>(
+pub(super) fn add<M: KeyLabel>(
     options: &Options,
     conversation: &ClusterConnection,
     grant: &GrantArgs,
@@ -182,16 +183,16 @@ pub(super) fn add<M: Mark>(
     key: KeyRow<M>,
     consequences: Vec<String>,
     command: IdentityCommand,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let plan = KeyPlan { adds: true, key, consequences };
     let consent = Consent { reason: grant.reason.clone(), yes: false, dry_run: grant.dry_run };
-    let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
-    execute_key_plan(flow, conversation, plan, Ask::Nothing, command, "added")
+    let flow = ChangeFlow { options, consent: &consent, terminal, out: &mut io::sink() };
+    execute_key_plan(flow, conversation, plan, Confirmation::NotNeeded, command, "added")
 }
 
 /// Revokes a key. For compatibility with existing scripts, `--yes` is not required without a
 /// terminal.
-pub(super) fn revoke<M: Mark>(
+pub(super) fn revoke<M: KeyLabel>(
     options: &Options,
     conversation: &ClusterConnection,
     consent: &Consent,
@@ -199,40 +200,41 @@ pub(super) fn revoke<M: Mark>(
     key: KeyRow<M>,
     consequence: &str,
     command: IdentityCommand,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let ask = match terminal.is_attended() {
-        true => Ask::YesOrNo(tr!(
+        true => Confirmation::YesOrNo(tr!(
             "key-revoke-confirm",
             name = plain(&key.name),
             principal = key.principal
         )),
-        false => Ask::Nothing,
+        false => Confirmation::NotNeeded,
     };
     let plan = KeyPlan { adds: false, key, consequences: vec![consequence.to_owned()] };
-    let flow = Flow { options, consent, terminal, out: &mut io::sink() };
+    let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
     execute_key_plan(flow, conversation, plan, ask, command, "revoked")
 }
 
 /// Executes a key plan. `done` is the action to report on success.
 fn execute_key_plan(
-    flow: Flow<'_>,
+    flow: ChangeFlow<'_>,
     conversation: &ClusterConnection,
-    plan: KeyPlan<impl Mark>,
-    ask: Ask,
+    plan: KeyPlan<impl KeyLabel>,
+    confirmation: Confirmation,
     command: IdentityCommand,
     done: &'static str,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let proposal = Proposal {
         text: plan.text(),
         report: KeyReport { action: None, plan, outcome: Outcome::planned() },
-        obstacle: None,
-        ask,
+        failed_precondition: None,
+        confirmation,
         needs_reason: false,
     };
-    flow.carry_out(proposal, |report, reason: Option<Label>, _| {
-        let sent = Sent::command(conversation, &Command::Identity(command), reason.as_ref())?;
+    flow.execute(proposal, |report, reason: Option<Label>, _| {
+        let sent =
+            SentCommand::command(conversation, &Command::Identity(command), reason.as_ref())?;
         report.outcome = sent.outcome();
-        report.action = sent.answer.is_ok().then_some(done);
+        report.action = sent.reply.is_ok().then_some(done);
         match sent.failure(&report.plan) {
             // Print nothing on failure: scripts would take the output for the key.
             Some(failure) if report.plan.key.mark.secret().is_some() => Err(failure),

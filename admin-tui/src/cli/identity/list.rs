@@ -5,8 +5,8 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::{Listed, format_roles, roles, serial_text};
-use crate::conversation::ClusterConnection;
+use super::{ListedCertificate, format_roles, roles, serial_text};
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, Table, ahead, left, print, right, time};
@@ -16,18 +16,19 @@ const PAGE_SIZE: u32 = 1_000;
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
     let conversation = ClusterConnection::open(options)?;
-    let mut ask = api::ListIdentitiesRequest {
+    let mut request = api::ListIdentitiesRequest {
         linearizable: read.linearizable,
         page_size: PAGE_SIZE,
         ..api::ListIdentitiesRequest::default()
     };
     let mut identities: Vec<PrincipalRow> = Vec::new();
     let freshness = loop {
-        let asked = ask.clone();
-        let page = conversation.ask(|client| async move { client.identities(asked).await })?;
+        let page_request = request.clone();
+        let page =
+            conversation.request(|client| async move { client.identities(page_request).await })?;
         identities.extend(page.identities.iter().map(PrincipalRow::of));
         match identities.last() {
-            Some(last) if page.more => ask.after.clone_from(&last.principal),
+            Some(last) if page.more => request.after.clone_from(&last.principal),
             _ => break Freshness::of(page.freshness)?,
         }
     };
@@ -42,7 +43,7 @@ struct PrincipalRow {
     /// `person`, `machine` (ingress, gateway or wallboard), `agent`, or `unknown` if no role
     /// indicates the kind.
     kind: &'static str,
-    certificates: Vec<Listed>,
+    certificates: Vec<ListedCertificate>,
     /// Whether unlisted certificates, which are signed directly with the CA key, are valid too.
     unlisted: bool,
     /// When a previous principal of this name was removed, if ever. Unlisted certificates signed
@@ -83,12 +84,12 @@ struct Session {
 impl PrincipalRow {
     fn of(row: &api::IdentityRow) -> Self {
         let roles = roles(&row.roles);
-        let has = |words: &[&str]| roles.iter().any(|role| words.contains(role));
-        let kind = if has(&["viewer", "supervisor", "operator", "admin", "listener"]) {
+        let has_any_role = |names: &[&str]| roles.iter().any(|role| names.contains(role));
+        let kind = if has_any_role(&["viewer", "supervisor", "operator", "admin", "listener"]) {
             "person"
-        } else if has(&["ingress", "gateway", "wallboard"]) {
+        } else if has_any_role(&["ingress", "gateway", "wallboard"]) {
             "machine"
-        } else if has(&["agent"]) {
+        } else if has_any_role(&["agent"]) {
             "agent"
         } else {
             "unknown"
@@ -96,7 +97,7 @@ impl PrincipalRow {
         Self {
             principal: row.principal.clone(),
             kind,
-            certificates: row.certificates.iter().map(Listed::of).collect(),
+            certificates: row.certificates.iter().map(ListedCertificate::of).collect(),
             unlisted: row.unlisted,
             unlisted_since_ms: Some(row.unlisted_since_ms).filter(|since| *since > 0),
             revoked: row.certificates.is_empty() && !row.unlisted,
@@ -113,7 +114,7 @@ impl PrincipalRow {
         }
     }
 
-    fn others(&self) -> String {
+    fn other_credentials(&self) -> String {
         match (self.unlisted, self.unlisted_since_ms) {
             _ if self.revoked => tr!("identity-unlisted-all-revoked").into(),
             (true, Some(since)) => tr!("identity-unlisted-valid-since", time = time(since)),
@@ -130,7 +131,7 @@ impl PrincipalRow {
 
 impl PrincipalScope {
     /// Joins all names. Only the JSON output distinguishes teams, queues and sites.
-    fn words(&self) -> String {
+    fn joined_names(&self) -> String {
         let Self { teams, queues, sites } = self;
         let all: Vec<_> = teams.iter().chain(queues).chain(sites).map(String::as_str).collect();
         all.join(", ")
@@ -171,9 +172,9 @@ impl Printable for IdentityList {
                 let certificate = row.certificates.get(at);
                 let expires = certificate.map(|c| ahead(c.expires_ms, self.freshness.now_ms));
                 let serial = certificate.map(|c| c.serial.clone());
-                let others = if at == 0 { row.others() } else { String::new() };
+                let others = if at == 0 { row.other_credentials() } else { String::new() };
                 let sessions = Some(row.sessions.len()).filter(|count| at == 0 && *count > 0);
-                let only = row.only.as_ref().filter(|_| at == 0).map(PrincipalScope::words);
+                let only = row.only.as_ref().filter(|_| at == 0).map(PrincipalScope::joined_names);
                 table.row([
                     principal,
                     kind,
@@ -186,6 +187,6 @@ impl Printable for IdentityList {
                 ]);
             }
         }
-        format!("{}\n{}", table.text("nobody"), self.freshness.line())
+        format!("{}\n{}", table.text("nobody"), self.freshness.footer())
     }
 }

@@ -1,7 +1,7 @@
 //! `quorumcall identity`.
 
+mod api_key;
 mod issue;
-mod key;
 mod keys;
 mod list;
 mod password;
@@ -18,21 +18,21 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-pub use self::key::KeyVerb;
-pub(in crate::cli) use self::key::key_id;
+pub use self::api_key::KeyVerb;
+pub(in crate::cli) use self::api_key::key_id;
 pub use self::password::{DeletePasswordArgs, InviteArgs};
 pub use self::ssh_key::SshKeyVerb;
 use super::consent::Consent;
 use super::effect::Effect;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{incomplete, time};
 use crate::terminal::Terminal;
-use crate::values::{parse_reason, slug};
+use crate::values::{parse_reason, slug_format};
 
 /// The default validity of a certificate, in days.
-const DAYS: &str = "365";
+const VALIDITY_DAYS_DEFAULT: &str = "365";
 
 /// Identity subcommands.
 #[derive(Debug, Subcommand)]
@@ -65,7 +65,7 @@ pub enum IdentityVerb {
 pub struct IdentityIssueArgs {
     /// Principal and output file.
     #[command(flatten)]
-    pub new: NewArgs,
+    pub new: NewIdentityArgs,
     /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
@@ -79,7 +79,7 @@ pub struct IdentityIssueArgs {
 pub struct IdentityRotateArgs {
     /// Principal and output file.
     #[command(flatten)]
-    pub new: NewArgs,
+    pub new: NewIdentityArgs,
     /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
@@ -87,7 +87,7 @@ pub struct IdentityRotateArgs {
 
 /// Options for a new identity.
 #[derive(Debug, Args)]
-pub struct NewArgs {
+pub struct NewIdentityArgs {
     /// Name of the user or machine.
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
@@ -99,7 +99,7 @@ pub struct NewArgs {
         long,
         value_name = "N",
         value_parser = clap::value_parser!(u32).range(1..=3_650),
-        default_value = DAYS
+        default_value = VALIDITY_DAYS_DEFAULT
     )]
     pub days: u32,
     /// Overwrite the file if it exists.
@@ -126,7 +126,7 @@ pub struct IdentityRevokeArgs {
 const SERIAL_DIGITS: usize = 32;
 
 fn parse_principal(text: &str) -> Result<PrincipalId, String> {
-    PrincipalId::new(text).map_err(|why| format!("{why}: {}", slug()))
+    PrincipalId::new(text).map_err(|why| format!("{why}: {}", slug_format()))
 }
 
 fn parse_serial(text: &str) -> Result<String, String> {
@@ -140,19 +140,19 @@ fn parse_serial(text: &str) -> Result<String, String> {
 impl IdentityVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) => Effect::Reads,
-            Self::Issue(args) => Effect::unless(args.dry_run),
-            Self::Revoke(args) => Effect::unless(args.consent.dry_run),
-            Self::Rotate(args) => Effect::unless(args.consent.dry_run),
-            Self::Invite(args) => Effect::unless(args.dry_run),
-            Self::DeletePassword(args) => Effect::unless(args.consent.dry_run),
+            Self::List(_) => Effect::Read,
+            Self::Issue(args) => Effect::for_dry_run(args.dry_run),
+            Self::Revoke(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Rotate(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Invite(args) => Effect::for_dry_run(args.dry_run),
+            Self::DeletePassword(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Key(verb) => verb.effect(),
             Self::SshKey(verb) => verb.effect(),
         }
     }
 
     /// Returns whether the command writes an identity file.
-    pub(super) fn writes_a_file(&self) -> bool {
+    pub(super) fn writes_file(&self) -> bool {
         matches!(self, Self::Issue(_) | Self::Rotate(_))
     }
 
@@ -160,10 +160,10 @@ impl IdentityVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         match self {
             Self::Issue(args) => issue::issue(options, args, terminal),
-            Self::List(read) => list::list(options, *read).map(Answer::from),
+            Self::List(read) => list::list(options, *read).map(CommandOutput::from),
             Self::Revoke(args) => revoke::revoke(options, args, terminal),
             Self::Rotate(args) => issue::rotate(options, args, terminal),
             Self::Invite(args) => password::invite(options, args, terminal),
@@ -176,14 +176,14 @@ impl IdentityVerb {
 
 /// A certificate listed in the cluster state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-struct Listed {
+struct ListedCertificate {
     /// The serial number, in hex.
     serial: String,
     issued_ms: u64,
     expires_ms: u64,
 }
 
-impl Listed {
+impl ListedCertificate {
     fn of(stored: &stored::Certificate) -> Self {
         Self {
             serial: serial_text(&stored.serial),
@@ -208,20 +208,20 @@ fn look_up(
     conversation: &ClusterConnection,
     principal: &PrincipalId,
 ) -> Result<api::IdentityRow, Failure> {
-    known(conversation, principal).map(|(_, row)| row)
+    look_up_with_freshness(conversation, principal).map(|(_, row)| row)
 }
 
 /// Like `look_up`, but also returns the freshness.
-fn known(
+fn look_up_with_freshness(
     conversation: &ClusterConnection,
     principal: &PrincipalId,
 ) -> Result<(Option<api::Freshness>, api::IdentityRow), Failure> {
-    let ask = api::ListIdentitiesRequest {
+    let request = api::ListIdentitiesRequest {
         linearizable: true,
         principal: Some(principal.to_string()),
         ..api::ListIdentitiesRequest::default()
     };
-    let page = conversation.ask(|client| async move { client.identities(ask).await })?;
+    let page = conversation.request(|client| async move { client.identities(request).await })?;
     let row = page.identities.into_iter().next();
     let row = row.ok_or_else(|| incomplete(tr!("response-missing-principal")))?;
     Ok((page.freshness, row))

@@ -12,15 +12,15 @@ use client::Invitation;
 use language::tr;
 use serde::Serialize;
 
-use super::{format_roles, known, parse_principal, roles};
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Act, Flow, Proposal, Sent};
-use crate::cli::length::{Length, length};
+use super::{format_roles, look_up_with_freshness, parse_principal, roles};
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
+use crate::cli::length::{PeriodArg, length};
 use crate::cli::plan::Plan;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
-use crate::output::{Facts, Freshness, Printable, duration, time};
+use crate::output::{Freshness, Printable, PropertyList, duration, time};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
@@ -44,7 +44,7 @@ pub struct InviteArgs {
         default_value = "3d",
         overrides_with = "valid"
     )]
-    pub valid: Length,
+    pub valid: PeriodArg,
     /// URL of the web app, such as `https://kyiv.desk.example`.
     #[arg(long, value_name = "URL", value_parser = parse_address)]
     pub address: Option<String>,
@@ -101,7 +101,7 @@ impl Printable for InvitationReport {
         let principal = &self.principal;
         let roles =
             if self.roles.is_empty() { tr!("word-none").into() } else { format_roles(&self.roles) };
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("plan", tr!("invite-plan", principal))
             .fact("roles", roles)
@@ -115,14 +115,14 @@ pub(super) fn invite(
     options: &Options,
     args: &InviteArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let InviteArgs { principal, valid, address, reason, dry_run } = args;
     let conversation = ClusterConnection::open(options)?;
     valid.fetch_time_zone(&conversation)?;
-    let (freshness, row) = known(&conversation, principal)?;
+    let (freshness, row) = look_up_with_freshness(&conversation, principal)?;
     // Use the cluster's clock, since the local clock may be wrong.
     let now = LogTime(Freshness::of(freshness)?.now_ms);
-    let valid = valid.begin(now)?.length;
+    let valid = valid.start(now)?.length;
     let planned = InvitationReport {
         principal: principal.to_string(),
         roles: roles(&row.roles),
@@ -133,21 +133,21 @@ pub(super) fn invite(
     let proposal = Proposal {
         text: planned.table(),
         report: planned,
-        obstacle: None,
+        failed_precondition: None,
         // No confirmation: an invitation has no effect until used, and can be withdrawn.
-        ask: Ask::Nothing,
+        confirmation: Confirmation::NotNeeded,
         needs_reason: false,
     };
     let consent = Consent { reason: reason.clone(), yes: false, dry_run: *dry_run };
-    let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |invited, reason, terminal| {
+    let flow = ChangeFlow { options, consent: &consent, terminal, out: &mut io::sink() };
+    flow.execute(proposal, |invited, reason, terminal| {
         let invitation = Invitation::draw();
         let command = Command::Identity(IdentityCommand::Invite {
             principal: principal.clone(),
             invitation: invitation.public(),
             expires: LogTime(invited.expires_ms),
         });
-        let sent = Sent::command(&conversation, &command, reason.as_ref())?;
+        let sent = SentCommand::command(&conversation, &command, reason.as_ref())?;
         sent.committed(&tr!("invite-outcome-unknown", principal), LIST_COMMAND)?;
         terminal.say(&tr!("invite-created", principal, time = duration(valid.0)));
         invited.link = Some(invitation.link(address.as_deref().unwrap_or_default()));
@@ -171,7 +171,7 @@ impl Plan for DeletionPlan {
 
     fn text(&self) -> String {
         let none = || tr!("word-none").to_owned();
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("principal", self.principal.clone())
             .fact("password", self.password_ms.map_or_else(none, time))
@@ -180,7 +180,7 @@ impl Plan for DeletionPlan {
         facts.text()
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         LIST_COMMAND.into()
     }
 }
@@ -190,10 +190,10 @@ pub(super) fn delete(
     options: &Options,
     args: &DeletePasswordArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let DeletePasswordArgs { principal, consent } = args;
     let conversation = ClusterConnection::open(options)?;
-    let (_, row) = known(&conversation, principal)?;
+    let (_, row) = look_up_with_freshness(&conversation, principal)?;
     if row.password_ms.is_none() && row.invited_until_ms.is_none() {
         let why = tr!("password-not-set", principal);
         let remedy = tr!("remedy-check-current-state", command = LIST_COMMAND);
@@ -204,72 +204,76 @@ pub(super) fn delete(
         password_ms: row.password_ms,
         invited_until_ms: row.invited_until_ms,
     };
-    let act = Act {
-        obstacle: None,
-        ask: Ask::YesOrNo(tr!("password-delete-confirm", principal)),
+    let change = PlannedCommand {
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!("password-delete-confirm", principal)),
         needs_reason: false,
         command: Command::Identity(IdentityCommand::DeletePassword {
             principal: principal.clone(),
         }),
     };
-    Flow { options, consent, terminal, out: &mut io::sink() }.send(&conversation, plan, act)
+    ChangeFlow { options, consent, terminal, out: &mut io::sink() }.send(
+        &conversation,
+        plan,
+        change,
+    )
 }
 
 #[cfg(test)]
 mod tests {
-    use acd::command::{ConfigCommand, DutyCommand, Submission};
+    use acd::command::{ConfigCommand, OperationsCommand, Submission};
     use acd::password::PasswordHash;
     use acd::roles::{Role, Roles};
 
     use super::*;
-    use crate::cli::tests::is_documented;
-    use crate::testing::{Node, principal};
+    use crate::cli::tests::assert_documented;
+    use crate::testing::{TestNode, principal};
 
     #[test]
     fn address_must_be_an_origin() {
         let address = "https://kyiv.desk.example";
         assert_eq!(parse_address("https://kyiv.desk.example/").as_deref(), Ok(address));
         assert!(parse_address("http://127.0.0.1:8080").is_ok());
-        for wrong in ["", "kyiv.desk.example", "https://", "https://a/b", "https://a#b"] {
-            assert!(parse_address(wrong).is_err(), "{wrong}");
+        for invalid in ["", "kyiv.desk.example", "https://", "https://a/b", "https://a#b"] {
+            assert!(parse_address(invalid).is_err(), "{invalid}");
         }
     }
 
     #[test]
     fn invitation_yields_link_and_password_can_be_deleted() {
-        let node = Node::start();
+        let node = TestNode::start();
         let (roles, site, expected) = (Roles::of(&[Role::Viewer]), None, None);
         let put =
             ConfigCommand::PutPrincipal { principal: principal("vera"), roles, site, expected };
-        node.inside().configure(put).expect("granted");
+        node.state().configure(put).expect("granted");
         let invite = ["identity", "invite", "vera", "--address", "https://kyiv.desk.example"];
         let planned = node.run(&[&invite[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
-        is_documented(&planned);
+        assert_documented(&planned);
         assert!(planned["link"].is_null(), "{planned}");
-        assert_eq!(node.inside().centre.invitations().count(), 0);
+        assert_eq!(node.state().centre.invitations().count(), 0);
 
         let link = node.run(&invite).ok().out;
         let secret = link.trim().strip_prefix("https://kyiv.desk.example/#welcome=");
         assert!(secret.is_some_and(|secret| secret.starts_with("qi_")), "{link}");
         let invitation = {
-            let inside = node.inside();
+            let inside = node.state();
             let invited = inside.centre.invitations().next().expect("an invitation");
             assert_eq!(invited.principal, principal("vera"));
             invited.key.clone()
         };
 
         let password = PasswordHash::new("$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA").ok();
-        let choose = DutyCommand::SetPassword { invitation, password };
+        let choose = OperationsCommand::SetPassword { invitation, password };
         let choose = Submission::new(principal("vera"), choose.into());
-        node.inside().apply(choose).expect("the credential is valid");
+        node.state().apply(choose).expect("the credential is valid");
         let listed = node.run(&["identity", "list", "-o", "json"]).ok().json();
-        is_documented(&listed);
+        assert_documented(&listed);
         let delete = ["identity", "delete-password", "vera"];
         node.run(&[&delete[..], &["--dry-run"]].concat()).ok();
-        assert!(node.inside().centre.password_of(&principal("vera")).is_some());
+        assert!(node.state().centre.password_of(&principal("vera")).is_some());
         let deleted = node.run(&[&delete[..], &["--yes", "-o", "json"]].concat()).ok().json();
-        is_documented(&deleted);
-        assert!(node.inside().centre.password_of(&principal("vera")).is_none());
+        assert_documented(&deleted);
+        assert!(node.state().centre.password_of(&principal("vera")).is_none());
         assert_eq!(node.run(&delete).error(), "E-NOT-FOUND");
     }
 }

@@ -8,14 +8,14 @@ use language::tr;
 use proto::api::v1::IdentityRow;
 use serde::Serialize;
 
-use super::{IdentityRevokeArgs, Listed, SERIAL_DIGITS, format_roles, look_up, roles};
-use crate::cli::consent::Ask;
-use crate::cli::flow::{Act, Flow};
+use super::{IdentityRevokeArgs, ListedCertificate, SERIAL_DIGITS, format_roles, look_up, roles};
+use crate::cli::consent::Confirmation;
+use crate::cli::flow::{ChangeFlow, PlannedCommand};
 use crate::cli::plan::Plan;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::Facts;
+use crate::output::PropertyList;
 use crate::terminal::Terminal;
 
 #[derive(Clone, Debug, Serialize)]
@@ -25,7 +25,7 @@ struct RevocationPlan {
     /// The revision of the certificates.
     revision: u64,
     /// Listed certificates that will be revoked.
-    certificates: Vec<Listed>,
+    certificates: Vec<ListedCertificate>,
     /// `all` for all certificates, including unlisted ones, or a single serial number.
     scope: String,
 }
@@ -36,7 +36,7 @@ impl Plan for RevocationPlan {
     }
 
     fn text(&self) -> String {
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts.fact("principal", self.principal.clone());
         facts.fact(
             "roles",
@@ -57,15 +57,15 @@ impl Plan for RevocationPlan {
         facts.text()
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         "quorumcall identity list".into()
     }
 
-    fn overtaken(&self) -> Option<String> {
+    fn conflict_message(&self) -> Option<String> {
         Some(tr!("identity-revoke-stale").into())
     }
 
-    fn doubt(&self) -> String {
+    fn uncertainty(&self) -> String {
         tr!("identity-revoke-outcome-unknown", principal = self.principal)
     }
 }
@@ -75,11 +75,11 @@ pub(super) fn revoke(
     options: &Options,
     args: &IdentityRevokeArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let own = conversation.identity();
     let row = look_up(&conversation, &args.principal)?;
-    let serial = args.serial.as_deref().map(|start| serial(start, &row)).transpose()?;
+    let serial = args.serial.as_deref().map(|start| resolve_serial(start, &row)).transpose()?;
     if own.principal == args.principal && serial.is_none_or(|serial| own.serial == Some(serial)) {
         return Err(Failure::new(
             ErrorCode::Precondition,
@@ -97,7 +97,7 @@ pub(super) fn revoke(
         ));
     }
     let shown_serial = serial.map(|serial| format!("{serial:032x}"));
-    let listed = row.certificates.iter().map(Listed::of);
+    let listed = row.certificates.iter().map(ListedCertificate::of);
     let plan = RevocationPlan {
         principal: row.principal,
         roles: roles(&row.roles),
@@ -107,11 +107,11 @@ pub(super) fn revoke(
             .collect(),
         scope: shown_serial.unwrap_or_else(|| "all".into()),
     };
-    let act = Act {
-        obstacle: None,
-        ask: Ask::Name {
+    let change = PlannedCommand {
+        failed_precondition: None,
+        confirmation: Confirmation::Name {
             name: args.principal.to_string(),
-            deed: tr!("identity-revoke-confirm-action"),
+            action: tr!("identity-revoke-confirm-action"),
         },
         needs_reason: true,
         command: Command::Identity(IdentityCommand::Revoke {
@@ -120,10 +120,10 @@ pub(super) fn revoke(
             expected: Some(Revision(plan.revision)),
         }),
     };
-    Flow { options, consent: &args.consent, terminal, out: &mut io::sink() }.send(
+    ChangeFlow { options, consent: &args.consent, terminal, out: &mut io::sink() }.send(
         &conversation,
         plan,
-        act,
+        change,
     )
 }
 
@@ -131,11 +131,15 @@ pub(super) fn revoke(
 ///
 /// An unlisted certificate requires all digits. Otherwise a truncated number would appear to have
 /// been revoked.
-fn serial(start: &str, row: &IdentityRow) -> Result<u128, Failure> {
-    let listed: Vec<String> =
-        row.certificates.iter().map(|certificate| Listed::of(certificate).serial).collect();
-    let meant: Vec<&String> = listed.iter().filter(|serial| serial.starts_with(start)).collect();
-    let digits = match meant[..] {
+fn resolve_serial(start: &str, row: &IdentityRow) -> Result<u128, Failure> {
+    let listed: Vec<String> = row
+        .certificates
+        .iter()
+        .map(|certificate| ListedCertificate::of(certificate).serial)
+        .collect();
+    let candidates: Vec<&String> =
+        listed.iter().filter(|serial| serial.starts_with(start)).collect();
+    let digits = match candidates[..] {
         [serial] => serial,
         [] if start.len() == SERIAL_DIGITS => start,
         _ => {
@@ -144,7 +148,7 @@ fn serial(start: &str, row: &IdentityRow) -> Result<u128, Failure> {
                 tr!("revoke-failed"),
                 tr!(
                     "identity-serial-prefix-matches",
-                    count = meant.len(),
+                    count = candidates.len(),
                     principal = row.principal,
                     start
                 ),
@@ -177,13 +181,17 @@ mod tests {
         let (a, b) = (0x5b5a_9100 << 96, 0x5b5a_9200 << 96);
         let certificates = vec![listed(a), listed(b)];
         let row = IdentityRow { principal: "vera".into(), certificates, ..IdentityRow::default() };
-        assert_eq!(serial("5b5a91", &row).unwrap(), a);
+        assert_eq!(resolve_serial("5b5a91", &row).unwrap(), a);
         for start in ["5b5a", "4444"] {
-            assert_eq!(serial(start, &row).unwrap_err().code, ErrorCode::NotFound, "{start}");
+            assert_eq!(
+                resolve_serial(start, &row).unwrap_err().code,
+                ErrorCode::NotFound,
+                "{start}"
+            );
         }
         let unlisted = format!("{:032x}", 9);
         assert_eq!(
-            serial(&unlisted, &row).unwrap(),
+            resolve_serial(&unlisted, &row).unwrap(),
             9,
             "an unlisted certificate is selected by its full serial number"
         );

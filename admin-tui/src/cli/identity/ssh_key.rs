@@ -11,12 +11,12 @@ use proto::stored::v1 as stored;
 use ring::digest::{SHA256, digest};
 use serde::Serialize;
 
-use super::keys::{self, GrantArgs, KeyRow, Mark};
+use super::keys::{self, GrantArgs, KeyLabel, KeyRow};
 use super::parse_principal;
 use crate::cli::consent::Consent;
 use crate::cli::effect::Effect;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
@@ -41,7 +41,7 @@ pub struct SshKeyAddArgs {
     pub principal: PrincipalId,
     /// Public key: the contents of a `.pub` file.
     #[arg(long, value_name = "KEY", value_parser = parse_key)]
-    pub key: Key,
+    pub key: CommentedKey,
     /// Name of the key [default: the key's comment].
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub name: Option<Label>,
@@ -63,25 +63,25 @@ pub struct SshKeyRevokeArgs {
 
 /// An SSH key with its comment.
 #[derive(Clone, Debug)]
-pub struct Key {
+pub struct CommentedKey {
     key: PublicKey,
     comment: Option<Label>,
 }
 
-fn parse_key(text: &str) -> Result<Key, String> {
+fn parse_key(text: &str) -> Result<CommentedKey, String> {
     let form = tr!("ssh-key-invalid");
-    let mut words = text.trim().splitn(3, [' ', '\t']);
-    let (Some(kind), Some(key)) = (words.next(), words.next()) else { return Err(form.into()) };
-    let begins = |bytes: &[u8]| {
+    let mut fields = text.trim().splitn(3, [' ', '\t']);
+    let (Some(kind), Some(key)) = (fields.next(), fields.next()) else { return Err(form.into()) };
+    let has_prefix = |bytes: &[u8]| {
         let length = u32::try_from(kind.len()).unwrap_or_default().to_be_bytes();
         bytes.starts_with(&[&length[..], kind.as_bytes()].concat())
     };
-    if !BASE64.decode(key.as_bytes()).is_ok_and(|bytes| begins(&bytes)) {
+    if !BASE64.decode(key.as_bytes()).is_ok_and(|bytes| has_prefix(&bytes)) {
         return Err(form.into());
     }
-    let comment = words.next().and_then(|comment| Label::new(comment.trim()).ok());
+    let comment = fields.next().and_then(|comment| Label::new(comment.trim()).ok());
     let key = PublicKey::new(&format!("{kind} {key}")).map_err(|why| why.to_string())?;
-    Ok(Key { key, comment })
+    Ok(CommentedKey { key, comment })
 }
 
 /// Returns the fingerprint in the format of `ssh-keygen -l`.
@@ -92,25 +92,25 @@ fn fingerprint(key: &str) -> String {
 }
 
 #[derive(Debug, Serialize)]
-struct SshMark {
+struct SshKeyLabel {
     fingerprint: String,
     key: String,
 }
 
-impl Mark for SshMark {
+impl KeyLabel for SshKeyLabel {
     const HEADING: &'static str = "FINGERPRINT";
-    const LOOK_UP: &'static str = "quorumcall identity ssh-key list";
+    const LIST_COMMAND: &'static str = "quorumcall identity ssh-key list";
 
     fn text(&self) -> &str {
         &self.fingerprint
     }
 }
 
-type Row = KeyRow<SshMark>;
+type Row = KeyRow<SshKeyLabel>;
 
 fn row(stored: stored::SshKey) -> Row {
     let stored::SshKey { principal, key, name, added_ms, expires_ms } = stored;
-    let mark = SshMark { fingerprint: fingerprint(&key), key };
+    let mark = SshKeyLabel { fingerprint: fingerprint(&key), key };
     Row { principal, name, mark, added_ms, expires_ms }
 }
 
@@ -129,9 +129,9 @@ impl Printable for SshKeyList {
 impl SshKeyVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) => Effect::Reads,
-            Self::Add(args) => Effect::unless(args.grant.dry_run),
-            Self::Revoke(args) => Effect::unless(args.consent.dry_run),
+            Self::List(_) => Effect::Read,
+            Self::Add(args) => Effect::for_dry_run(args.grant.dry_run),
+            Self::Revoke(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -139,11 +139,11 @@ impl SshKeyVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         let conversation = ClusterConnection::open(options)?;
         match self {
             Self::List(read) => {
-                print(&list(&conversation, *read)?, options.output).map(Answer::from)
+                print(&list(&conversation, *read)?, options.output).map(CommandOutput::from)
             }
             Self::Add(args) => add(options, &conversation, args, terminal),
             Self::Revoke(args) => revoke(options, &conversation, args, terminal),
@@ -153,7 +153,7 @@ impl SshKeyVerb {
 
 fn list(conversation: &ClusterConnection, read: ReadArgs) -> Result<SshKeyList, Failure> {
     let (freshness, listed) = keys::list(conversation, read)?;
-    let is_ssh = |key: &stored::SshKey| PublicKey::new(&key.key).is_ok_and(|key| !key.is_program());
+    let is_ssh = |key: &stored::SshKey| PublicKey::new(&key.key).is_ok_and(|key| !key.is_api_key());
     let ssh_keys = listed.into_iter().filter(is_ssh).map(row).collect();
     Ok(SshKeyList { freshness, ssh_keys })
 }
@@ -163,13 +163,13 @@ fn add(
     conversation: &ClusterConnection,
     args: &SshKeyAddArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
-    let SshKeyAddArgs { principal, key: Key { key, comment }, name, grant } = args;
+) -> Result<CommandOutput, Failure> {
+    let SshKeyAddArgs { principal, key: CommentedKey { key, comment }, name, grant } = args;
     let name = name.clone().or_else(|| comment.clone()).map_or_else(|| Label::new("key"), Ok);
     let name = name.map_err(|why| unsuitable(&why.to_string()))?;
     let SshKeyList { freshness, ssh_keys } = list(conversation, ReadArgs { linearizable: true })?;
     let now_ms = freshness.now_ms;
-    let expires = grant.end(now_ms);
+    let expires = grant.expiry(now_ms);
     let mut consequences = vec![match &grant.days {
         None => {
             tr!("ssh-key-grants-access", principal)
@@ -201,14 +201,14 @@ fn revoke(
     conversation: &ClusterConnection,
     args: &SshKeyRevokeArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let wanted = args.key.trim();
     // Also accept a full line, including its comment.
     let start = wanted.split_whitespace().take(2).collect::<Vec<_>>().join(" ");
     let listed = list(conversation, ReadArgs { linearizable: true })?.ssh_keys;
-    let is_meant = |row: &Row| row.mark.key == start || row.mark.fingerprint == wanted;
-    let found = listed.into_iter().find(is_meant).ok_or_else(|| {
-        let remedy = tr!("ssh-key-not-found-remedy", command = SshMark::LOOK_UP);
+    let is_match = |row: &Row| row.mark.key == start || row.mark.fingerprint == wanted;
+    let found = listed.into_iter().find(is_match).ok_or_else(|| {
+        let remedy = tr!("ssh-key-not-found-remedy", command = SshKeyLabel::LIST_COMMAND);
         Failure::not_found(tr!("revoke-failed"), tr!("ssh-key-not-registered"), remedy)
     })?;
     let key = PublicKey::new(&found.mark.key).map_err(|why| unsuitable(&why.to_string()))?;
@@ -235,32 +235,32 @@ mod tests {
     use clap::Parser;
 
     use super::*;
-    use crate::cli::tests::is_documented;
+    use crate::cli::tests::assert_documented;
     use crate::cli::{self, Cli, IdentityVerb};
-    use crate::testing::{ADMIN, Node, principal};
+    use crate::testing::{ADMIN, TestNode, principal};
 
     const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5 vera@laptop";
     const ADD: [&str; 6] = ["identity", "ssh-key", "add", "vera", "--key", KEY];
 
-    fn node() -> Node {
-        let node = Node::start();
+    fn node() -> TestNode {
+        let node = TestNode::start();
         let (roles, site, expected) = (Roles::of(&[Role::Viewer]), None, None);
         let put =
             ConfigCommand::PutPrincipal { principal: principal("vera"), roles, site, expected };
-        node.inside().configure(put).expect("granted");
+        node.state().configure(put).expect("granted");
         node
     }
 
     /// A terminal that gives the same answer to every prompt.
-    struct Person(&'static str, String);
+    struct FixedTerminal(&'static str, String);
 
-    impl Terminal for Person {
+    impl Terminal for FixedTerminal {
         fn is_attended(&self) -> bool {
             true
         }
 
-        fn ask(&mut self, text: &str, question: &str) -> io::Result<String> {
-            self.1 = format!("{text}{question}");
+        fn prompt(&mut self, text: &str, prompt: &str) -> io::Result<String> {
+            self.1 = format!("{text}{prompt}");
             Ok(self.0.into())
         }
 
@@ -273,18 +273,18 @@ mod tests {
     fn ssh_key_is_added_listed_and_revoked_by_fingerprint() {
         let node = node();
         let added = node.run(&[&ADD[..], &["--days", "30", "-o", "json"]].concat()).ok().json();
-        is_documented(&added);
+        assert_documented(&added);
         assert_eq!((&added["action"], &added["name"]), (&"added".into(), &"vera@laptop".into()));
         assert_eq!(added["outcome"]["outcome"], "done");
-        let ran = node.run(&["identity", "ssh-key", "add", "vera", "--key", "ssh-ed25519 AAAA"]);
-        assert!(ran.err.contains(".pub"), "{}", ran.err);
+        let output = node.run(&["identity", "ssh-key", "add", "vera", "--key", "ssh-ed25519 AAAA"]);
+        assert!(output.err.contains(".pub"), "{}", output.err);
         let fingerprint = added["fingerprint"].as_str().expect("a text").to_owned();
         assert_eq!(fingerprint.len(), "SHA256:".len() + 43);
         // Scripts revoke without a terminal and without `--yes`.
         let revoke = ["identity", "ssh-key", "revoke", &fingerprint];
         let revoked = node.run(&revoke).ok();
         assert_eq!(revoked.out, format!("revoked key vera@laptop of vera: {fingerprint}\n"));
-        assert!(node.inside().centre.ssh_keys().is_empty());
+        assert!(node.state().centre.ssh_keys().is_empty());
         assert_eq!(node.run(&revoke).error(), "E-NOT-FOUND");
     }
 
@@ -293,16 +293,16 @@ mod tests {
         let node = node();
         let planned = node.run(&[&ADD[..], &["--dry-run"]].concat()).ok().out;
         assert!(planned.contains("can log in as vera until it is revoked"), "{planned}");
-        assert!(node.inside().centre.ssh_keys().is_empty());
+        assert!(node.state().centre.ssh_keys().is_empty());
         node.run(&ADD).ok();
         let again = node.run(&[&ADD[..], &["--name", "desk", "--dry-run"]].concat()).ok().out;
         assert!(again.contains("currently registered to vera as vera@laptop"), "{again}");
         let revoke = ["identity", "ssh-key", "revoke", KEY, "--dry-run", "-o", "json"];
         let planned = node.run(&revoke).ok().json();
-        is_documented(&planned);
+        assert_documented(&planned);
         assert!(planned["action"].is_null(), "{planned}");
         assert_eq!(planned["outcome"]["outcome"], "planned");
-        assert_eq!(node.inside().centre.ssh_keys().len(), 1);
+        assert_eq!(node.state().centre.ssh_keys().len(), 1);
     }
 
     #[test]
@@ -314,14 +314,15 @@ mod tests {
         let line = line.into_iter().chain(["identity", "ssh-key", "revoke", KEY]);
         let cli = Cli::try_parse_from(line).expect("proper");
         let cli::Command::Identity(IdentityVerb::SshKey(verb)) = &cli.command else { panic!() };
-        let mut person = Person("no", String::new());
+        let mut person = FixedTerminal("no", String::new());
         let refused =
             verb.run(&cli.options, &mut person).expect_err("the confirmation was declined");
         assert_eq!(refused.code, ErrorCode::NotConfirmed);
         assert!(person.1.ends_with("Revoke key vera@laptop of vera? [y/N]"), "{}", person.1);
-        assert_eq!(node.inside().centre.ssh_keys().len(), 1);
-        let done = verb.run(&cli.options, &mut Person("yes", String::new())).expect("agreed");
+        assert_eq!(node.state().centre.ssh_keys().len(), 1);
+        let done =
+            verb.run(&cli.options, &mut FixedTerminal("yes", String::new())).expect("agreed");
         assert_eq!(done.failure, None);
-        assert!(node.inside().centre.ssh_keys().is_empty());
+        assert!(node.state().centre.ssh_keys().is_empty());
     }
 }

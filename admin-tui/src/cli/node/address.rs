@@ -14,15 +14,15 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::unknown_node;
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Act, Flow};
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, PlannedCommand};
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::Plan;
 use crate::cli::status::read_cluster_linearizable;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::Facts;
+use crate::output::PropertyList;
 use crate::terminal::Terminal;
 use crate::values::parse_node_address;
 
@@ -64,7 +64,7 @@ impl AddressChangePlan {
 
     /// Fails if another node has the new address. Checked here because the state does not hold the
     /// addresses of bootstrap nodes.
-    fn taken(&self, cluster: &api::ClusterStatus) -> Option<Failure> {
+    fn address_conflict(&self, cluster: &api::ClusterStatus) -> Option<Failure> {
         let has_it = |row: &&api::NodeStatus| {
             row.node != self.node && !row.leaving && row.address == self.then
         };
@@ -84,7 +84,7 @@ impl Plan for AddressChangePlan {
     }
 
     fn text(&self) -> String {
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("node", tr!("node-at-site", node = self.node, site = self.site))
             .fact("address", format!("{} → {}", self.address, self.then))
@@ -92,25 +92,25 @@ impl Plan for AddressChangePlan {
         facts.text()
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         "quorumcall node list".into()
     }
 
-    fn overtaken(&self) -> Option<String> {
+    fn conflict_message(&self) -> Option<String> {
         Some(tr!("node-change-stale").into())
     }
 
-    fn doubt(&self) -> String {
+    fn uncertainty(&self) -> String {
         tr!("node-change-outcome-unknown", node = self.node)
     }
 
-    fn told(&self, outcome: &Outcome) -> String {
-        let told = format!("{}: {}", self.name(), outcome.words());
+    fn format_outcome(&self, outcome: &Outcome) -> String {
+        let text = format!("{}: {}", self.name(), outcome.describe());
         if !outcome.is_done() {
-            return format!("{told}\n");
+            return format!("{text}\n");
         }
         let rest = tr!("node-address-next-steps", address = self.then);
-        format!("{told}; {rest}\n")
+        format!("{text}; {rest}\n")
     }
 }
 
@@ -120,14 +120,18 @@ pub(super) fn change(
     args: &NodeAddressArgs,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let NodeAddressArgs { node, address, consent } = args;
     let conversation = ClusterConnection::open(options)?;
     let cluster = read_cluster_linearizable(&conversation)?;
     let plan = AddressChangePlan::of(&cluster, *node, address)?;
-    let act = Act {
-        obstacle: plan.taken(&cluster),
-        ask: Ask::YesOrNo(tr!("node-address-confirm", node, address = address.as_str())),
+    let planned = PlannedCommand {
+        failed_precondition: plan.address_conflict(&cluster),
+        confirmation: Confirmation::YesOrNo(tr!(
+            "node-address-confirm",
+            node,
+            address = address.as_str()
+        )),
         needs_reason: true,
         command: Command::Site(SiteCommand::MoveNode {
             node: NodeId(*node),
@@ -135,7 +139,7 @@ pub(super) fn change(
             expected: Some(Revision(plan.revision)),
         }),
     };
-    Flow { options, consent, terminal, out }.send(&conversation, plan, act)
+    ChangeFlow { options, consent, terminal, out }.send(&conversation, plan, planned)
 }
 
 #[cfg(test)]
@@ -153,7 +157,9 @@ mod tests {
         let mut cluster = api::ClusterStatus { nodes, ..api::ClusterStatus::default() };
         let obstacle = |cluster: &api::ClusterStatus, to: &str| {
             let to = Address::new(to).expect("a valid address");
-            AddressChangePlan::of(cluster, 2, &to).expect("the entry exists").taken(cluster)
+            AddressChangePlan::of(cluster, 2, &to)
+                .expect("the entry exists")
+                .address_conflict(cluster)
         };
         let refused = obstacle(&cluster, "kyiv-1:7400").expect("node 1 already uses the address");
         assert!(refused.why.contains("node 1"), "{refused}");

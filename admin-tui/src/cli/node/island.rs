@@ -11,14 +11,14 @@ use serde::Serialize;
 use tonic::Code;
 
 use super::unknown_node;
-use crate::cli::consent::{Ask, Consent, no_reason};
+use crate::cli::consent::{Confirmation, Consent, no_reason};
 use crate::cli::effect::Effect;
-use crate::cli::flow::{Flow, Proposal};
+use crate::cli::flow::{ChangeFlow, Proposal};
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::{Precondition, outline};
-use crate::cli::status::{ANSWER_WITHIN, IslandRow, node_at};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::cli::status::{IslandRow, QUERY_TIMEOUT, node_at};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Printable, duration, plain, print};
 use crate::terminal::Terminal;
@@ -87,7 +87,7 @@ struct IslandReport {
 
 impl IslandVerb {
     pub(super) fn effect(&self) -> Effect {
-        Effect::unless(self.args().consent.dry_run)
+        Effect::for_dry_run(self.args().consent.dry_run)
     }
 
     fn args(&self) -> &IslandArgs {
@@ -101,48 +101,55 @@ impl IslandVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
-        let begins = matches!(self, Self::Begin(_));
+    ) -> Result<CommandOutput, Failure> {
+        let is_start = matches!(self, Self::Begin(_));
         let IslandArgs { node, consent } = self.args();
         let conversation = ClusterConnection::open(&options.for_members())?;
-        let nodes = conversation
-            .ask(|client| async move { Ok::<_, Failure>(client.islands(ANSWER_WITHIN).await) })?;
+        let nodes = conversation.request(|client| async move {
+            Ok::<_, Failure>(client.islands(QUERY_TIMEOUT).await)
+        })?;
         let forbids = matches!(self, Self::Forbid(_));
-        let plan = IslandPlan { forbids, ..IslandPlan::choose(nodes, begins, *node)? };
-        let is_met = begins && plan.island.as_ref().is_some_and(|island| island.state == "serves");
+        let plan = IslandPlan { forbids, ..IslandPlan::choose(nodes, is_start, *node)? };
+        let is_met =
+            is_start && plan.island.as_ref().is_some_and(|island| island.state == "serves");
         if is_met {
             let island = plan.island.clone();
-            let deed = IslandReport { plan, outcome: Outcome::unchanged(), island };
-            return print(&deed, options.output).map(Answer::from);
+            let report = IslandReport { plan, outcome: Outcome::unchanged(), island };
+            return print(&report, options.output).map(CommandOutput::from);
         }
         let proposal = Proposal {
             text: plan.text(),
-            obstacle: plan.obstacle(),
-            ask: plan.ask(),
+            failed_precondition: plan.failed_precondition(),
+            confirmation: plan.confirmation(),
             needs_reason: true,
             report: IslandReport { plan, outcome: Outcome::planned(), island: None },
         };
-        let flow = Flow { options, consent, terminal, out };
-        flow.carry_out(proposal, |deed, reason, _| {
+        let flow = ChangeFlow { options, consent, terminal, out };
+        flow.execute(proposal, |report, reason, _| {
             let reason = reason.ok_or_else(no_reason)?;
-            let IslandPlan { node, endpoint, island, .. } = &deed.plan;
-            let island = island.as_ref().filter(|_| !deed.plan.is_ahead());
-            let (why, epoch) = (Some(reason.as_str()), island.map(|known| known.number));
-            let done = conversation.ask(|client| async move {
+            let IslandPlan { node, endpoint, island, .. } = &report.plan;
+            let island = island.as_ref().filter(|_| !report.plan.is_preemptive());
+            let (why, epoch) = (Some(reason.as_str()), island.map(|existing| existing.number));
+            let done = conversation.request(|client| async move {
                 let done = match epoch {
-                    Some(epoch) if !begins => client.end_island(endpoint, epoch, why).await,
+                    Some(epoch) if !is_start => client.end_island(endpoint, epoch, why).await,
                     _ => client.begin_island(endpoint, why).await,
                 };
                 match done.map_err(refused)? {
                     // Only an ended island blocks the next one: the end is persisted and reaches
                     // the audit log.
-                    api::IslandStatus { island: Some(begun), .. } if forbids && epoch.is_none() => {
-                        client.end_island(endpoint, begun.epoch, why).await.map_err(half_forbidden)
+                    api::IslandStatus { island: Some(started), .. }
+                        if forbids && epoch.is_none() =>
+                    {
+                        client
+                            .end_island(endpoint, started.epoch, why)
+                            .await
+                            .map_err(half_forbidden)
                     }
                     done => Ok(done),
                 }
             })?;
-            (deed.outcome, deed.island) = (Outcome::done_by_node(), IslandRow::of(*node, done));
+            (report.outcome, report.island) = (Outcome::done_by_node(), IslandRow::of(*node, done));
             Ok(None)
         })
     }
@@ -172,17 +179,26 @@ impl IslandPlan {
     /// that would start an island.
     fn choose(
         nodes: Vec<(String, api::GetIslandResponse)>,
-        begins: bool,
+        is_start: bool,
         named: Option<u64>,
     ) -> Result<Self, Failure> {
-        let plans = nodes.into_iter().map(|(endpoint, told)| {
-            let api::GetIslandResponse { node, site, heard_ms, refuses, island, .. } = told;
+        let plans = nodes.into_iter().map(|(endpoint, response)| {
+            let api::GetIslandResponse { node, site, heard_ms, refuses, island, .. } = response;
             let island = island.and_then(|status| IslandRow::of(node, status));
-            Self { node, site, begins, forbids: false, heard_ms, island, refuses, endpoint }
+            Self {
+                node,
+                site,
+                begins: is_start,
+                forbids: false,
+                heard_ms,
+                island,
+                refuses,
+                endpoint,
+            }
         });
         let plans = plans.filter(|plan| named.is_none_or(|node| plan.node == node));
         let plans: Vec<_> = plans.collect();
-        if !begins && plans.iter().filter(|plan| plan.island.is_some()).count() > 1 {
+        if !is_start && plans.iter().filter(|plan| plan.island.is_some()).count() > 1 {
             return Err(Failure::new(
                 ErrorCode::Precondition,
                 tr!("error-nothing-changed"),
@@ -190,7 +206,8 @@ impl IslandPlan {
                 tr!("island-ambiguous-remedy"),
             ));
         }
-        let order = |plan: &Self| (plan.island.is_none(), plan.hears(), !plan.refuses.is_empty());
+        let order =
+            |plan: &Self| (plan.island.is_none(), plan.has_quorum(), !plan.refuses.is_empty());
         plans.into_iter().min_by_key(order).ok_or_else(|| match named {
             Some(node) => unknown_node(node),
             None => Failure::new(
@@ -202,12 +219,12 @@ impl IslandPlan {
         })
     }
 
-    fn hears(&self) -> bool {
+    fn has_quorum(&self) -> bool {
         self.heard_ms.is_some_and(|ago| ago <= CURRENT_MS_MAX)
     }
 
     /// Returns whether the plan forbids an island that is not serving yet.
-    fn is_ahead(&self) -> bool {
+    fn is_preemptive(&self) -> bool {
         self.forbids && self.island.as_ref().is_none_or(|island| island.state != "serves")
     }
 
@@ -217,23 +234,23 @@ impl IslandPlan {
 
     fn precondition(&self) -> Precondition {
         let node = self.name();
-        if !self.begins && !self.is_ahead() {
+        if !self.begins && !self.is_preemptive() {
             return match &self.island {
-                Some(island) => Precondition { holds: true, text: island.words() },
+                Some(island) => Precondition { holds: true, text: island.describe() },
                 None => Precondition { holds: false, text: tr!("island-check-not-active", node) },
             };
         }
         let text = match self.heard_ms {
-            _ if self.hears() => tr!("island-check-has-quorum", node),
+            _ if self.has_quorum() => tr!("island-check-has-quorum", node),
             Some(ago) => {
                 tr!("island-check-no-quorum-for", node, time = duration(ago))
             }
             None => tr!("island-check-no-quorum-since-start", node),
         };
-        Precondition { holds: !self.hears(), text }
+        Precondition { holds: !self.has_quorum(), text }
     }
 
-    fn obstacle(&self) -> Option<Failure> {
+    fn failed_precondition(&self) -> Option<Failure> {
         let Precondition { holds, text } = self.precondition();
         (!holds).then(|| {
             Failure::new(
@@ -245,14 +262,14 @@ impl IslandPlan {
         })
     }
 
-    fn ask(&self) -> Ask {
+    fn confirmation(&self) -> Confirmation {
         let site = self.site.clone();
         match self.begins {
-            true => Ask::YesOrNo(tr!("island-begin-confirm", site)),
+            true => Confirmation::YesOrNo(tr!("island-begin-confirm", site)),
             false if self.forbids => {
-                Ask::Name { name: site, deed: tr!("island-forbid-confirm-action") }
+                Confirmation::Name { name: site, action: tr!("island-forbid-confirm-action") }
             }
-            false => Ask::Name { name: site, deed: tr!("island-end-confirm-action") },
+            false => Confirmation::Name { name: site, action: tr!("island-end-confirm-action") },
         }
     }
 
@@ -269,7 +286,7 @@ impl IslandPlan {
             }
             return all;
         }
-        let then = match self.hears() {
+        let then = match self.has_quorum() {
             true => tr!("island-effect-merge-now"),
             false => tr!("island-effect-unserved"),
         };
@@ -290,7 +307,7 @@ impl IslandPlan {
 
 impl Printable for IslandReport {
     fn table(&self) -> String {
-        let words = self.island.as_ref().map(|island| plain(&island.words()).into_owned());
-        format!("{}\n", words.unwrap_or_else(|| tr!("error-nothing-changed").into()))
+        let text = self.island.as_ref().map(|island| plain(&island.describe()).into_owned());
+        format!("{}\n", text.unwrap_or_else(|| tr!("error-nothing-changed").into()))
     }
 }

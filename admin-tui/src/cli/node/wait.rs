@@ -15,7 +15,7 @@ use clap::{ArgMatches, Args, Command, FromArgMatches};
 use language::{fixed, tr};
 
 use super::unknown_node;
-use crate::cli::status::{NodeRow, SiteRow, Status, node_at};
+use crate::cli::status::{NodeRow, SiteRow, StatusReport, node_at};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
@@ -62,24 +62,24 @@ pub(super) fn wait_for_safe_restart(
     node: Option<u64>,
     limit: Option<Duration>,
     terminal: &mut dyn Terminal,
-) -> Result<Status, Failure> {
-    let begun = Instant::now();
-    let (mut committed, mut said) = (None, String::new());
-    let remaining = || limit.map(|limit| limit.saturating_sub(begun.elapsed()));
+) -> Result<StatusReport, Failure> {
+    let start = Instant::now();
+    let (mut committed, mut last_message) = (None, String::new());
+    let remaining = || limit.map(|limit| limit.saturating_sub(start.elapsed()));
     loop {
         let timeout = remaining().map_or(options.timeout, |left| left.max(POLL_INTERVAL));
         let options = &Options { timeout, ..options.clone() };
         // A stale read could show a site as active that has just been lost.
         let read = ReadArgs { linearizable: true };
-        let missing = match Status::read_with_islands(options, read) {
-            Ok(status) if !status.freshness().hears_a_leader() => {
+        let missing = match StatusReport::read_with_islands(options, read) {
+            Ok(status) if !status.freshness().has_recent_leader() => {
                 tr!("cluster-has-no-leader").to_owned()
             }
             Ok(status) => {
-                let wanted = *committed.get_or_insert(status.freshness().committed());
-                let look = CatchUpTarget { wanted, since: begun.elapsed() };
-                match look
-                    .missing(&status.nodes, node)?
+                let index = *committed.get_or_insert(status.freshness().committed());
+                let target = CatchUpTarget { index, elapsed: start.elapsed() };
+                match target
+                    .restart_blocker(&status.nodes, node)?
                     .or_else(|| pending_transition(&status, node))
                 {
                     None => {
@@ -102,16 +102,16 @@ pub(super) fn wait_for_safe_restart(
                 tr!("node-wait-timed-out-remedy"),
             ));
         }
-        if missing != said {
+        if missing != last_message {
             terminal.say(&missing);
-            said = missing;
+            last_message = missing;
         }
         sleep(remaining().map_or(POLL_INTERVAL, |left| left.min(POLL_INTERVAL)));
     }
 }
 
 /// Returns what is still in transition after the nodes have caught up, if anything.
-fn pending_transition(status: &Status, node: Option<u64>) -> Option<String> {
+fn pending_transition(status: &StatusReport, node: Option<u64>) -> Option<String> {
     let nodes = &status.nodes;
     let site = || status.sites.iter().find_map(|site| site_out_of_service(site, nodes, node));
     let island = || {
@@ -125,10 +125,10 @@ fn pending_transition(status: &Status, node: Option<u64>) -> Option<String> {
 /// Returns a promotion or demotion that the leader has yet to make.
 fn pending_vote(nodes: &[NodeRow]) -> Option<String> {
     let is_meant_to_vote = |row: &NodeRow| !row.leaving && row.wished != "learner";
-    if let Some(row) = nodes.iter().find(|row| row.votes() && !is_meant_to_vote(row)) {
+    if let Some(row) = nodes.iter().find(|row| row.is_voting() && !is_meant_to_vote(row)) {
         return Some(tr!("node-wait-vote-pending", node = row.id));
     }
-    let is_due = |row: &&NodeRow| is_meant_to_vote(row) && !row.votes() && !row.is_spare;
+    let is_due = |row: &&NodeRow| is_meant_to_vote(row) && !row.is_voting() && !row.is_spare;
     let due: Vec<_> = nodes.iter().filter(is_due).collect();
     // Growth from three voters to five cannot finish while a new voter is down, and a restart is safe without it.
     let can_do_without = voters(nodes) >= 3 && !due.iter().all(|row| is_responding(row));
@@ -155,7 +155,7 @@ fn site_out_of_service(row: &SiteRow, nodes: &[NodeRow], node: Option<u64>) -> O
 }
 
 /// Reports risks of the next restart that waiting cannot remove.
-fn warn_of_remaining_risks(status: &Status, terminal: &mut dyn Terminal) {
+fn warn_of_remaining_risks(status: &StatusReport, terminal: &mut dyn Terminal) {
     for row in status.sites.iter().filter(|row| matches!(row.now.state, "draining" | "drained")) {
         let site = &row.id;
         let warning = tr!("node-wait-site-manual-return", site);
@@ -167,30 +167,30 @@ fn warn_of_remaining_risks(status: &Status, terminal: &mut dyn Terminal) {
 }
 
 fn voters(nodes: &[NodeRow]) -> usize {
-    nodes.iter().filter(|row| row.votes()).count()
+    nodes.iter().filter(|row| row.is_voting()).count()
 }
 
 /// The log index that nodes must have applied, and the maximum age of their reports.
 struct CatchUpTarget {
-    wanted: u64,
-    since: Duration,
+    index: u64,
+    elapsed: Duration,
 }
 
 impl CatchUpTarget {
     /// Returns whether the node has reported since the command started.
     fn has_reported(&self, row: &NodeRow) -> bool {
         // The responding node has no heartbeat age for itself.
-        row.heard_ms.is_none_or(|ago| Duration::from_millis(ago) < self.since)
+        row.heard_ms.is_none_or(|ago| Duration::from_millis(ago) < self.elapsed)
     }
 
     fn has_caught_up(&self, row: &NodeRow) -> bool {
         is_responding(row)
             && self.has_reported(row)
-            && row.applied.is_some_and(|applied| applied >= self.wanted)
+            && row.applied.is_some_and(|applied| applied >= self.index)
     }
 
     /// Returns why the node is not ready, or `None` if it is.
-    fn lacks(&self, row: &NodeRow) -> Option<String> {
+    fn not_ready_reason(&self, row: &NodeRow) -> Option<String> {
         let node = row.id;
         if !is_responding(row) {
             return Some(tr!("node-not-responding", node));
@@ -198,27 +198,31 @@ impl CatchUpTarget {
         if !self.has_reported(row) {
             return Some(tr!("node-wait-no-fresh-status", node));
         }
-        let (applied, wanted) = (row.applied.unwrap_or_default(), self.wanted);
-        let words = || tr!("node-wait-catching-up", node, applied, wanted);
-        (!self.has_caught_up(row)).then(words)
+        let (applied, wanted) = (row.applied.unwrap_or_default(), self.index);
+        let message = || tr!("node-wait-catching-up", node, applied, wanted);
+        (!self.has_caught_up(row)).then(message)
     }
 
     /// Returns what prevents restarting another machine, or `None` if nothing does.
-    fn missing(&self, nodes: &[NodeRow], node: Option<u64>) -> Result<Option<String>, Failure> {
+    fn restart_blocker(
+        &self,
+        nodes: &[NodeRow],
+        node: Option<u64>,
+    ) -> Result<Option<String>, Failure> {
         // A retired node without a vote may never come back, and nothing depends on it.
         let is_awaited =
-            |row: &&NodeRow| node.map_or(!row.leaving || row.votes(), |node| row.id == node);
+            |row: &&NodeRow| node.map_or(!row.leaving || row.is_voting(), |node| row.id == node);
         let mut waits_for = nodes.iter().filter(is_awaited).peekable();
         if let (Some(node), None) = (node, waits_for.peek()) {
             return Err(unknown_node(node));
         }
-        if let Some(missing) = waits_for.find_map(|row| self.lacks(row)) {
+        if let Some(missing) = waits_for.find_map(|row| self.not_ready_reason(row)) {
             return Ok(Some(missing));
         }
         let voters = nodes.iter().filter(|row| row.role != "learner");
-        let (good, others): (Vec<_>, Vec<_>) = voters.partition(|row| self.has_caught_up(row));
-        let majority = (good.len() + others.len()) / 2 + 1;
-        if others.is_empty() || good.len() > majority {
+        let (ready, others): (Vec<_>, Vec<_>) = voters.partition(|row| self.has_caught_up(row));
+        let quorum = (ready.len() + others.len()) / 2 + 1;
+        if others.is_empty() || ready.len() > quorum {
             return Ok(None);
         }
         let names = others.iter().map(|row| node_at(row.id, Some(&row.site)));
@@ -261,13 +265,14 @@ mod tests {
 
     #[test]
     fn restart_waits_for_node_and_enough_voters() {
-        let look = CatchUpTarget { wanted: 100, since: Duration::from_secs(2) };
-        let missing =
-            |all: &[(u64, u64)]| look.missing(&nodes(all), Some(3)).expect("the entry exists");
+        let target = CatchUpTarget { index: 100, elapsed: Duration::from_secs(2) };
+        let missing = |all: &[(u64, u64)]| {
+            target.restart_blocker(&nodes(all), Some(3)).expect("the entry exists")
+        };
         // Under load, no node has applied everything.
         assert_eq!(missing(&[(130, 10), (121, 900), (104, 700)]), None);
-        let silent = missing(&[(130, 10), (121, 900), (104, 3_500)]);
-        assert_eq!(silent.as_deref(), Some("node 3 is not responding"));
+        let unreachable = missing(&[(130, 10), (121, 900), (104, 3_500)]);
+        assert_eq!(unreachable.as_deref(), Some("node 3 is not responding"));
         let old = missing(&[(130, 10), (121, 900), (104, 2_500)]);
         assert_eq!(
             old.as_deref(),
@@ -280,11 +285,12 @@ mod tests {
         assert!(frozen.ends_with("not caught up: node 2 (city-2)"), "{frozen}");
         // With five voters, one may lag.
         assert_eq!(missing(&[(130, 10), (90, 900), (104, 700), (101, 1), (101, 1)]), None);
-        let nobody = look.missing(&nodes(&[]), Some(3)).expect_err("nobody");
-        assert_eq!(nobody.code, ErrorCode::NotFound);
+        let unknown_node = target.restart_blocker(&nodes(&[]), Some(3)).expect_err("nobody");
+        assert_eq!(unknown_node.code, ErrorCode::NotFound);
         // If no node is named, all must catch up.
-        let of_all =
-            |all: &[(u64, u64)]| look.missing(&nodes(all), None).expect("no node is specified");
+        let of_all = |all: &[(u64, u64)]| {
+            target.restart_blocker(&nodes(all), None).expect("no node is specified")
+        };
         assert_eq!(of_all(&[(130, 10), (121, 900), (104, 700)]), None);
         let behind = of_all(&[(130, 10), (90, 900), (104, 700), (101, 1), (101, 1)]);
         assert_eq!(behind.as_deref(), Some("node 2 has applied 90 of 100 log entries"));

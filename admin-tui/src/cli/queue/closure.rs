@@ -13,15 +13,15 @@ use serde::Serialize;
 
 use super::QueueRow;
 use super::read::read_queue;
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Act, Flow};
-use crate::cli::forecast::{Forecast, describe_arrivals, offered_words, preview_caveat};
-use crate::cli::length::Length;
-use crate::cli::plan::{Plan, Precondition, outline, stale};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, PlannedCommand};
+use crate::cli::length::PeriodArg;
+use crate::cli::plan::{Plan, Precondition, outline, stale_plan};
+use crate::cli::preview::{Preview, describe_arrivals, describe_offered, preview_caveat};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
-use crate::output::{AgentCounts, Facts, Freshness, ahead, duration, incomplete, time};
+use crate::output::{AgentCounts, Freshness, PropertyList, ahead, duration, incomplete, time};
 use crate::terminal::Terminal;
 use crate::values::parse_queue;
 
@@ -49,7 +49,7 @@ pub struct QueueCloseArgs {
     /// Duration (1s to 400d) or end time (18:00, 'tomorrow 8:00', 2027-02-01T12:00), after which
     /// the queue reopens automatically.
     #[arg(long = "for", visible_alias = "until", value_name = "TIME", overrides_with = "length")]
-    pub length: Length,
+    pub length: PeriodArg,
     /// Also reject waiting contacts. Callbacks are kept and still made.
     #[arg(long)]
     pub flush: bool,
@@ -63,13 +63,13 @@ struct Closing {
 
 /// Closes or reopens a queue. `closing` holds the end of the closure and whether to flush waiting
 /// contacts; `None` reopens the queue.
-pub(super) fn steer(
+pub(super) fn close_or_reopen(
     options: &Options,
     args: &QueuePlanArgs,
-    closing: Option<(Length, bool)>,
+    closing: Option<(PeriodArg, bool)>,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let QueuePlanArgs { queue, expected, consent } = args;
     let conversation = ClusterConnection::open(options)?;
     if let Some((length, _)) = closing {
@@ -88,19 +88,20 @@ pub(super) fn steer(
         None => ConfigCommand::ReopenQueue { queue: id, expected: at },
     };
     let command = Command::Config(command);
-    let forecast = Forecast::of(&conversation, [&command]);
+    let forecast = Preview::of(&conversation, [&command]);
     let plan = QueuePlan::new(freshness, row, closing, forecast.as_ref())?;
-    let stale = stale(&tr!("queue-named", queue), plan.revision, *expected);
-    let obstacle = stale.or_else(|| plan.obstacle());
-    let ask = match closing {
-        Some(Closing { flush: true, .. }) => {
-            Ask::Name { name: queue.to_string(), deed: tr!("queue-flush-confirm-action") }
-        }
-        _ => Ask::YesOrNo(plan.question()),
+    let stale = stale_plan(&tr!("queue-named", queue), plan.revision, *expected);
+    let failed_precondition = stale.or_else(|| plan.failed_precondition());
+    let confirmation = match closing {
+        Some(Closing { flush: true, .. }) => Confirmation::Name {
+            name: queue.to_string(),
+            action: tr!("queue-flush-confirm-action"),
+        },
+        _ => Confirmation::YesOrNo(plan.confirmation_prompt()),
     };
     let needs_reason = closing.is_some();
-    let act = Act { obstacle, ask, needs_reason, command };
-    Flow { options, consent, terminal, out }.send(&conversation, plan, act)
+    let planned = PlannedCommand { failed_precondition, confirmation, needs_reason, command };
+    ChangeFlow { options, consent, terminal, out }.send(&conversation, plan, planned)
 }
 
 #[derive(Debug, Serialize)]
@@ -117,12 +118,12 @@ struct QueuePlan {
     flush: bool,
     preconditions: Vec<Precondition>,
     consequences: Vec<String>,
-    impact: Impact,
+    impact: ClosureImpact,
 }
 
 /// The current state of the queue.
 #[derive(Debug, Serialize)]
-struct Impact {
+struct ClosureImpact {
     open: bool,
     closed_until_ms: Option<u64>,
     waiting: u32,
@@ -138,10 +139,10 @@ impl QueuePlan {
         freshness: Freshness,
         row: api::QueueStatus,
         closing: Option<Closing>,
-        forecast: Option<&Forecast>,
+        forecast: Option<&Preview>,
     ) -> Result<Self, Failure> {
         let config = row.config.ok_or_else(|| incomplete(tr!("response-queue-without-name")))?;
-        let impact = Impact {
+        let impact = ClosureImpact {
             open: row.open,
             closed_until_ms: row.closed_until_ms,
             waiting: row.waiting,
@@ -161,13 +162,17 @@ impl QueuePlan {
                 let until = tr!("queue-closed-until", time = time(closing.until.0));
                 let mut then = vec![until];
                 // Without a preview, fall back to the queue's configured treatment.
-                let told = forecast.map(|told| told.newcomers(&config.id));
-                let told = told.filter(|told| !told.is_empty());
-                then.extend(told.unwrap_or_else(|| vec![describe_arrivals(closed.as_ref())]));
+                let preview = forecast.map(|preview| preview.describe_new_contacts(&config.id));
+                let preview = preview.filter(|preview| !preview.is_empty());
+                then.extend(preview.unwrap_or_else(|| vec![describe_arrivals(closed.as_ref())]));
                 then.extend(
-                    forecast.into_iter().flat_map(|told| told.describe_other_arrivals(&config.id)),
+                    forecast
+                        .into_iter()
+                        .flat_map(|preview| preview.describe_other_arrivals(&config.id)),
                 );
-                then.extend(forecast.into_iter().flat_map(|told| present(&config.id, told)));
+                then.extend(
+                    forecast.into_iter().flat_map(|preview| describe_waiting(&config.id, preview)),
+                );
                 if let Some(until) = impact.closed_until_ms {
                     then.push(tr!("queue-plan-replaces-closure", time = time(until)));
                 }
@@ -184,11 +189,11 @@ impl QueuePlan {
                 let holds = impact.closed_until_ms.is_some();
                 let mut then = vec![tr!("queue-plan-accepts-again").to_owned()];
                 if holds {
-                    if let Some(told) = forecast {
-                        then.extend(told.describe_blocked_arrivals(&config.id));
-                        then.extend(told.describe_other_arrivals(&config.id));
+                    if let Some(preview) = forecast {
+                        then.extend(preview.describe_blocked_arrivals(&config.id));
+                        then.extend(preview.describe_other_arrivals(&config.id));
                         // Callbacks that were waiting for the queue to open.
-                        then.extend(offered_words(told.offered()));
+                        then.extend(describe_offered(preview.offered()));
                     }
                     then.extend(preview_caveat(forecast));
                 }
@@ -208,7 +213,7 @@ impl QueuePlan {
         })
     }
 
-    fn question(&self) -> String {
+    fn confirmation_prompt(&self) -> String {
         let queue = &self.queue;
         match self.until_ms {
             Some(until) => tr!("queue-close-confirm", queue, until = time(until)),
@@ -219,25 +224,25 @@ impl QueuePlan {
 
 impl QueueRow {
     /// Returns when the queue reopens. `None` if it is open or the time is not reported.
-    pub(crate) fn opens(&self) -> Option<u64> {
+    pub(crate) fn reopens_at(&self) -> Option<u64> {
         // Nodes of earlier releases report only the end of a manual closure.
         self.opens_ms.or(self.closed_until_ms).filter(|_| !self.open)
     }
 
     /// Like `opens`, but `None` unless the queue was closed manually.
     pub(crate) fn manually_closed_until(&self) -> Option<u64> {
-        self.opens().filter(|_| self.closed_until_ms.is_some())
+        self.reopens_at().filter(|_| self.closed_until_ms.is_some())
     }
 
     /// Describes the treatment of contacts that arrive while the queue is closed.
-    pub(crate) fn newcomers(&self) -> String {
+    pub(crate) fn closed_treatment(&self) -> String {
         describe_arrivals(self.closed.as_ref())
     }
 }
 
 /// Describes the effect on contacts already in the queue, in the same wording as the supervisor web
 /// app.
-fn present(queue: &str, forecast: &Forecast) -> Vec<String> {
+fn describe_waiting(queue: &str, forecast: &Preview) -> Vec<String> {
     let (gone, (stay, with_agents)) = (forecast.flushed(), forecast.remaining_contacts(queue));
     let mut all = Vec::new();
     if gone > 0 {
@@ -266,29 +271,29 @@ impl Plan for QueuePlan {
     }
 
     fn text(&self) -> String {
-        let Impact { open, waiting, oldest_wait_ms, agents, .. } = &self.impact;
+        let ClosureImpact { open, waiting, oldest_wait_ms, agents, .. } = &self.impact;
         let waiting = match oldest_wait_ms {
             Some(ms) => {
                 tr!("queue-plan-waiting-longest", waiting, time = duration(*ms))
             }
             None => waiting.to_string(),
         };
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("open", if *open { tr!("word-yes") } else { tr!("word-no") })
             .fact("waiting", waiting)
-            .fact("agents", agents.words())
+            .fact("agents", agents.describe())
             .fact("revision", self.revision.to_string());
         let outline = outline(&self.preconditions, &self.consequences);
         let plan = tr!("plan-title", plan = self.name());
-        format!("{plan}\n{outline}\n{}\n{}", facts.text(), self.freshness.line())
+        format!("{plan}\n{outline}\n{}\n{}", facts.text(), self.freshness.footer())
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         format!("quorumcall queue show {}", self.queue)
     }
 
-    fn made_ms(&self) -> Option<u64> {
+    fn planned_at_ms(&self) -> Option<u64> {
         Some(self.freshness.now_ms)
     }
 }

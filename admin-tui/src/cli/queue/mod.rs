@@ -14,12 +14,12 @@ use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;
 
 use super::effect::Effect;
-use crate::centre_file::{Written, queue_file_form};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::centre_file::{ObjectEntry, queue_file_form};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    AgentCounts, Facts, Freshness, OutgoingMetrics, Printable, QueueMetrics, Table, ahead,
+    AgentCounts, Freshness, OutgoingMetrics, Printable, PropertyList, QueueMetrics, Table, ahead,
     duration, incomplete, left, percent, print, right, time,
 };
 use crate::terminal::Terminal;
@@ -58,9 +58,9 @@ pub struct QueueShowArgs {
 impl QueueVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) | Self::Show(_) => Effect::Reads,
-            Self::Close(args) => Effect::unless(args.plan.consent.dry_run),
-            Self::Reopen(args) => Effect::unless(args.consent.dry_run),
+            Self::List(_) | Self::Show(_) => Effect::Read,
+            Self::Close(args) => Effect::for_dry_run(args.plan.consent.dry_run),
+            Self::Reopen(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
@@ -69,21 +69,21 @@ impl QueueVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         match self {
-            Self::List(read) => list(options, *read).map(Answer::from),
-            Self::Show(args) => show(options, args).map(Answer::from),
+            Self::List(read) => list(options, *read).map(CommandOutput::from),
+            Self::Show(args) => show(options, args).map(CommandOutput::from),
             Self::Close(QueueCloseArgs { plan, length, flush }) => {
-                closure::steer(options, plan, Some((*length, *flush)), terminal, out)
+                closure::close_or_reopen(options, plan, Some((*length, *flush)), terminal, out)
             }
-            Self::Reopen(plan) => closure::steer(options, plan, None, terminal, out),
+            Self::Reopen(plan) => closure::close_or_reopen(options, plan, None, terminal, out),
         }
     }
 }
 
 fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
-    let ask = api::ListQueuesRequest { linearizable: read.linearizable, queue: None };
-    let answer = ClusterConnection::open(options)?.read(ask)?;
+    let request = api::ListQueuesRequest { linearizable: read.linearizable, queue: None };
+    let answer = ClusterConnection::open(options)?.read(request)?;
     let freshness = Freshness::of(answer.freshness)?;
     let queues = answer.queues.into_iter().map(QueueRow::of).collect::<Result<_, _>>()?;
     print(&QueueList { freshness, queues }, options.output)
@@ -118,7 +118,7 @@ pub(crate) struct QueueRow {
     /// the configuration.
     #[serde(skip)]
     closed: Option<Overflow>,
-    /// When the queue reopens; see [`opens`](Self::opens).
+    /// When the queue reopens; see [`reopens_at`](Self::reopens_at).
     #[serde(skip)]
     opens_ms: Option<u64>,
     #[serde(flatten)]
@@ -209,7 +209,7 @@ impl Printable for QueueList {
         let mut table = Table::new([
             left("QUEUE"),
             left("NAME"),
-            left("OPEN").for_programs(),
+            left("OPEN").machine_only(),
             // Includes the end of a closure.
             left("OPEN").human_only(),
             right("WAITING"),
@@ -222,7 +222,7 @@ impl Printable for QueueList {
             right("WITHIN SL"),
             right("ANSWERED"),
             right("ABANDONED"),
-            left("CLOSED UNTIL").for_programs(),
+            left("CLOSED UNTIL").machine_only(),
         ]);
         for queue in &self.queues {
             let today = queue.metrics.today();
@@ -230,7 +230,7 @@ impl Printable for QueueList {
                 queue.id.clone(),
                 queue.name.clone(),
                 fixed(queue.open_text()).into(),
-                match queue.opens() {
+                match queue.reopens_at() {
                     Some(until) => tr!("queue-closed-until", time = time(until)),
                     None => fixed(queue.open_text()).into(),
                 },
@@ -244,10 +244,10 @@ impl Printable for QueueList {
                 percent(today.service_level().negative),
                 today.answered.to_string(),
                 today.abandoned.to_string(),
-                queue.opens().map(time).unwrap_or_default(),
+                queue.reopens_at().map(time).unwrap_or_default(),
             ]);
         }
-        format!("{}\n{}", table.text("no queues"), self.freshness.line())
+        format!("{}\n{}", table.text("no queues"), self.freshness.footer())
     }
 }
 
@@ -256,7 +256,7 @@ struct QueueDetails {
     freshness: Freshness,
     queue: QueueRow,
     /// The configuration in `centre.toml` form, with durations in milliseconds.
-    config: Written,
+    config: ObjectEntry,
 }
 
 impl Printable for QueueDetails {
@@ -286,7 +286,7 @@ impl Printable for QueueDetails {
                 tr!("queue-show-waiting-unserved", waiting = queue.waiting, count)
             }
         };
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("queue", &queue.id)
             .fact("name", &queue.name)
@@ -297,7 +297,7 @@ impl Printable for QueueDetails {
             .fact("being offered", queue.offered.to_string())
             .fact("with an agent", queue.connected.to_string())
             .fact("stranded", queue.stranded.to_string())
-            .fact("agents", AgentCounts(queue.agents).words())
+            .fact("agents", AgentCounts(queue.agents).describe())
             .fact("target", tr!("queue-show-sl-target", share = target, time = duration(within_ms)))
             .fact(
                 "within SL today",
@@ -327,11 +327,11 @@ impl Printable for QueueDetails {
             .fact("handling time", average(today.aht_ms()))
             .fact("longest wait", duration(today.wait_max_ms));
         if let Some(outgoing) = &queue.outgoing {
-            facts.fact("outbound today", outgoing.words());
+            facts.fact("outbound today", outgoing.describe());
         }
         facts.fact("revision", queue.revision.to_string());
         let config = configuration(&self.config);
-        format!("{}\n{config}\n{}", facts.text(), self.freshness.line())
+        format!("{}\n{config}\n{}", facts.text(), self.freshness.footer())
     }
 }
 
@@ -345,9 +345,9 @@ fn average(ratio: acd::metrics::Ratio) -> String {
 
 /// Formats a configuration under a heading. Field names are those of the file and are not
 /// translated.
-pub(super) fn configuration(config: &Written) -> String {
+pub(super) fn configuration(config: &ObjectEntry) -> String {
     let fields = Language::English.within(|| {
-        let mut fields = Facts::default();
+        let mut fields = PropertyList::default();
         for (field, value) in config.fields() {
             fields.fact(&field, value);
         }
@@ -368,7 +368,7 @@ mod tests {
         let (id, name) = (QueueId::new("billing"), Label::new("Billing"));
         let config = QueueConfig::new(id.expect("a slug"), name.expect("a label"));
         let written =
-            Written::of(&WholeQueue::from(config).into()).expect("the value can be written");
+            ObjectEntry::of(&WholeQueue::from(config).into()).expect("the value can be written");
         let fields = |language: Language| {
             let text = language.within(|| configuration(&written));
             let (_, fields) = text.split_once('\n').expect("a heading");

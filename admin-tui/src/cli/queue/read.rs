@@ -4,7 +4,7 @@ use acd::ids::QueueId;
 use language::tr;
 use proto::api::v1 as api;
 
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::Freshness;
 
@@ -14,13 +14,13 @@ pub(in crate::cli) fn read_queue(
     linearizable: bool,
     queue: &QueueId,
 ) -> Result<(Freshness, api::QueueStatus), Failure> {
-    let ask = api::ListQueuesRequest { linearizable, queue: Some(queue.to_string()) };
-    let answer = conversation.read(ask)?;
+    let request = api::ListQueuesRequest { linearizable, queue: Some(queue.to_string()) };
+    let answer = conversation.read(request)?;
     let freshness = Freshness::of(answer.freshness)?;
-    let is_meant = |row: &api::QueueStatus| {
+    let is_match = |row: &api::QueueStatus| {
         row.config.as_ref().is_some_and(|config| config.id == queue.as_str())
     };
-    let found = answer.queues.into_iter().find(is_meant).ok_or_else(|| {
+    let found = answer.queues.into_iter().find(is_match).ok_or_else(|| {
         Failure::new(
             ErrorCode::NotFound,
             tr!("queue-not-found", queue),

@@ -1,6 +1,6 @@
 //! `quorumcall report contacts`.
 
-mod by_end;
+mod number_suffix;
 
 use std::mem;
 
@@ -13,15 +13,15 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::{Clock, FileArgs, TimeArgs, parse_interval};
-use crate::cli::contact::{Attribute, Live, Record};
-use crate::cli::find::{Found, SearchHit};
-use crate::conversation::ClusterConnection;
+use super::{CentreClock, FileArgs, TimeArgs, parse_interval};
+use crate::cli::contact::{Attribute, LiveDetails, Record};
+use crate::cli::find::{FindOutput, SearchHit};
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, Output, ReadArgs};
 use crate::output::{
-    Cell, Freshness, Heading, Kind, Printable, Sheet, Table, duration, incomplete, left, may_lack,
-    right, whole,
+    Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, duration, incomplete,
+    incomplete_warning, left, right, whole,
 };
 use crate::terminal::Terminal;
 use crate::values::{
@@ -93,7 +93,7 @@ pub(super) fn run(
     let is_for_people = options.output == Output::Table && args.file.file.is_none();
     let records = read(&conversation, args, is_for_people)?;
     let warning = records.warning();
-    args.file.give(options, &records, || records.sheet(), warning.as_deref(), terminal)
+    args.file.emit(options, &records, || records.sheet(), warning.as_deref(), terminal)
 }
 
 /// Reads the contacts that match `args`. If `is_for_people`, a customer also matches by the last
@@ -102,8 +102,8 @@ pub(in crate::cli) fn read(
     conversation: &ClusterConnection,
     args: &ContactsArgs,
     is_for_people: bool,
-) -> Result<Records, Failure> {
-    let clock = Clock::of(conversation, args.read)?;
+) -> Result<ContactRecords, Failure> {
+    let clock = CentreClock::of(conversation, args.read)?;
     let (from_ms, to_ms) = clock.range(&args.time);
     let mut outcomes: Vec<i32> = args.outcomes.iter().map(|outcome| (*outcome).into()).collect();
     if args.call_back && outcomes.is_empty() {
@@ -127,9 +127,11 @@ pub(in crate::cli) fn read(
     };
     let last = args.last as usize;
     let mut records = match is_for_people {
-        true => Records::read_by_suffix(conversation, request, last, clock)?,
-        false if args.file.file.is_some() => Records::export(conversation, request, last, clock)?,
-        false => Records::read(conversation, request, last, clock)?,
+        true => ContactRecords::read_by_suffix(conversation, request, last, clock)?,
+        false if args.file.file.is_some() => {
+            ContactRecords::export(conversation, request, last, clock)?
+        }
+        false => ContactRecords::read(conversation, request, last, clock)?,
     };
     records.to_call_back = args.call_back;
     if let Some(length) = args.by {
@@ -140,7 +142,7 @@ pub(in crate::cli) fn read(
 
 /// Closed contacts, oldest first.
 #[derive(Serialize)]
-pub(in crate::cli) struct Records {
+pub(in crate::cli) struct ContactRecords {
     pub freshness: Freshness,
     /// Whether the responding nodes may be missing contacts.
     pub incomplete: bool,
@@ -148,7 +150,7 @@ pub(in crate::cli) struct Records {
     deleted_before_ms: Option<u64>,
     /// Whether earlier matches may have been cut off by the limit.
     more: bool,
-    pub contacts: Vec<Recorded>,
+    pub contacts: Vec<RecordRow>,
     /// Live contacts, if requested.
     #[serde(skip)]
     pub live: Vec<api::ContactStatus>,
@@ -162,12 +164,12 @@ pub(in crate::cli) struct Records {
     #[serde(skip)]
     has_intervals: bool,
     #[serde(skip)]
-    clock: Clock,
+    clock: CentreClock,
 }
 
 /// A closed contact.
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct Recorded {
+pub(in crate::cli) struct RecordRow {
     /// The start of the interval in which the contact closed.
     #[serde(skip_serializing_if = "Option::is_none")]
     from_ms: Option<u64>,
@@ -182,7 +184,7 @@ pub(in crate::cli) struct Recorded {
     amendments: Vec<Amendment>,
 }
 
-impl Recorded {
+impl RecordRow {
     fn of(stored: api::RecordedContact) -> Result<Self, Failure> {
         let record = stored.record.ok_or_else(|| incomplete(tr!("response-lacks-record")))?;
         let (contact, record) = (record.contact.clone(), Record::of(&record));
@@ -209,7 +211,7 @@ impl Recorded {
         until.saturating_sub(contact.entered_queue_ms)
     }
 
-    fn hit(self) -> SearchHit {
+    fn search_hit(self) -> SearchHit {
         let (waited_ms, Record { contact, attributes, .. }) = (self.waited_ms(), self.record);
         let ClosedContact { channel, queue, agent, outcome, arrived_ms, talk_ms, .. } = contact;
         SearchHit {
@@ -218,7 +220,7 @@ impl Recorded {
             agent,
             waited_ms: Some(waited_ms),
             talk_ms: Some(talk_ms),
-            ..SearchHit::contact(&self.contact, &channel.0, &attributes).in_state(&outcome.0)
+            ..SearchHit::contact(&self.contact, &channel.0, &attributes).with_state(&outcome.0)
         }
     }
 
@@ -228,13 +230,13 @@ impl Recorded {
     }
 }
 
-impl Records {
+impl ContactRecords {
     /// Reads the `last` most recent matching contacts.
     pub(in crate::cli) fn read(
         conversation: &ClusterConnection,
         request: api::ListRecordsRequest,
         last: usize,
-        clock: Clock,
+        clock: CentreClock,
     ) -> Result<Self, Failure> {
         Self::collect(|page| conversation.read(page), request, last, clock)
     }
@@ -244,7 +246,7 @@ impl Records {
         conversation: &ClusterConnection,
         request: api::ListRecordsRequest,
         last: usize,
-        clock: Clock,
+        clock: CentreClock,
     ) -> Result<Self, Failure> {
         Self::collect(|page| conversation.read(client::Export(page)), request, last, clock)
     }
@@ -253,7 +255,7 @@ impl Records {
         fetch: impl Fn(api::ListRecordsRequest) -> Result<api::ListRecordsResponse, Failure>,
         mut request: api::ListRecordsRequest,
         last: usize,
-        clock: Clock,
+        clock: CentreClock,
     ) -> Result<Self, Failure> {
         let (least, most) = PAGE_SIZES;
         request.page_size = u32::try_from(last).map_or(most, |last| last.clamp(least, most));
@@ -265,7 +267,7 @@ impl Records {
             live.extend(page.live);
             request.live = false;
             for contact in page.contacts {
-                contacts.push(Recorded::of(contact)?);
+                contacts.push(RecordRow::of(contact)?);
             }
             request.after = page.next;
             if request.after.is_none() || contacts.len() >= last {
@@ -289,12 +291,14 @@ impl Records {
     }
 
     /// Converts the contacts to search results, live contacts first.
-    pub(in crate::cli) fn found(mut self) -> Found {
+    pub(in crate::cli) fn search_results(mut self) -> FindOutput {
         let (warning, now_ms) = (self.warning(), self.freshness.now_ms);
-        let live = mem::take(&mut self.live).into_iter().map(|live| Live::of(live, now_ms).hit());
+        let live = mem::take(&mut self.live)
+            .into_iter()
+            .map(|live| LiveDetails::of(live, now_ms).search_hit());
         let Self { freshness, incomplete, more, contacts, clock, .. } = self;
-        let found = live.chain(contacts.into_iter().map(Recorded::hit)).collect();
-        Found { freshness, incomplete, more, found, warning, clock: clock.of_people() }
+        let found = live.chain(contacts.into_iter().map(RecordRow::search_hit)).collect();
+        FindOutput { freshness, incomplete, more, found, warning, clock: clock.in_user_zone() }
     }
 
     /// Assigns each contact to the interval in which it closed.
@@ -302,7 +306,7 @@ impl Records {
         self.has_intervals = true;
         for recorded in &mut self.contacts {
             recorded.from_ms =
-                Some(self.clock.interval(recorded.record.contact.closed_ms, length)?);
+                Some(self.clock.interval_start(recorded.record.contact.closed_ms, length)?);
         }
         Ok(())
     }
@@ -314,7 +318,7 @@ impl Records {
         let ending = |name| tr!("report-contacts-suffix-match", name);
         let lines = [
             self.ending.as_ref().map(ending),
-            may_lack(self.incomplete).map(str::to_owned),
+            incomplete_warning(self.incomplete).map(str::to_owned),
             self.deleted_before_ms.map(deleted),
             self.more.then(more),
         ];
@@ -324,29 +328,29 @@ impl Records {
 
     fn sheet(&self) -> Sheet {
         let columns = [
-            ("arrived", Kind::Time),
-            ("closed", Kind::Time),
-            ("contact", Kind::Text),
-            ("channel", Kind::Text),
-            ("queue", Kind::Text),
-            ("site", Kind::Text),
-            ("agent", Kind::Text),
-            ("customer", Kind::Text),
-            ("outcome", Kind::Text),
-            ("waited_s", Kind::Duration),
-            ("talk_s", Kind::Duration),
-            ("hold_s", Kind::Duration),
-            ("wrap_up_s", Kind::Duration),
-            ("transfers", Kind::Count),
-            ("disposition", Kind::Text),
-            ("resolved", Kind::Text),
-            ("opinion", Kind::Count),
-            ("recording", Kind::Text),
-            ("attributes", Kind::Text),
-            ("number", Kind::Text),
+            ("arrived", ColumnType::Time),
+            ("closed", ColumnType::Time),
+            ("contact", ColumnType::Text),
+            ("channel", ColumnType::Text),
+            ("queue", ColumnType::Text),
+            ("site", ColumnType::Text),
+            ("agent", ColumnType::Text),
+            ("customer", ColumnType::Text),
+            ("outcome", ColumnType::Text),
+            ("waited_s", ColumnType::Duration),
+            ("talk_s", ColumnType::Duration),
+            ("hold_s", ColumnType::Duration),
+            ("wrap_up_s", ColumnType::Duration),
+            ("transfers", ColumnType::Count),
+            ("disposition", ColumnType::Text),
+            ("resolved", ColumnType::Text),
+            ("opinion", ColumnType::Count),
+            ("recording", ColumnType::Text),
+            ("attributes", ColumnType::Text),
+            ("number", ColumnType::Text),
         ];
-        let interval = self.has_intervals.then_some(("from", Kind::Time));
-        let cells = |recorded: &Recorded| {
+        let interval = self.has_intervals.then_some(("from", ColumnType::Time));
+        let cells = |recorded: &RecordRow| {
             let Record { contact: record, attributes, .. } = &recorded.record;
             let ClosedContact { channel, queue, site, agent, outcome, .. } = record;
             let attributes = attributes.iter();
@@ -369,7 +373,7 @@ impl Records {
                 Cell::Count(record.transfers.into()),
                 Cell::text(record.disposition.as_deref()),
                 Cell::text(record.resolved.map(|resolved| if resolved { "yes" } else { "no" })),
-                recorded.csat().map_or(Cell::Nothing, |score| Cell::Count(score.into())),
+                recorded.csat().map_or(Cell::Empty, |score| Cell::Count(score.into())),
                 Cell::text(record.recording.as_deref()),
                 Cell::text(Some(attributes.join("; ")).filter(|text| !text.is_empty())),
                 Cell::text(recorded.number.as_deref()),
@@ -380,13 +384,18 @@ impl Records {
         let columns = columns.into_iter().chain(interval);
         let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
         let rows = self.contacts.iter().map(cells).collect();
-        Sheet { columns, rows, zone: self.clock.zone.rules().clone(), incomplete: self.incomplete }
+        Sheet {
+            columns,
+            rows,
+            zone: self.clock.zone.time_zone().clone(),
+            incomplete: self.incomplete,
+        }
     }
 }
 
-impl Records {
+impl ContactRecords {
     /// Formats the start of a contact's interval. Empty if intervals are not shown.
-    fn interval(&self, recorded: &Recorded) -> String {
+    fn interval(&self, recorded: &RecordRow) -> String {
         recorded.from_ms.map_or_else(String::new, |from| self.clock.text(from))
     }
 
@@ -419,7 +428,7 @@ impl Records {
         let mut table = Table::new([
             left("FROM").only_if(self.has_intervals),
             left("ARRIVED").human_only(),
-            left("CLOSED").for_programs(),
+            left("CLOSED").machine_only(),
             left("CONTACT"),
             left("CHANNEL"),
             left("QUEUE"),
@@ -449,7 +458,7 @@ impl Records {
     }
 }
 
-impl Printable for Records {
+impl Printable for ContactRecords {
     fn table(&self) -> String {
         let mut text = if self.to_call_back { self.calls() } else { self.all() };
         text.push('\n');
@@ -457,6 +466,6 @@ impl Printable for Records {
             text += &warning;
             text.push('\n');
         }
-        text + &self.clock.line() + &self.freshness.line()
+        text + &self.clock.zone_footer() + &self.freshness.footer()
     }
 }

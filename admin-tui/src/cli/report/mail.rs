@@ -70,7 +70,7 @@ pub(super) fn run(args: &MailArgs) -> Result<String, Failure> {
             .map_err(|error| Failure::unreadable(path, &error))?;
         left = left.checked_sub(size as u64).ok_or_else(|| {
             let megabytes = FILES_BYTES_MAX / 1_000_000;
-            failed(tr!("mail-too-large-cause", megabytes), tr!("mail-too-large-remedy"))
+            mail_failure(tr!("mail-too-large-cause", megabytes), tr!("mail-too-large-remedy"))
         })?;
         files.push((name_of(path), bytes));
     }
@@ -155,7 +155,7 @@ fn file_name(name: &str) -> String {
 
 fn send(program: &Path, message: &str) -> Result<(), Failure> {
     let not_run = |error: io::Error| {
-        failed(
+        mail_failure(
             tr!("mail-sendmail-missing-cause", program = program.display(), error),
             tr!("mail-sendmail-missing-remedy"),
         )
@@ -178,10 +178,10 @@ fn send(program: &Path, message: &str) -> Result<(), Failure> {
             tr!("mail-sendmail-failed-cause", program = program.display(), status)
         }
     };
-    Err(failed(why, tr!("mail-sendmail-failed-remedy")))
+    Err(mail_failure(why, tr!("mail-sendmail-failed-remedy")))
 }
 
-fn failed(why: String, remedy: &str) -> Failure {
+fn mail_failure(why: String, remedy: &str) -> Failure {
     let what = tr!("mail-not-sent");
     Failure::new(ErrorCode::Mail, what, why, remedy)
 }
@@ -196,8 +196,8 @@ mod tests {
     #[test]
     fn addresses_and_subjects_cannot_inject_headers() {
         assert!(parse_address("noc+reports@example.com").is_ok());
-        for wrong in ["noc", "@example.com", "a@b c@d", "a@b\nBcc: c@d", "A <a@b>", "a@b;c@d"] {
-            assert!(parse_address(wrong).is_err(), "{wrong}");
+        for invalid in ["noc", "@example.com", "a@b c@d", "a@b\nBcc: c@d", "A <a@b>", "a@b;c@d"] {
+            assert!(parse_address(invalid).is_err(), "{invalid}");
         }
         assert!(parse_subject("one\ntwo").is_err());
     }
@@ -205,8 +205,8 @@ mod tests {
     #[test]
     fn non_ascii_names_and_subjects_are_encoded() {
         assert_eq!(encoded_words("Reports"), "Reports");
-        let told = encoded_words("Звіти контакт-центру за вчорашній день");
-        let words = told.split("\n ").map(|word| {
+        let encoded = encoded_words("Звіти контакт-центру за вчорашній день");
+        let words = encoded.split("\n ").map(|word| {
             assert!(word.len() <= 75, "exceeds the RFC 2047 length limit: {word}");
             let word = word.strip_prefix("=?utf-8?B?").and_then(|word| word.strip_suffix("?="));
             String::from_utf8(BASE64.decode(word.unwrap().as_bytes()).unwrap()).unwrap()
@@ -218,13 +218,13 @@ mod tests {
 
     #[test]
     fn sendmail_receives_message_with_attachments() {
-        let folder = tempfile::tempdir().unwrap();
-        let (program, got) = (folder.path().join("sendmail"), folder.path().join("got"));
+        let dir = tempfile::tempdir().unwrap();
+        let (program, got) = (dir.path().join("sendmail"), dir.path().join("got"));
         let script =
             format!("#!/bin/sh\n[ \"$*\" = \"-odi -i -t\" ] && cat >'{}'\n", got.display());
         fs::write(&program, script).unwrap();
         fs::set_permissions(&program, fs::Permissions::from_mode(0o755)).unwrap();
-        let file = folder.path().join("queues.csv");
+        let file = dir.path().join("queues.csv");
         fs::write(&file, "a,b\r\n".repeat(40)).unwrap();
         let args = MailArgs {
             recipients: vec!["a@example.com".into(), "b@example.com".into()],
@@ -245,7 +245,7 @@ mod tests {
         fs::write(&program, "#!/bin/sh\nexit 75\n").unwrap();
         let failure = run(&args).unwrap_err();
         assert!(failure.code == ErrorCode::Mail && failure.why.contains("75"), "{failure}");
-        let missing = MailArgs { sendmail: folder.path().join("none"), ..args };
+        let missing = MailArgs { sendmail: dir.path().join("none"), ..args };
         assert!(run(&missing).unwrap_err().why.contains("cannot run "));
     }
 }

@@ -2,8 +2,8 @@
 
 mod contacts;
 mod mail;
-mod numbers;
 mod row;
+mod stats;
 
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -20,15 +20,15 @@ use language::{date, received, tr};
 use proto::api::v1::{self as api, ReportSubject};
 
 use self::contacts::ContactsArgs;
-pub(super) use self::contacts::{Records, read as read_contacts};
+pub(super) use self::contacts::{ContactRecords, read as read_contacts};
 use self::mail::MailArgs;
-use self::numbers::{NumbersArgs, QueuesArgs};
+use self::stats::{QueuesArgs, StatsArgs};
 use super::effect::Effect;
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    CsvStyle, Printable, Separator, Sheet, SheetKind, chosen_zone, incomplete, plain, print,
+    CsvStyle, Printable, Separator, Sheet, SheetFormat, chosen_zone, incomplete, plain, print,
 };
 use crate::terminal::Terminal;
 use crate::values::parse_span;
@@ -41,9 +41,9 @@ pub enum ReportVerb {
     /// Report contact statistics by queue.
     Queues(QueuesArgs),
     /// Report activity and ready time by agent.
-    Agents(NumbersArgs),
+    Agents(StatsArgs),
     /// Report contact statistics by site.
-    Sites(NumbersArgs),
+    Sites(StatsArgs),
     /// List the closed contacts counted in the other reports.
     Contacts(ContactsArgs),
     /// Send report files by e-mail.
@@ -52,7 +52,7 @@ pub enum ReportVerb {
 
 impl ReportVerb {
     pub(super) fn effect(&self) -> Effect {
-        if matches!(self, Self::Mail(_)) { Effect::None } else { Effect::Reads }
+        if matches!(self, Self::Mail(_)) { Effect::None } else { Effect::Read }
     }
 
     /// Returns whether the command reads or writes files other than standard output.
@@ -78,7 +78,7 @@ impl ReportVerb {
             Self::Contacts(args) => return contacts::run(options, args, terminal),
             Self::Mail(args) => return mail::run(args),
         };
-        numbers::run(options, subject, args, repeats, terminal)
+        stats::run(options, subject, args, repeats, terminal)
     }
 }
 
@@ -87,16 +87,16 @@ impl ReportVerb {
 pub struct TimeArgs {
     /// Start of the period: a duration ago (7d), a date (2026-12-20, yesterday, today) or a time
     /// (2026-12-20T08:00), in the centre's reporting time zone or with a UTC offset (Z, +02).
-    #[arg(long, value_name = "TIME", value_parser = parse_moment, default_value = "24h")]
-    pub from: Moment,
+    #[arg(long, value_name = "TIME", value_parser = parse_time_point, default_value = "24h")]
+    pub from: TimePoint,
     /// End of the period, in the same formats as --from [default: now].
-    #[arg(long, value_name = "TIME", value_parser = parse_moment)]
-    pub to: Option<Moment>,
+    #[arg(long, value_name = "TIME", value_parser = parse_time_point)]
+    pub to: Option<TimePoint>,
 }
 
 /// A point in cluster time, as given on the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub enum TimePoint {
     /// This long ago.
     Ago(Millis),
     /// A date and time in UTC. Times with an offset, such as `2026-10-25T03:30+02`, are converted
@@ -108,39 +108,39 @@ pub enum Moment {
     Day(i8),
 }
 
-fn parse_moment(text: &str) -> Result<Moment, String> {
+fn parse_time_point(text: &str) -> Result<TimePoint, String> {
     if let Ok(ago) = parse_span(text) {
-        return Ok(Moment::Ago(ago));
+        return Ok(TimePoint::Ago(ago));
     }
     // Try this first: parsing as a local time would silently drop the offset.
     if let Ok(at) = text.parse::<Timestamp>() {
-        return Ok(Moment::At(TimeZone::UTC.to_datetime(at)));
+        return Ok(TimePoint::At(TimeZone::UTC.to_datetime(at)));
     }
-    let wrong = |_| tr!("report-time-invalid");
+    let invalid = |_| tr!("report-time-invalid");
     match (text, text.strip_suffix('Z')) {
-        ("today", _) => Ok(Moment::Day(0)),
-        ("yesterday", _) => Ok(Moment::Day(1)),
-        (_, Some(utc)) => Ok(Moment::At(utc.parse().map_err(wrong)?)),
-        (_, None) => Ok(Moment::There(text.parse().map_err(wrong)?)),
+        ("today", _) => Ok(TimePoint::Day(0)),
+        ("yesterday", _) => Ok(TimePoint::Day(1)),
+        (_, Some(utc)) => Ok(TimePoint::At(utc.parse().map_err(invalid)?)),
+        (_, None) => Ok(TimePoint::There(text.parse().map_err(invalid)?)),
     }
 }
 
 /// The centre's current time and time zone.
 #[derive(Debug)]
-pub(super) struct Clock {
+pub(super) struct CentreClock {
     pub now_ms: u64,
     pub zone: Zone,
 }
 
-impl Clock {
+impl CentreClock {
     /// Returns the time `length` ago.
-    pub(super) fn before(&self, length: Millis) -> u64 {
+    pub(super) fn ago(&self, length: Millis) -> u64 {
         self.now_ms.saturating_sub(length.0)
     }
 
     pub(super) fn of(conversation: &ClusterConnection, read: ReadArgs) -> Result<Self, Failure> {
-        let ask = api::GetClusterRequest { linearizable: read.linearizable };
-        let answer = conversation.read(ask)?;
+        let request = api::GetClusterRequest { linearizable: read.linearizable };
+        let answer = conversation.read(request)?;
         let zone = answer.cluster.map(|cluster| cluster.time_zone).unwrap_or_default();
         let zone = if zone.is_empty() { Ok(Zone::utc()) } else { zone.parse() };
         let zone = zone.map_err(|error: InvalidZone| {
@@ -152,20 +152,20 @@ impl Clock {
     }
 
     /// Switches to the user's chosen time zone, if any. Reports keep using the centre's days.
-    pub(super) fn of_people(self) -> Self {
+    pub(super) fn in_user_zone(self) -> Self {
         Self { zone: chosen_zone().unwrap_or(self.zone), ..self }
     }
 
-    fn ms(&self, moment: Moment) -> u64 {
-        let (then, zone) = match moment {
-            Moment::Ago(ago) => return self.now_ms.saturating_sub(ago.0),
-            Moment::At(then) => (then, &TimeZone::UTC),
-            Moment::There(then) => (then, self.zone.rules()),
-            Moment::Day(ago) => {
+    fn ms(&self, point: TimePoint) -> u64 {
+        let (then, zone) = match point {
+            TimePoint::Ago(ago) => return self.now_ms.saturating_sub(ago.0),
+            TimePoint::At(then) => (then, &TimeZone::UTC),
+            TimePoint::There(then) => (then, self.zone.time_zone()),
+            TimePoint::Day(ago) => {
                 let now = Timestamp::from_millisecond(self.now_ms as i64).unwrap_or_default();
-                let today = self.zone.rules().to_datetime(now).date();
+                let today = self.zone.time_zone().to_datetime(now).date();
                 let day = today.saturating_sub(jiff::Span::new().days(ago));
-                (day.to_datetime(jiff::civil::Time::midnight()), self.zone.rules())
+                (day.to_datetime(jiff::civil::Time::midnight()), self.zone.time_zone())
             }
         };
         let then = then.to_zoned(zone.clone()).map(|then| then.timestamp().as_millisecond());
@@ -181,12 +181,12 @@ impl Clock {
     /// Formats a timestamp. The UTC offset is added in the ambiguous hour at the end of DST.
     pub(super) fn text(&self, ms: u64) -> String {
         let at = i64::try_from(ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
-        let zone = self.zone.rules();
+        let zone = self.zone.time_zone();
         let text = |at| {
-            let there = zone.to_datetime(at);
-            let day = date(there.year(), there.month(), there.day());
-            let text = format!("{day} {}", there.strftime("%H:%M"));
-            match zone.to_ambiguous_timestamp(there).is_ambiguous() {
+            let local = zone.to_datetime(at);
+            let day = date(local.year(), local.month(), local.day());
+            let text = format!("{day} {}", local.strftime("%H:%M"));
+            match zone.to_ambiguous_timestamp(local).is_ambiguous() {
                 true => format!("{text}{}", zone.to_offset(at)),
                 false => text,
             }
@@ -195,7 +195,7 @@ impl Clock {
     }
 
     /// Returns the start of the reporting interval of the given length that contains `ms`.
-    fn interval(&self, ms: u64, length: Millis) -> Result<u64, Failure> {
+    fn interval_start(&self, ms: u64, length: Millis) -> Result<u64, Failure> {
         let at = LogTime(ms)..LogTime(ms.saturating_add(1));
         let starts = match length {
             WEEK => week_starts(&self.zone, &at),
@@ -208,7 +208,7 @@ impl Clock {
     }
 
     /// Returns a footer line that names the time zone.
-    pub(super) fn line(&self) -> String {
+    pub(super) fn zone_footer(&self) -> String {
         tr!("report-time-zone", zone = self.zone) + "\n"
     }
 }
@@ -246,8 +246,8 @@ pub struct FileArgs {
 
 fn parse_file(text: &str) -> Result<PathBuf, String> {
     let file = PathBuf::from(text);
-    SheetKind::of(&file)
-        .or_else(|| proto::files::is_stream(&file).then_some(SheetKind::Csv))
+    SheetFormat::of(&file)
+        .or_else(|| proto::files::is_stream(&file).then_some(SheetFormat::Csv))
         .map(|_| file)
         .ok_or_else(|| tr!("report-file-extension-invalid").into())
 }
@@ -260,7 +260,7 @@ impl FileArgs {
 
     /// Formats `answer`, or writes `sheet` to the requested file and prints `warning` on the
     /// terminal. Returns the text to print.
-    pub(super) fn give(
+    pub(super) fn emit(
         &self,
         options: &Options,
         answer: &impl Printable,
@@ -296,9 +296,11 @@ impl FileArgs {
             decimal_comma: self.decimal_comma,
             byte_order_mark: self.byte_order_mark,
         };
-        let bytes = match SheetKind::of(file) {
-            Some(SheetKind::Xlsx) => sheet.to_xlsx().map_err(|error| failed(error.to_string()))?,
-            Some(SheetKind::Parquet) => {
+        let bytes = match SheetFormat::of(file) {
+            Some(SheetFormat::Xlsx) => {
+                sheet.to_xlsx().map_err(|error| failed(error.to_string()))?
+            }
+            Some(SheetFormat::Parquet) => {
                 sheet.to_parquet().map_err(|error| failed(error.to_string()))?
             }
             _ => sheet.to_csv(style).map_err(|error| failed(error.to_string()))?,
@@ -306,7 +308,8 @@ impl FileArgs {
         if let Some(warning) = warning {
             terminal.say(warning);
         }
-        let is_binary = matches!(SheetKind::of(file), Some(SheetKind::Xlsx | SheetKind::Parquet));
+        let is_binary =
+            matches!(SheetFormat::of(file), Some(SheetFormat::Xlsx | SheetFormat::Parquet));
         let is_stdout = proto::files::is_stdout(file);
         if is_stdout && !is_binary {
             return String::from_utf8(bytes).map(Some).map_err(|error| failed(error.to_string()));
@@ -330,14 +333,14 @@ impl FileArgs {
 mod tests {
     use super::*;
 
-    fn kyiv(now_ms: u64) -> Clock {
-        Clock { now_ms, zone: "Europe/Kyiv".parse().expect("the time zone is built in") }
+    fn kyiv(now_ms: u64) -> CentreClock {
+        CentreClock { now_ms, zone: "Europe/Kyiv".parse().expect("the time zone is built in") }
     }
 
     #[test]
     fn moments_parse_in_centre_time_zone() {
         let clock = kyiv(604_800_001);
-        let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
+        let ms = |text: &str| clock.ms(parse_time_point(text).expect(text));
         assert_eq!(ms("2026-12-21T12:00:00Z"), 1_797_854_400_000);
         assert_eq!(ms("2026-12-21T14:00"), 1_797_854_400_000);
         assert_eq!(
@@ -348,11 +351,11 @@ mod tests {
         assert_eq!(ms("7d"), 1);
         assert_eq!(clock.text(1_797_854_400_000), "2026-12-21 14:00");
         let now_ms = 1_797_890_400_000; // Midnight in Kyiv; still the previous day in UTC.
-        let clock = Clock { now_ms, ..clock };
-        let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
+        let clock = CentreClock { now_ms, ..clock };
+        let ms = |text: &str| clock.ms(parse_time_point(text).expect(text));
         assert_eq!((ms("today"), ms("yesterday")), (now_ms, now_ms - 86_400_000));
-        for wrong in ["tomorrow", "21.12.2026", "2026-13-01", "0s", "", "Z"] {
-            assert!(parse_moment(wrong).is_err(), "{wrong}");
+        for invalid in ["tomorrow", "21.12.2026", "2026-13-01", "0s", "", "Z"] {
+            assert!(parse_time_point(invalid).is_err(), "{invalid}");
         }
         assert_eq!(ms("1912-01-01"), 0, "dates before the epoch clamp to zero");
     }
@@ -360,7 +363,7 @@ mod tests {
     #[test]
     fn ambiguous_hour_round_trips_with_offset() {
         let clock = kyiv(1_797_890_400_000);
-        let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
+        let ms = |text: &str| clock.ms(parse_time_point(text).expect(text));
         let (first, second) = (1_792_888_200_000, 1_792_891_800_000);
         for (at, text) in [(first, "2026-10-25 03:30+03"), (second, "2026-10-25 03:30+02")] {
             assert_eq!((clock.text(at).as_str(), ms(text)), (text, at));
@@ -379,14 +382,16 @@ mod tests {
         assert_eq!(parse_interval("day"), parse_interval("24h"));
         assert_eq!(parse_interval("week"), Ok(Millis(604_800_000)));
         assert!(
-            ["5m", "20m", "7h", "48h", "often"].iter().all(|wrong| parse_interval(wrong).is_err())
+            ["5m", "20m", "7h", "48h", "often"]
+                .iter()
+                .all(|invalid| parse_interval(invalid).is_err())
         );
     }
 
     #[test]
     fn intervals_follow_centre_clock_across_dst() {
         let clock = kyiv(0);
-        let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
+        let ms = |text: &str| clock.ms(parse_time_point(text).expect(text));
         for (at, length, start) in [
             ("2026-12-21T10:44", "30m", "2026-12-21T10:30"),
             ("2026-10-25T03:44+03", "30m", "2026-10-25T03:30+03"),
@@ -404,7 +409,7 @@ mod tests {
             ("2026-10-26", "week", "2026-10-26"),
         ] {
             let length = parse_interval(length).expect(length);
-            let found = clock.interval(ms(at), length).expect("a date");
+            let found = clock.interval_start(ms(at), length).expect("a date");
             assert_eq!(clock.text(found), clock.text(ms(start)), "{at}");
         }
     }

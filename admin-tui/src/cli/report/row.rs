@@ -8,7 +8,7 @@ use acd::report::RepeatCounters as RepeatSums;
 pub(super) use client::counters::ReportRow as Row;
 use language::{Language, text};
 
-use crate::output::{Cell, Heading, Kind, OutgoingCounters, duration, share};
+use crate::output::{Cell, ColumnType, Heading, OutgoingCounters, duration, share};
 
 /// The maximum number of not-ready reasons with their own column. A centre has about ten, but
 /// agents can enter free text.
@@ -18,8 +18,8 @@ const REASON_COLUMNS_MAX: usize = 50;
 pub(super) fn reasons(row: &Row) -> String {
     let reason = |(reason, ms): (&String, &u64)| {
         let reason = match reason.as_str() {
-            known @ ("logged-in" | "rona" | "phone-off" | "other-call") => text(known),
-            said => said.into(),
+            built_in @ ("logged-in" | "rona" | "phone-off" | "other-call") => text(built_in),
+            custom => custom.into(),
         };
         format!("{reason} {}", duration(*ms))
     };
@@ -38,7 +38,11 @@ pub(super) struct Column {
 }
 
 impl Column {
-    fn new(name: impl Into<String>, kind: Kind, cell: impl Fn(&Row) -> Cell + 'static) -> Self {
+    fn new(
+        name: impl Into<String>,
+        kind: ColumnType,
+        cell: impl Fn(&Row) -> Cell + 'static,
+    ) -> Self {
         Self { heading: Heading::new(name, kind), cell: Box::new(cell) }
     }
 
@@ -50,14 +54,18 @@ impl Column {
 /// Returns the columns for contact counters.
 pub(super) fn contact_columns() -> Vec<Column> {
     let count = |name: &str, count: fn(&QueueSums) -> u32| {
-        Column::new(name, Kind::Count, move |row| Cell::Count(count(row.contacts.sums()).into()))
+        Column::new(name, ColumnType::Count, move |row| {
+            Cell::Count(count(row.contacts.sums()).into())
+        })
     };
     let mean = |name: &str, mean: fn(&QueueSums) -> Ratio| {
-        let cell = |ratio: Ratio| ratio.scaled(1).map_or(Cell::Nothing, Cell::Duration);
-        Column::new(name, Kind::Duration, move |row| cell(mean(row.contacts.sums())))
+        let cell = |ratio: Ratio| ratio.scaled(1).map_or(Cell::Empty, Cell::Duration);
+        Column::new(name, ColumnType::Duration, move |row| cell(mean(row.contacts.sums())))
     };
     let time = |name: &str, time: fn(&QueueSums) -> u64| {
-        Column::new(name, Kind::Duration, move |row| Cell::Duration(time(row.contacts.sums())))
+        Column::new(name, ColumnType::Duration, move |row| {
+            Cell::Duration(time(row.contacts.sums()))
+        })
     };
     vec![
         count("offered", |sums| sums.offered),
@@ -74,8 +82,8 @@ pub(super) fn contact_columns() -> Vec<Column> {
         count("declined", |sums| sums.declined),
         count("rang_in_vain", |sums| sums.rona),
         count("handled", |sums| sums.handled),
-        Column::new("service_level", Kind::Share, |row| {
-            share(row.contacts.sums().service_level().negative).map_or(Cell::Nothing, Cell::Share)
+        Column::new("service_level", ColumnType::Ratio, |row| {
+            share(row.contacts.sums().service_level().negative).map_or(Cell::Empty, Cell::Ratio)
         }),
         mean("mean_wait_s", QueueSums::asa_ms),
         time("longest_wait_s", |sums| sums.wait_max_ms),
@@ -89,9 +97,9 @@ pub(super) fn contact_columns() -> Vec<Column> {
 /// Returns the columns for the alternative service level formulas.
 pub(super) fn service_level_columns() -> Vec<Column> {
     let level = |name: &str, level: fn(ServiceLevel) -> Ratio| {
-        Column::new(name, Kind::Share, move |row| {
+        Column::new(name, ColumnType::Ratio, move |row| {
             let level = level(row.contacts.sums().service_level());
-            share(level).map_or(Cell::Nothing, Cell::Share)
+            share(level).map_or(Cell::Empty, Cell::Ratio)
         })
     };
     vec![
@@ -102,12 +110,12 @@ pub(super) fn service_level_columns() -> Vec<Column> {
 }
 
 /// Returns the columns for outbound calls.
-pub(super) fn of_calls() -> Vec<Column> {
+pub(super) fn outbound_columns() -> Vec<Column> {
     let count = |name: &str, count: fn(&OutgoingCounters) -> u32| {
-        Column::new(name, Kind::Count, move |row| Cell::Count(count(&row.outgoing).into()))
+        Column::new(name, ColumnType::Count, move |row| Cell::Count(count(&row.outgoing).into()))
     };
     let time = |name: &str, time: fn(&OutgoingCounters) -> u64| {
-        Column::new(name, Kind::Duration, move |row| Cell::Duration(time(&row.outgoing)))
+        Column::new(name, ColumnType::Duration, move |row| Cell::Duration(time(&row.outgoing)))
     };
     vec![
         count("outgoing_calls", |outgoing| outgoing.calls),
@@ -118,25 +126,27 @@ pub(super) fn of_calls() -> Vec<Column> {
 }
 
 /// Returns the columns for agents' time.
-pub(super) fn of_agents(rows: &[Row]) -> Vec<Column> {
+pub(super) fn agent_columns(rows: &[Row]) -> Vec<Column> {
     let mut columns = vec![
-        Column::new("ready_s", Kind::Duration, |row| Cell::Duration(row.ready_ms)),
-        Column::new("not_ready_s", Kind::Duration, |row| {
+        Column::new("ready_s", ColumnType::Duration, |row| Cell::Duration(row.ready_ms)),
+        Column::new("not_ready_s", ColumnType::Duration, |row| {
             Cell::Duration(row.not_ready_ms.values().sum())
         }),
-        Column::new("unreachable_s", Kind::Duration, |row| Cell::Duration(row.unreachable_ms)),
+        Column::new("unreachable_s", ColumnType::Duration, |row| {
+            Cell::Duration(row.unreachable_ms)
+        }),
         // Files are not localised.
-        Column::new("not_ready_for", Kind::Text, |row| {
+        Column::new("not_ready_for", ColumnType::Text, |row| {
             Cell::Text(Language::English.within(|| reasons(row)))
         }),
-        Column::new("handling_s", Kind::Duration, |row| Cell::Duration(row.handling_ms)),
-        Column::new("available_s", Kind::Duration, |row| Cell::Duration(row.available_ms)),
-        Column::new("occupancy", Kind::Share, |row| {
-            row.occupancy.map_or(Cell::Nothing, Cell::Share)
+        Column::new("handling_s", ColumnType::Duration, |row| Cell::Duration(row.handling_ms)),
+        Column::new("available_s", ColumnType::Duration, |row| Cell::Duration(row.available_ms)),
+        Column::new("occupancy", ColumnType::Ratio, |row| {
+            row.occupancy.map_or(Cell::Empty, Cell::Ratio)
         }),
     ];
     columns.extend(main_reasons(rows).into_iter().map(|reason| {
-        Column::new(format!("not_ready_{reason}_s"), Kind::Duration, move |row| {
+        Column::new(format!("not_ready_{reason}_s"), ColumnType::Duration, move |row| {
             Cell::Duration(row.not_ready_ms.get(&reason).copied().unwrap_or(0))
         })
     }));
@@ -146,14 +156,14 @@ pub(super) fn of_agents(rows: &[Row]) -> Vec<Column> {
 /// Returns the columns for repeat contacts and first-contact resolution.
 pub(super) fn repeat_columns() -> Vec<Column> {
     let count = |name: &str, count: fn(&RepeatSums) -> u32| {
-        Column::new(name, Kind::Count, move |row| Cell::Count(count(&repeats(row)).into()))
+        Column::new(name, ColumnType::Count, move |row| Cell::Count(count(&repeats(row)).into()))
     };
     vec![
         count("repeats", |counters| counters.repeats),
         count("first_contacts", |counters| counters.first_contacts),
         count("resolved_at_first_contact", |counters| counters.resolved),
-        Column::new("first_contact_resolution", Kind::Share, |row| {
-            share(repeats(row).resolution()).map_or(Cell::Nothing, Cell::Share)
+        Column::new("first_contact_resolution", ColumnType::Ratio, |row| {
+            share(repeats(row).resolution()).map_or(Cell::Empty, Cell::Ratio)
         }),
         count("too_early_to_say", |counters| counters.undecided),
         count("unknown_customers", |counters| counters.unknown),
@@ -188,7 +198,7 @@ mod tests {
             Row::of(api::ReportRow { not_ready, ..api::ReportRow::default() }, true)
         };
         let rows = [agent(vec![("lunch".into(), 1_800_000)]), agent(vec![("rona".into(), 9)])];
-        let columns = of_agents(&rows);
+        let columns = agent_columns(&rows);
         let cell = |name: &str, row: &Row| {
             let found = columns.iter().find(|column| column.heading.name == name);
             found.map(|column| column.cell(row))
@@ -198,7 +208,7 @@ mod tests {
         assert_eq!(cell("not_ready_rona_s", &rows[1]), Some(Cell::Duration(9)));
         let few = columns.len();
         let many = (1..=200).map(|n| (format!("reason-{n:03}"), n)).collect();
-        let columns = of_agents(&[agent(many)]);
+        let columns = agent_columns(&[agent(many)]);
         assert_eq!(columns.len(), few - 2 + REASON_COLUMNS_MAX);
         assert_eq!(
             columns.last().map(|column| &*column.heading.name),
@@ -210,7 +220,7 @@ mod tests {
     fn files_are_not_localised() {
         let not_ready = vec![api::NotReadyTime { reason: "lunch".into(), ms: 1_800_000 }];
         let rows = [Row::of(api::ReportRow { not_ready, ..api::ReportRow::default() }, true)];
-        let columns = of_agents(&rows);
+        let columns = agent_columns(&rows);
         let column = columns.iter().find(|column| column.heading.name == "not_ready_for");
         Language::Ukrainian.within(|| {
             assert_eq!(reasons(&rows[0]), "lunch 30хв");

@@ -9,10 +9,12 @@ use proto::stored::v1::site_state::State;
 use serde::Serialize;
 
 use crate::cli::status::{Drain, node_at};
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::labels;
-use crate::output::{AgentCounts, Facts, Freshness, Table, incomplete, left, percent, right};
+use crate::output::{
+    AgentCounts, Freshness, PropertyList, Table, incomplete, left, percent, right,
+};
 
 /// The scenario that a plan compares with the current state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,12 +22,12 @@ pub(in crate::cli) enum ImpactScenario {
     /// The site's agents stop working.
     WithoutSite,
     /// The site's agents receive offers again.
-    With,
+    WithSite,
 }
 
 /// The current state of a site, and the impact of losing it.
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct Impact {
+pub(in crate::cli) struct ImpactReport {
     /// `active`, `suspect`, `lost`, `returning`, `draining` or `drained`.
     pub state: &'static str,
     /// Whether the site has stopped responding to the leader.
@@ -104,7 +106,7 @@ pub(in crate::cli) struct Quorum {
 
 /// The remaining work at a drained site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(in crate::cli) struct Progress {
+pub(in crate::cli) struct DrainProgress {
     offered: u32,
     talking: u32,
     wrapping_up: u32,
@@ -118,12 +120,12 @@ pub(in crate::cli) fn read(
     conversation: &ClusterConnection,
     site: &SiteId,
     linearizable: bool,
-) -> Result<(Freshness, Impact), Failure> {
-    let ask = api::GetSiteImpactRequest { linearizable, site: site.to_string() };
-    Impact::of(conversation.read(ask)?)
+) -> Result<(Freshness, ImpactReport), Failure> {
+    let request = api::GetSiteImpactRequest { linearizable, site: site.to_string() };
+    ImpactReport::of(conversation.read(request)?)
 }
 
-impl Impact {
+impl ImpactReport {
     pub(in crate::cli) fn of(
         answer: api::GetSiteImpactResponse,
     ) -> Result<(Freshness, Self), Failure> {
@@ -132,7 +134,7 @@ impl Impact {
         let api::SiteImpact {
             site: _,
             state,
-            silent,
+            silent: unreachable_note,
             drain,
             revision,
             return_after_ms,
@@ -175,7 +177,7 @@ impl Impact {
         };
         let impact = Self {
             state: word,
-            silent,
+            silent: unreachable_note,
             returns_ms,
             return_after_ms,
             drain: drain.map(Drain::of),
@@ -196,8 +198,8 @@ impl Impact {
     }
 
     /// Returns the progress of a drain.
-    pub(in crate::cli) fn progress(&self) -> Progress {
-        Progress {
+    pub(in crate::cli) fn progress(&self) -> DrainProgress {
+        DrainProgress {
             offered: self.offered,
             talking: self.talking,
             wrapping_up: self.wrapping_up,
@@ -208,20 +210,21 @@ impl Impact {
     }
 
     /// Adds the current state and the resulting load to `facts`.
-    pub(in crate::cli) fn tell(&self, facts: &mut Facts, compared: ImpactScenario) {
+    pub(in crate::cli) fn add_facts(&self, facts: &mut PropertyList, compared: ImpactScenario) {
         let then = match compared {
             ImpactScenario::WithoutSite => self.load_then,
-            ImpactScenario::With => self.load_back,
+            ImpactScenario::WithSite => self.load_back,
         };
-        let silent = if self.silent { format!(", {}", tr!("state-silent")) } else { String::new() };
+        let unreachable_note =
+            if self.silent { format!(", {}", tr!("state-silent")) } else { String::new() };
         facts
-            .fact("state", format!("{}{silent}", fixed(self.state)))
+            .fact("state", format!("{}{unreachable_note}", fixed(self.state)))
             .fact("revision", self.revision.to_string())
-            .fact("site agents", self.agents.words())
-            .fact("site contacts", self.progress().words())
+            .fact("site agents", self.agents.describe())
+            .fact("site contacts", self.progress().remaining_text())
             .fact("also affected", tr!("site-ingress-contacts", count = self.cut_off))
-            .fact("load", format!("{} → {}", load(self.load_now), load(then)))
-            .fact("quorum", self.quorum.words())
+            .fact("load", format!("{} → {}", format_load(self.load_now), format_load(then)))
+            .fact("quorum", self.quorum.describe())
             .fact("leader", self.progress().describe_leader());
     }
 
@@ -242,7 +245,7 @@ impl Impact {
     pub(in crate::cli) fn table(&self, compared: ImpactScenario) -> String {
         let agents_left = match compared {
             ImpactScenario::WithoutSite => right("LEFT"),
-            ImpactScenario::With => right("LEFT").for_programs(),
+            ImpactScenario::WithSite => right("LEFT").machine_only(),
         };
         let mut table = Table::new([
             left("QUEUE"),
@@ -253,28 +256,28 @@ impl Impact {
             agents_left,
             right("AVAIL").human_only(),
             right("LOAD").human_only(),
-            right("AVAIL LEFT").for_programs(),
-            right("LOAD NOW").for_programs(),
-            right("LOAD AFTER").for_programs(),
+            right("AVAIL LEFT").machine_only(),
+            right("LOAD NOW").machine_only(),
+            right("LOAD AFTER").machine_only(),
         ]);
         for queue in &self.queues {
-            let (there, elsewhere) = (&queue.agents_there, &queue.agents_elsewhere);
+            let (at_site, elsewhere) = (&queue.agents_there, &queue.agents_elsewhere);
             let (free, after) = match compared {
                 ImpactScenario::WithoutSite => (elsewhere.free, queue.load_then),
-                ImpactScenario::With => {
-                    (elsewhere.free + there.free + there.out_of_service, queue.load_back)
+                ImpactScenario::WithSite => {
+                    (elsewhere.free + at_site.free + at_site.out_of_service, queue.load_back)
                 }
             };
-            let (now, then) = (load(queue.load_now), load(queue.load_then));
+            let (now, then) = (format_load(queue.load_now), format_load(queue.load_then));
             table.row([
                 queue.queue.clone(),
                 queue.waiting.to_string(),
                 queue.handled.to_string(),
                 queue.handled_there.to_string(),
-                there.logged_in().to_string(),
+                at_site.logged_in().to_string(),
                 elsewhere.logged_in().to_string(),
                 free.to_string(),
-                format!("{now} → {}", load(after)),
+                format!("{now} → {}", format_load(after)),
                 elsewhere.free.to_string(),
                 now,
                 then,
@@ -313,7 +316,7 @@ impl QueueImpact {
 
 impl QueueImpact {
     /// Returns whether the queue would be overloaded or left without agents.
-    pub(in crate::cli) fn falls_short(&self) -> bool {
+    pub(in crate::cli) fn is_understaffed(&self) -> bool {
         super::overload::exceeds_capacity(self.load_then)
             || (self.agents_there.logged_in() > 0 && self.agents_elsewhere.logged_in() == 0)
     }
@@ -321,7 +324,7 @@ impl QueueImpact {
 
 impl Quorum {
     /// Describes the remaining quorum.
-    pub(in crate::cli) fn words(&self) -> String {
+    pub(in crate::cli) fn describe(&self) -> String {
         let Self { voters, needed, answer_elsewhere: answer, kept, .. } = self;
         match kept {
             true => tr!("site-quorum-kept", answer, voters, needed),
@@ -345,9 +348,9 @@ impl Quorum {
     }
 }
 
-impl Progress {
+impl DrainProgress {
     /// Describes the remaining work.
-    pub(in crate::cli) fn words(&self) -> String {
+    pub(in crate::cli) fn remaining_text(&self) -> String {
         let Self { offered, talking, wrapping_up, waiting, .. } = self;
         tr!("site-work-summary", waiting = *waiting, offered, talking, wrapping_up)
     }
@@ -366,7 +369,7 @@ fn fraction(per_mille: u64) -> f64 {
 }
 
 /// Formats a load as a percentage.
-pub(in crate::cli) fn load(load: Option<f64>) -> String {
+pub(in crate::cli) fn format_load(load: Option<f64>) -> String {
     let share = |load: f64| Ratio::new((load * 1_000.0).round() as u64, 1_000);
     load.map_or_else(|| tr!("site-load-no-agents").into(), |load| percent(share(load)))
 }

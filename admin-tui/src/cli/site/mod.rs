@@ -5,10 +5,10 @@
 //!                       the plan's expected revision → outcome → (--wait) until drained
 //! ```
 
+mod execute;
 mod impact;
 mod overload;
 mod plan;
-mod steer;
 mod wait;
 
 use std::io::Write;
@@ -20,18 +20,18 @@ use language::tr;
 use serde::Serialize;
 
 use super::effect::Effect;
-use super::status::{IslandRow, SiteRow, Status, Unreachable};
+use super::status::{IslandRow, SiteRow, StatusReport, Unreachable};
 use crate::cli::consent::Consent;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printable, ahead, duration, percent, print};
+use crate::output::{Freshness, Printable, PropertyList, ahead, duration, percent, print};
 use crate::terminal::Terminal;
 use crate::values::{parse_site, parse_span};
-use impact::Progress;
-use plan::Action;
+use impact::DrainProgress;
+use plan::SiteAction;
 
-pub(super) use impact::{Impact, ImpactScenario, load, read as read_impact};
+pub(super) use impact::{ImpactReport, ImpactScenario, format_load, read as read_impact};
 
 /// How long offers may keep ringing during a planned failover: enough for agents to answer.
 const FAILOVER_DEADLINE: Millis = Millis::seconds(30);
@@ -125,10 +125,12 @@ pub struct SiteFailoverArgs {
 impl SiteVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) | Self::Show(_) => Effect::Reads,
-            Self::Drain(args) => Effect::unless(args.plan.consent.dry_run),
-            Self::Failover(args) => Effect::unless(args.plan.consent.dry_run),
-            Self::CancelDrain(args) | Self::Return(args) => Effect::unless(args.consent.dry_run),
+            Self::List(_) | Self::Show(_) => Effect::Read,
+            Self::Drain(args) => Effect::for_dry_run(args.plan.consent.dry_run),
+            Self::Failover(args) => Effect::for_dry_run(args.plan.consent.dry_run),
+            Self::CancelDrain(args) | Self::Return(args) => {
+                Effect::for_dry_run(args.consent.dry_run)
+            }
         }
     }
 
@@ -137,35 +139,39 @@ impl SiteVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
         out: &mut dyn Write,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         let (plan, action, wait) = match self {
             Self::List(read) => {
-                let status = Status::read(options, *read)?;
+                let status = StatusReport::read(options, *read)?;
                 let freshness = status.freshness().clone();
                 let list = SiteList { freshness, sites: status.sites };
-                return print(&list, options.output).map(Answer::from);
+                return print(&list, options.output).map(CommandOutput::from);
             }
             Self::Show(args) => {
-                return print(&SiteDetails::read(options, args)?, options.output).map(Answer::from);
+                return print(&SiteDetails::read(options, args)?, options.output)
+                    .map(CommandOutput::from);
             }
             Self::Drain(args) => {
                 let SiteDrainArgs { plan, deadline, expiry, callback, force, wait } = args;
                 let (deadline, expiry) = (*deadline, *expiry);
-                let action = Action::Drain { deadline, expiry, callback: *callback, force: *force };
+                let action =
+                    SiteAction::Drain { deadline, expiry, callback: *callback, force: *force };
                 (plan, action, *wait)
             }
-            Self::CancelDrain(plan) => (plan, Action::CancelDrain, false),
+            Self::CancelDrain(plan) => (plan, SiteAction::CancelDrain, false),
             Self::Failover(SiteFailoverArgs { plan, unplanned: true, .. }) => {
-                (plan, Action::DeclareLost, false)
+                (plan, SiteAction::DeclareLost, false)
             }
             Self::Failover(SiteFailoverArgs { plan, unplanned: false, wait }) => {
-                let action =
-                    Action::Failover { deadline: FAILOVER_DEADLINE, expiry: DEFAULT_CORDON_EXPIRY };
+                let action = SiteAction::Failover {
+                    deadline: FAILOVER_DEADLINE,
+                    expiry: DEFAULT_CORDON_EXPIRY,
+                };
                 (plan, action, *wait)
             }
-            Self::Return(plan) => (plan, Action::Return, false),
+            Self::Return(plan) => (plan, SiteAction::Return, false),
         };
-        steer::steer(options, plan, action, wait, terminal, out)
+        execute::run_action(options, plan, action, wait, terminal, out)
     }
 }
 
@@ -177,7 +183,7 @@ struct SiteList {
 
 impl Printable for SiteList {
     fn table(&self) -> String {
-        format!("{}\n{}", SiteRow::table(&self.sites), self.freshness.line())
+        format!("{}\n{}", SiteRow::table(&self.sites), self.freshness.footer())
     }
 }
 
@@ -186,14 +192,14 @@ struct SiteDetails {
     freshness: Freshness,
     site: SiteRow,
     /// The remaining work. `None` if the site has no drain.
-    progress: Option<Progress>,
+    progress: Option<DrainProgress>,
     /// The site's island. `None` if it has none or none of its nodes responds.
     island: Option<IslandRow>,
 }
 
 impl SiteDetails {
     fn read(options: &Options, args: &SiteShowArgs) -> Result<Self, Failure> {
-        let status = Status::read_with_islands(options, args.read)?;
+        let status = StatusReport::read_with_islands(options, args.read)?;
         let freshness = status.freshness().clone();
         let island = status.islands.into_iter().find(|island| island.site == args.site.as_str());
         let row = status.sites.into_iter().find(|row| row.id == args.site.as_str());
@@ -225,10 +231,10 @@ impl Printable for SiteDetails {
         let level = percent(today.service_level().negative);
         let answered =
             tr!("count-answered-of-offered", answered = today.answered, offered = today.offered);
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts.fact("site", &site.id).fact("name", &site.name).fact("state", site.state_text());
         if let Some(island) = &self.island {
-            facts.fact("island", island.words());
+            facts.fact("island", island.describe());
         }
         if site.state == "returning" {
             let returns = match site.returns_ms {
@@ -238,10 +244,12 @@ impl Printable for SiteDetails {
             facts.fact("in service", returns);
         }
         if let Some(drain) = &site.drain {
-            facts.fact("drain", drain.words(now_ms));
+            facts.fact("drain", drain.describe(now_ms));
         }
         if let Some(progress) = &self.progress {
-            facts.fact("remaining", progress.words()).fact("leader", progress.describe_leader());
+            facts
+                .fact("remaining", progress.remaining_text())
+                .fact("leader", progress.describe_leader());
         }
         for Unreachable { site, until_ms } in &site.unreachable {
             let again = ahead(*until_ms, now_ms);
@@ -250,7 +258,7 @@ impl Printable for SiteDetails {
         facts
             .fact("nodes", site.nodes_text())
             .fact("leader priority", site.leader_priority.to_string())
-            .fact("agents", site.agents_by_state.words())
+            .fact("agents", site.agents_by_state.describe())
             .fact("being handled", tr!("site-engaged-count", count = site.engaged))
             .fact("waiting", tr!("site-waiting-count", count = site.waiting))
             .fact("occupancy today", percent(site.load))
@@ -258,7 +266,7 @@ impl Printable for SiteDetails {
             .fact("within SL today", tr!("site-service-level", level))
             .fact("longest wait today", duration(today.wait_max_ms))
             .fact("revision", site.revision.to_string());
-        format!("{}\n{}", facts.text(), self.freshness.line())
+        format!("{}\n{}", facts.text(), self.freshness.footer())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use language::tr;
 
-use super::impact::{Impact, load};
+use super::impact::{ImpactReport, format_load};
 
 /// Whether a load exceeds the agents' capacity. None means work that no agent can take.
 pub(super) fn exceeds_capacity(load: Option<f64>) -> bool {
@@ -17,19 +17,19 @@ pub(in crate::cli) struct Overload {
     pub involves_site: bool,
 }
 
-impl Impact {
+impl ImpactReport {
     /// The overload without this site. None: neither the centre nor any affected queue exceeds 100 %.
     ///
     /// The total can exceed 100 % while no queue does, because an agent counts fully in each of their queues.
     pub(in crate::cli) fn overload(&self) -> Option<Overload> {
-        let queues = self.queues.iter().filter(|queue| queue.falls_short()).map(|queue| {
+        let queues = self.queues.iter().filter(|queue| queue.is_understaffed()).map(|queue| {
             // An idle queue has no load, but falls short if it loses its last agent.
             let then = queue.load_then.filter(|then| exceeds_capacity(Some(*then)));
-            format!("{} {}", queue.queue, load(then))
+            format!("{} {}", queue.queue, format_load(then))
         });
         let queues: Vec<_> = queues.collect();
         let total = exceeds_capacity(self.load_then)
-            .then(|| tr!("site-overload-load", load = load(self.load_then)));
+            .then(|| tr!("site-overload-load", load = format_load(self.load_then)));
         let involves_site = !queues.is_empty() || self.load_then != self.load_now;
         let parts: Vec<_> = total.into_iter().chain(queues).collect();
         (!parts.is_empty()).then(|| Overload { summary: parts.join(", "), involves_site })

@@ -6,15 +6,15 @@ use acd::time::Millis;
 use language::{fixed, tr};
 use serde::Serialize;
 
-use super::impact::{Impact, ImpactScenario};
-use crate::cli::forecast::{Forecast, offered_words, preview_caveat};
+use super::impact::{ImpactReport, ImpactScenario};
 use crate::cli::plan::{Plan, Precondition, outline};
+use crate::cli::preview::{Preview, describe_offered, preview_caveat};
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Facts, Freshness, duration, plain};
+use crate::output::{Freshness, PropertyList, duration, plain};
 
 /// A change of a site's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Action {
+pub(super) enum SiteAction {
     /// The site gets no new work, and finishes what it has.
     Drain { deadline: Millis, expiry: Millis, callback: bool, force: bool },
     /// Cancels a drain.
@@ -40,11 +40,11 @@ pub(super) struct SitePlan {
     /// Descriptions of the consequences.
     pub consequences: Vec<String>,
     /// The site's current state and the impact of losing it.
-    pub impact: Impact,
+    pub impact: ImpactReport,
 }
 
-impl Action {
-    fn word(self) -> &'static str {
+impl SiteAction {
+    fn subcommand(self) -> &'static str {
         match self {
             Self::Drain { .. } => "drain",
             Self::CancelDrain => "cancel-drain",
@@ -55,7 +55,7 @@ impl Action {
     }
 
     /// Returns the verb phrase for the confirmation prompt.
-    pub(super) fn deed(self) -> &'static str {
+    pub(super) fn verb_phrase(self) -> &'static str {
         match self {
             Self::Drain { .. } => tr!("site-confirm-drain"),
             Self::CancelDrain => tr!("site-confirm-cancel-drain"),
@@ -107,16 +107,16 @@ impl SitePlan {
     /// drain, those of its deadline.
     pub(super) fn new(
         site: &SiteId,
-        action: Action,
+        action: SiteAction,
         freshness: Freshness,
-        impact: Impact,
+        impact: ImpactReport,
         leaves_callbacks: bool,
-        forecast: Option<&Forecast>,
+        forecast: Option<&Preview>,
     ) -> Self {
         Self {
             freshness,
             site: site.as_str().to_owned(),
-            action: action.word(),
+            action: action.subcommand(),
             revision: impact.revision,
             preconditions: preconditions(action, &impact, leaves_callbacks),
             consequences: consequences(site.as_str(), action, &impact, leaves_callbacks, forecast),
@@ -125,7 +125,7 @@ impl SitePlan {
     }
 
     /// Names the change as a noun phrase, such as `drain of kyiv`.
-    fn change(&self) -> String {
+    fn change_name(&self) -> String {
         let site = &self.site;
         match self.action {
             "drain" => tr!("site-change-drain", site),
@@ -149,7 +149,7 @@ impl Plan for SitePlan {
         }
     }
 
-    fn obstacle(&self) -> Option<Failure> {
+    fn failed_precondition(&self) -> Option<Failure> {
         let failed: Vec<_> = self.preconditions.iter().filter(|p| !p.holds).collect();
         let first = failed.first()?;
         let remedy = match self.impact.quorum.two_sites_warning() {
@@ -158,7 +158,7 @@ impl Plan for SitePlan {
         };
         Some(Failure::new(
             ErrorCode::Precondition,
-            tr!("site-change-blocked", change = self.change()),
+            tr!("site-change-blocked", change = self.change_name()),
             plain(&first.text).into_owned(),
             remedy,
         ))
@@ -166,53 +166,57 @@ impl Plan for SitePlan {
 
     fn text(&self) -> String {
         let outline = outline(&self.preconditions, &self.consequences);
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         let compared = match self.action {
-            "cancel-drain" | "return" => ImpactScenario::With,
+            "cancel-drain" | "return" => ImpactScenario::WithSite,
             _ => ImpactScenario::WithoutSite,
         };
-        self.impact.tell(&mut facts, compared);
+        self.impact.add_facts(&mut facts, compared);
         format!(
             "{}\n{outline}\n{}\n{}\n{}",
             tr!("plan-title", plan = self.name()),
             facts.text(),
             self.impact.table(compared),
-            self.freshness.line()
+            self.freshness.footer()
         )
     }
 
-    fn look(&self) -> String {
+    fn inspect_command(&self) -> String {
         format!("quorumcall site show {}", self.site)
     }
 
-    fn sign(&self) -> String {
+    fn success_hint(&self) -> String {
         format!(" {}", tr!("site-revision-unchanged-hint", revision = self.revision))
     }
 
-    fn overtaken(&self) -> Option<String> {
+    fn conflict_message(&self) -> Option<String> {
         Some(tr!("site-plan-stale", site = self.site))
     }
 
-    fn doubt(&self) -> String {
-        tr!("site-change-in-doubt", change = self.change())
+    fn uncertainty(&self) -> String {
+        tr!("site-change-in-doubt", change = self.change_name())
     }
 }
 
-fn preconditions(action: Action, impact: &Impact, leaves_callbacks: bool) -> Vec<Precondition> {
+fn preconditions(
+    action: SiteAction,
+    impact: &ImpactReport,
+    leaves_callbacks: bool,
+) -> Vec<Precondition> {
     let state = impact.state;
     let works = |holds, text: String| Precondition { holds, text };
-    let is_so = || tr!("site-check-state", state = fixed(state));
+    let state_text = || tr!("site-check-state", state = fixed(state));
     let quorum =
-        || works(impact.quorum.kept, tr!("plan-check-quorum", state = impact.quorum.words()));
+        || works(impact.quorum.kept, tr!("plan-check-quorum", state = impact.quorum.describe()));
     let can_drain = || match state {
         "lost" => works(false, tr!("site-check-lost-cannot-drain").into()),
         "draining" | "drained" => {
             works(false, tr!("site-check-already-draining", state = fixed(state)))
         }
-        _ => works(true, is_so()),
+        _ => works(true, state_text()),
     };
     match action {
-        Action::Drain { deadline, expiry, .. } => {
+        SiteAction::Drain { deadline, expiry, .. } => {
             let text = tr!(
                 "site-check-drain-times",
                 expiry = duration(expiry.0),
@@ -220,62 +224,66 @@ fn preconditions(action: Action, impact: &Impact, leaves_callbacks: bool) -> Vec
             );
             vec![can_drain(), works(deadline <= expiry, text)]
         }
-        Action::Failover { .. } => vec![can_drain(), quorum()],
+        SiteAction::Failover { .. } => vec![can_drain(), quorum()],
         // Declaring it lost again would change nothing.
-        Action::DeclareLost if state == "lost" && !leaves_callbacks => {
+        SiteAction::DeclareLost if state == "lost" && !leaves_callbacks => {
             vec![works(false, tr!("site-check-already-lost").into())]
         }
-        Action::DeclareLost => {
+        SiteAction::DeclareLost => {
             let is_silent = impact.silent || state == "lost";
             // A reachable site would return within a second, and the leader may stay there. Allow
             // this only if a drain keeps the site out of service.
             let has_drain = matches!(state, "draining" | "drained");
-            let heard = match is_silent {
+            let reachability = match is_silent {
                 true => tr!("site-check-nodes-unreachable"),
                 false if has_drain => tr!("site-check-nodes-reachable"),
                 false => tr!("site-check-use-planned-failover"),
             };
-            vec![works(true, is_so()), quorum(), works(is_silent || has_drain, heard.into())]
+            vec![
+                works(true, state_text()),
+                quorum(),
+                works(is_silent || has_drain, reachability.into()),
+            ]
         }
-        Action::CancelDrain => {
+        SiteAction::CancelDrain => {
             let has = impact.drain.is_some();
             let text = if has { tr!("site-check-has-drain") } else { tr!("site-check-no-drain") };
             vec![works(has, text.into())]
         }
-        Action::Return => {
-            let may = matches!(state, "returning" | "draining" | "drained");
+        SiteAction::Return => {
+            let can_return = matches!(state, "returning" | "draining" | "drained");
             let text = match state {
                 "lost" => tr!("site-check-lost-cannot-return").into(),
-                _ if may => is_so(),
+                _ if can_return => state_text(),
                 _ => {
                     tr!("site-check-nothing-to-return", state = fixed(state))
                 }
             };
-            let heard = match impact.silent {
+            let reachability = match impact.silent {
                 true => tr!("site-check-nodes-unreachable"),
                 false => tr!("site-check-nodes-reachable"),
             };
-            vec![works(may, text), works(!impact.silent, heard.into())]
+            vec![works(can_return, text), works(!impact.silent, reachability.into())]
         }
     }
 }
 
 fn consequences(
     site: &str,
-    action: Action,
-    impact: &Impact,
+    action: SiteAction,
+    impact: &ImpactReport,
     leaves_callbacks: bool,
-    forecast: Option<&Forecast>,
+    forecast: Option<&Preview>,
 ) -> Vec<String> {
     let leads = impact.quorum.leader_site.as_deref() == Some(site);
     let mut all = Vec::new();
     match action {
-        Action::Drain { deadline, expiry, callback, force } => {
+        SiteAction::Drain { deadline, expiry, callback, force } => {
             all.extend(drain_consequences(impact, leads, deadline, expiry));
             if callback {
                 all.push(tr!(
                     "site-effect-callbacks",
-                    count = forecast.map_or(impact.waiting.into(), Forecast::called_back)
+                    count = forecast.map_or(impact.waiting.into(), Preview::called_back)
                 ));
             }
             all.push(match force {
@@ -287,18 +295,18 @@ fn consequences(
                 false => tr!("site-effect-conversations-continue").into(),
             });
         }
-        Action::Failover { deadline, expiry } => {
+        SiteAction::Failover { deadline, expiry } => {
             all.extend(drain_consequences(impact, leads, deadline, expiry));
             let spared = tr!("site-effect-shut-down-when-drained");
             all.push(spared.into());
             all.push(tr!("site-effect-manual-return", site));
         }
-        Action::CancelDrain => all.push(tr!("site-effect-routing-resumes").into()),
-        Action::DeclareLost => {
+        SiteAction::CancelDrain => all.push(tr!("site-effect-routing-resumes").into()),
+        SiteAction::DeclareLost => {
             all.push(impact.describe_unreachable());
             all.push(tr!("site-effect-offers-requeued", offered = impact.offered));
             all.push(tr!("site-effect-orphans", talking = impact.talking));
-            all.extend(forecast.and_then(Forecast::describe_stranded));
+            all.extend(forecast.and_then(Preview::describe_stranded));
             if leaves_callbacks {
                 let called = tr!("site-effect-callbacks-taken-over");
                 all.push(called.into());
@@ -310,17 +318,17 @@ fn consequences(
                 _ => tr!("site-effect-return-when-reachable", site),
             });
         }
-        Action::Return => {
+        SiteAction::Return => {
             all.push(tr!("site-effect-routing-resumes-now").into());
             if impact.drain.is_some() {
                 all.push(tr!("site-drain-ended").into());
             }
         }
     }
-    let gets_work = matches!(action, Action::CancelDrain | Action::Return);
+    let gets_work = matches!(action, SiteAction::CancelDrain | SiteAction::Return);
     if gets_work {
         all.extend(impact.describe_restored_agents());
-        all.extend(forecast.and_then(|told| offered_words(told.offered())));
+        all.extend(forecast.and_then(|preview| describe_offered(preview.offered())));
     }
     all.extend(preview_caveat(forecast));
     if !gets_work {
@@ -332,7 +340,7 @@ fn consequences(
 }
 
 fn drain_consequences(
-    impact: &Impact,
+    impact: &ImpactReport,
     leads: bool,
     deadline: Millis,
     expiry: Millis,
@@ -351,12 +359,12 @@ fn drain_consequences(
 }
 
 /// Returns warnings about work that the remaining agents cannot handle.
-fn unserved_warnings(impact: &Impact) -> Vec<String> {
-    let nobody = impact.queues.iter().filter(|queue| queue.agents_elsewhere.logged_in() == 0);
-    let nobody: Vec<_> = nobody.map(|queue| queue.queue.as_str()).collect();
+fn unserved_warnings(impact: &ImpactReport) -> Vec<String> {
+    let unstaffed = impact.queues.iter().filter(|queue| queue.agents_elsewhere.logged_in() == 0);
+    let unstaffed: Vec<_> = unstaffed.map(|queue| queue.queue.as_str()).collect();
     let mut all = Vec::new();
-    if !nobody.is_empty() {
-        all.push(tr!("site-effect-queues-unstaffed", queues = nobody.join(", ")));
+    if !unstaffed.is_empty() {
+        all.push(tr!("site-effect-queues-unstaffed", queues = unstaffed.join(", ")));
     }
     if let Some(overload) = impact.overload() {
         all.push(tr!("site-effect-overload", loads = overload.summary));

@@ -21,41 +21,41 @@ use proto::api::v1::preview_response::fate::State;
 use proto::stored::v1 as stored;
 
 use super::*;
-use crate::cli::tests::is_documented;
-use crate::testing::{ADMIN, Fault, Inside, Node, Ran, previewed, principal};
+use crate::cli::tests::assert_documented;
+use crate::testing::{ADMIN, CliRun, Fault, TestNode, TestNodeState, preview_with, principal};
 
 /// A scripted terminal, attended or not.
-struct Person<F> {
+struct ScriptedTerminal<F> {
     attended: bool,
     /// The operator's remaining answers, in order.
     answers: Vec<&'static str>,
     /// Everything shown to the operator.
-    seen: String,
+    shown: String,
     /// Runs while the operator reads the prompt.
-    meanwhile: F,
+    on_prompt: F,
 }
 
-impl<F: FnMut()> Person<F> {
-    fn who_answers(answers: &[&'static str], meanwhile: F) -> Self {
+impl<F: FnMut()> ScriptedTerminal<F> {
+    fn with_answers(answers: &[&'static str], on_prompt: F) -> Self {
         let answers = answers.iter().rev().copied().collect();
-        Self { attended: true, answers, seen: String::new(), meanwhile }
+        Self { attended: true, answers, shown: String::new(), on_prompt }
     }
 }
 
-impl<F: FnMut()> Terminal for Person<F> {
+impl<F: FnMut()> Terminal for ScriptedTerminal<F> {
     fn is_attended(&self) -> bool {
         self.attended
     }
 
-    fn ask(&mut self, text: &str, question: &str) -> io::Result<String> {
-        self.seen += &format!("{text}\n{question}\n");
-        (self.meanwhile)();
+    fn prompt(&mut self, text: &str, prompt: &str) -> io::Result<String> {
+        self.shown += &format!("{text}\n{prompt}\n");
+        (self.on_prompt)();
         Ok(self.answers.pop().unwrap_or_default().to_owned())
     }
 
     fn say(&mut self, line: &str) {
-        self.seen += &format!("{line}\n");
-        (self.meanwhile)();
+        self.shown += &format!("{line}\n");
+        (self.on_prompt)();
     }
 
     fn progress(&mut self, _: usize, _: usize) {}
@@ -63,10 +63,10 @@ impl<F: FnMut()> Terminal for Person<F> {
 
 /// Runs a command on `terminal`, and returns its standard output and result.
 fn run_at(
-    node: &Node,
+    node: &TestNode,
     args: &[&str],
     terminal: &mut impl Terminal,
-) -> (String, Result<Answer, Failure>) {
+) -> (String, Result<CommandOutput, Failure>) {
     let identity = node.identity(ADMIN, &[node.address]);
     let identity = identity.to_str().expect("UTF-8");
     let args =
@@ -78,34 +78,34 @@ fn run_at(
     (String::from_utf8(out).expect("UTF-8"), answer)
 }
 
-fn drained(node: &Node, more: &[&str]) -> Ran {
+fn run_drain(node: &TestNode, more: &[&str]) -> CliRun {
     node.run(&[&["site", "drain", "kyiv", "--reason", "works", "--yes"], more].concat())
 }
 
-fn state(node: &Node) -> &'static str {
-    kyiv(&node.inside(), |site| site.state.word())
+fn state(node: &TestNode) -> &'static str {
+    kyiv(&node.state(), |site| site.state.word())
 }
 
-fn kyiv<T>(inside: &Inside, see: impl FnOnce(&acd::site::Site) -> T) -> T {
-    see(inside.centre.site(&SiteId::new("kyiv").expect("a slug")).expect("there"))
+fn kyiv<T>(inside: &TestNodeState, inspect: impl FnOnce(&acd::site::Site) -> T) -> T {
+    inspect(inside.centre.site(&SiteId::new("kyiv").expect("a slug")).expect("there"))
 }
 
 /// Marks Kyiv as suspect.
-fn hush(node: &Node) {
+fn mark_suspect(node: &TestNode) {
     let site = SiteId::new("kyiv").expect("a slug");
     let suspect = Submission::new(principal("node-1"), SiteCommand::Suspect { site }.into());
-    node.inside().apply(suspect).expect("a node");
+    node.state().apply(suspect).expect("a node");
 }
 
-fn sent(node: &Node) -> Vec<Command> {
-    node.inside().commands.iter().map(|(command, _)| command.clone()).collect()
+fn sent(node: &TestNode) -> Vec<Command> {
+    node.state().commands.iter().map(|(command, _)| command.clone()).collect()
 }
 
-const NOW: Option<Revision> = Some(Revision(1));
+const CURRENT_REVISION: Option<Revision> = Some(Revision(1));
 
 /// Offers an e-mail to an agent in Kyiv.
-fn ring(node: &Node) {
-    let mut inside = node.inside();
+fn offer_email(node: &TestNode) {
+    let mut inside = node.state();
     let mut must = |who: &str, command: Command| {
         let done = inside.apply(Submission::new(principal(who), command));
         done.expect("the command is applied")
@@ -156,7 +156,7 @@ fn ring(node: &Node) {
 
 #[test]
 fn plans_warn_when_resulting_load_exceeds_capacity() {
-    let node = Node::start();
+    let node = TestNode::start();
     for (now, then, queue, warning) in [
         (1_222, 2_037, 900, Some("load 203.7 %\n")),
         (1_222, 1_222, 1_500, Some("load 122.2 %, billing 150.0 %\n")),
@@ -164,7 +164,7 @@ fn plans_warn_when_resulting_load_exceeds_capacity() {
         (500, 1_000, 1_000, None),
     ] {
         {
-            let impact = &mut node.inside().boards.impact;
+            let impact = &mut node.state().canned.impact;
             (impact.load_now_per_mille, impact.load_then_per_mille) = (Some(now), Some(then));
             impact.queues = vec![api::site_impact::QueueImpact {
                 queue: "billing".into(),
@@ -183,10 +183,14 @@ fn plans_warn_when_resulting_load_exceeds_capacity() {
 
 #[test]
 fn drain_is_planned_executed_and_reported() {
-    let node = Node::start();
-    let ran = drained(&node, &["--deadline", "5m"]).ok();
-    let plan = ran.out.find("plan: drain kyiv").expect("the plan comes first");
-    assert!(plan < ran.out.find("drain kyiv: done, revision 2").expect("told"), "{}", ran.out);
+    let node = TestNode::start();
+    let output = run_drain(&node, &["--deadline", "5m"]).ok();
+    let plan = output.out.find("plan: drain kyiv").expect("the plan comes first");
+    assert!(
+        plan < output.out.find("drain kyiv: done, revision 2").expect("told"),
+        "{}",
+        output.out
+    );
     for part in [
         "ok  the site is active",
         "the leader is at this site: leadership is transferred to another site first",
@@ -196,24 +200,25 @@ fn drain_is_planned_executed_and_reported() {
         "holds without this site: 2 of 3 voters reachable elsewhere, 2 required",
         "billing        4        9        3",
     ] {
-        assert!(ran.out.contains(part), "{part}: {}", ran.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
     let site = SiteId::new("kyiv").expect("a slug");
     let (deadline, expiry) = (Millis::minutes(5), Millis::hours(8));
     let (callback, force) = (false, false);
-    let command = SiteCommand::Drain { site, deadline, expiry, callback, force, expected: NOW };
+    let command =
+        SiteCommand::Drain { site, deadline, expiry, callback, force, expected: CURRENT_REVISION };
     assert_eq!(sent(&node), [command.into()]);
-    let reason = node.inside().commands[0].1.clone();
+    let reason = node.state().commands[0].1.clone();
     assert_eq!(reason.as_ref().map(Label::as_str), Some("works"));
     // The site has no work, so the drain ends at once.
-    assert!(ran.out.contains("the site is drained"), "{}", ran.out);
+    assert!(output.out.contains("the site is drained"), "{}", output.out);
 
     let cancelled = node.run(&["site", "cancel-drain", "kyiv", "--yes", "-o", "json"]).ok().json();
     assert_eq!(
         (&cancelled["outcome"]["outcome"], &cancelled["state"]),
         (&"done".into(), &"active".into())
     );
-    is_documented(&cancelled);
+    assert_documented(&cancelled);
     let again = node.run(&["site", "cancel-drain", "kyiv", "--yes"]);
     assert_eq!(again.error(), "E-PRECONDITION");
     assert!(again.out.contains("NO  the site has no active drain"), "{}", again.out);
@@ -221,16 +226,16 @@ fn drain_is_planned_executed_and_reported() {
 
 #[test]
 fn dry_run_changes_nothing() {
-    let node = Node::start();
-    hush(&node);
+    let node = TestNode::start();
+    mark_suspect(&node);
     for args in [
         &["drain", "kyiv"][..],
         &["drain", "kyiv", "--callback", "--force"],
         &["failover", "kyiv"],
         &["failover", "kyiv", "--unplanned"],
     ] {
-        let ran = node.run(&[&["site"], args, &["--dry-run"]].concat()).ok();
-        assert!(ran.out.starts_with("plan: "), "{}", ran.out);
+        let output = node.run(&[&["site"], args, &["--dry-run"]].concat()).ok();
+        assert!(output.out.starts_with("plan: "), "{}", output.out);
         let dry = [&["site"], args, &["--dry-run", "-o", "json"]].concat();
         let json = node.run(&dry).ok().json();
         assert_eq!(json["outcome"]["outcome"], "planned");
@@ -238,16 +243,16 @@ fn dry_run_changes_nothing() {
             (&json["plan"]["revision"], &json["plan"]["impact"]["offered"]),
             (&1.into(), &1.into())
         );
-        is_documented(&json);
+        assert_documented(&json);
     }
     assert_eq!(sent(&node), []);
     // Each plan reads the state and a preview. Declaring a site lost also reads the feature level.
-    assert_eq!(node.inside().linearizable, 18, "a plan uses linearizable reads");
+    assert_eq!(node.state().linearizable_reads, 18, "a plan uses linearizable reads");
 }
 
 #[test]
 fn plan_is_localised() {
-    let node = Node::start();
+    let node = TestNode::start();
     let plan = || node.run(&["site", "drain", "kyiv", "--dry-run"]).ok().out;
     let ukrainian = Language::Ukrainian.within(plan);
     assert!(ukrainian.starts_with("план: вивести kyiv з роботи\n"), "{ukrainian}");
@@ -256,39 +261,40 @@ fn plan_is_localised() {
 
 #[test]
 fn change_requires_confirmation_and_reason() {
-    let node = Node::start();
+    let node = TestNode::start();
     let no_reason = node.run(&["site", "drain", "kyiv", "--yes"]);
     assert_eq!(no_reason.error(), "E-NEEDS-REASON");
     assert!(no_reason.out.starts_with("plan: drain kyiv"), "{}", no_reason.out);
 
     let drain = ["drain", "kyiv", "--reason", "works"];
-    let mut nobody = Person { attended: false, ..Person::who_answers(&["kyiv"], || {}) };
-    let (_, answer) = run_at(&node, &drain, &mut nobody);
+    let mut unattended =
+        ScriptedTerminal { attended: false, ..ScriptedTerminal::with_answers(&["kyiv"], || {}) };
+    let (_, answer) = run_at(&node, &drain, &mut unattended);
     let answer = answer.expect("the plan is printed");
     assert!(answer.text.starts_with("plan: drain kyiv"), "{}", answer.text);
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::NeedsYes));
 
     for answers in [&["y"][..], &["lviv"], &[]] {
-        let mut person = Person::who_answers(answers, || {});
+        let mut person = ScriptedTerminal::with_answers(answers, || {});
         let (_, answer) = run_at(&node, &drain, &mut person);
         assert_eq!(answer.map_err(|failure| failure.code), Err(ErrorCode::NotConfirmed));
-        assert!(person.seen.contains("Type kyiv to drain the site:"), "{}", person.seen);
+        assert!(person.shown.contains("Type kyiv to drain the site:"), "{}", person.shown);
     }
-    let mut silent = Person::who_answers(&["kyiv", ""], || {});
+    let mut silent = ScriptedTerminal::with_answers(&["kyiv", ""], || {});
     let (_, answer) = run_at(&node, &["drain", "kyiv"], &mut silent);
     assert_eq!(answer.map_err(|failure| failure.code), Err(ErrorCode::NotConfirmed));
     assert_eq!(sent(&node), []);
 
-    let mut person = Person::who_answers(&["kyiv", "water in the cellar"], || {});
+    let mut person = ScriptedTerminal::with_answers(&["kyiv", "water in the cellar"], || {});
     let (_, answer) = run_at(&node, &["drain", "kyiv"], &mut person);
     assert_eq!(answer.expect("done").failure, None);
-    let reason = node.inside().commands[0].1.clone();
+    let reason = node.state().commands[0].1.clone();
     assert_eq!(reason.as_ref().map(Label::as_str), Some("water in the cellar"));
 }
 
 #[test]
 fn stale_plan_reports_what_changed() {
-    let node = Node::start();
+    let node = TestNode::start();
     let drain = SiteCommand::Drain {
         site: acd::ids::SiteId::new("kyiv").expect("a slug"),
         deadline: Millis::minutes(10),
@@ -297,7 +303,7 @@ fn stale_plan_reports_what_changed() {
         force: false,
         expected: None,
     };
-    let act = |principal: &str, refused| stored::AuditRecord {
+    let audit_record = |principal: &str, refused| stored::AuditRecord {
         principal: principal.into(),
         reason: Some("new switches".into()),
         command: Some(command_to_stored(&Command::Site(drain.clone()))),
@@ -305,11 +311,12 @@ fn stale_plan_reports_what_changed() {
         ..stored::AuditRecord::default()
     };
     // The last audit entry is this command's own rejection.
-    let acts = [act("petro", None), act("olena", Some(stored::Refusal::default()))];
+    let records =
+        [audit_record("petro", None), audit_record("olena", Some(stored::Refusal::default()))];
     let entry = |record| api::AuditEntry { record: Some(record), ..api::AuditEntry::default() };
-    node.inside().boards.audit = acts.map(entry).into();
-    let mut overtaken = Person::who_answers(&["kyiv"], || {
-        drained(&node, &[]).ok();
+    node.state().canned.audit = records.map(entry).into();
+    let mut overtaken = ScriptedTerminal::with_answers(&["kyiv"], || {
+        run_drain(&node, &[]).ok();
     });
     let (_, answer) = run_at(&node, &["drain", "kyiv", "--reason", "works"], &mut overtaken);
     let answer = answer.expect("told");
@@ -335,7 +342,7 @@ fn stale_plan_reports_what_changed() {
 
 #[test]
 fn failover_is_blocked_if_quorum_would_be_lost() {
-    let node = Node::start();
+    let node = TestNode::start();
     let quorum = proto::api::v1::QuorumLeft {
         voters: 3,
         needed: 2,
@@ -344,59 +351,67 @@ fn failover_is_blocked_if_quorum_would_be_lost() {
         voter_sites: vec!["kyiv".into(), "lviv".into()],
         ..proto::api::v1::QuorumLeft::default()
     };
-    node.inside().boards.impact.quorum = Some(quorum);
+    node.state().canned.impact.quorum = Some(quorum);
     let fail_over = ["site", "failover", "kyiv", "--reason", "fire", "--yes"];
     for args in [&fail_over[..], &[&fail_over[..], &["--unplanned"]].concat()] {
-        let ran = node.run(args);
-        assert_eq!(ran.error(), "E-PRECONDITION");
-        assert!(ran.err.contains("1 of 3 voters reachable elsewhere, 2 required"), "{}", ran.err);
+        let output = node.run(args);
+        assert_eq!(output.error(), "E-PRECONDITION");
+        assert!(
+            output.err.contains("1 of 3 voters reachable elsewhere, 2 required"),
+            "{}",
+            output.err
+        );
         let why = "automatic failover between kyiv and lviv is impossible";
-        assert!(ran.err.contains(why) && ran.err.contains("--role witness"), "{}", ran.err);
-        assert!(ran.out.contains("NO  quorum LOST without this site"), "{}", ran.out);
+        assert!(
+            output.err.contains(why) && output.err.contains("--role witness"),
+            "{}",
+            output.err
+        );
+        assert!(output.out.contains("NO  quorum LOST without this site"), "{}", output.out);
     }
     assert_eq!(sent(&node), []);
     // A drain leaves the nodes running, so it is allowed.
-    drained(&node, &[]).ok();
+    run_drain(&node, &[]).ok();
 }
 
 #[test]
 fn drain_plan_counts_callbacks() {
-    let node = Node::start();
-    node.inside().boards.preview = Some(previewed(Ok(Fate {
+    let node = TestNode::start();
+    node.state().canned.preview = Some(preview_with(Ok(Fate {
         queue: "billing".into(),
         callback: true,
         state: Some(State::Stage("queued".into())),
         contacts: 3,
         ..Fate::default()
     })));
-    let ran = node.run(&["site", "drain", "kyiv", "--callback", "--dry-run"]).ok();
-    assert!(ran.out.contains("become callbacks (3 waiting now)"), "{}", ran.out);
-    node.inside().boards.preview = Some(previewed(Err("not-permitted")));
-    let ran = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
-    assert!(ran.out.contains("the command would currently be REJECTED"), "{}", ran.out);
+    let output = node.run(&["site", "drain", "kyiv", "--callback", "--dry-run"]).ok();
+    assert!(output.out.contains("become callbacks (3 waiting now)"), "{}", output.out);
+    node.state().canned.preview = Some(preview_with(Err("not-permitted")));
+    let output = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
+    assert!(output.out.contains("the command would currently be REJECTED"), "{}", output.out);
 }
 
 #[test]
 fn return_plan_counts_immediate_offers() {
-    let node = Node::start();
-    drained(&node, &[]).ok();
-    node.inside().boards.preview = Some(previewed(Ok(Fate {
+    let node = TestNode::start();
+    run_drain(&node, &[]).ok();
+    node.state().canned.preview = Some(preview_with(Ok(Fate {
         queue: "billing".into(),
         state: Some(State::Stage("offered".into())),
         contacts: 3,
         ..Fate::default()
     })));
-    let ran = node.run(&["site", "return", "kyiv", "--dry-run"]).ok();
-    assert!(ran.out.contains("3 contacts are offered to agents immediately"), "{}", ran.out);
+    let output = node.run(&["site", "return", "kyiv", "--dry-run"]).ok();
+    assert!(output.out.contains("3 contacts are offered to agents immediately"), "{}", output.out);
 }
 
 #[test]
 fn return_plan_shows_added_capacity() {
-    let node = Node::start();
-    drained(&node, &[]).ok();
+    let node = TestNode::start();
+    run_drain(&node, &[]).ok();
     {
-        let mut inside = node.inside();
-        let impact = &mut inside.boards.impact;
+        let mut inside = node.state();
+        let impact = &mut inside.canned.impact;
         let idle = |agents: &mut Option<proto::api::v1::AgentCounts>| {
             agents.get_or_insert_default().out_of_service = 25;
         };
@@ -404,15 +419,15 @@ fn return_plan_shows_added_capacity() {
         idle(&mut impact.queues[0].agents_there);
     }
     for verb in ["return", "cancel-drain"] {
-        let ran = node.run(&["site", verb, "kyiv", "--dry-run"]).ok();
+        let output = node.run(&["site", verb, "kyiv", "--dry-run"]).ok();
         assert!(
-            ran.out.contains("25 available agents at the site receive contacts again"),
+            output.out.contains("25 available agents at the site receive contacts again"),
             "{}",
-            ran.out
+            output.out
         );
-        assert!(ran.out.contains("92.9 % → 65.0 %"), "{}", ran.out);
-        assert!(!ran.out.contains("118.2 %"), "{}", ran.out);
-        let row = ran.out.lines().find(|line| line.starts_with("billing")).expect("a row");
+        assert!(output.out.contains("92.9 % → 65.0 %"), "{}", output.out);
+        assert!(!output.out.contains("118.2 %"), "{}", output.out);
+        let row = output.out.lines().find(|line| line.starts_with("billing")).expect("a row");
         let row: Vec<_> = row.split_whitespace().collect();
         assert_eq!(row[..6], ["billing", "4", "9", "3", "28", "26"], "1 elsewhere, 25 there");
     }
@@ -420,23 +435,27 @@ fn return_plan_shows_added_capacity() {
 
 #[test]
 fn second_drain_warns_that_first_site_must_stay_up() {
-    let node = Node::start();
-    if let Some(quorum) = &mut node.inside().boards.impact.quorum {
+    let node = TestNode::start();
+    if let Some(quorum) = &mut node.state().canned.impact.quorum {
         quorum.drained_needed = vec!["lviv".into()];
     }
-    let ran = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
-    assert!(ran.out.contains("keep the already drained sites (lviv) running"), "{}", ran.out);
+    let output = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
+    assert!(output.out.contains("keep the already drained sites (lviv) running"), "{}", output.out);
 }
 
 #[test]
 fn site_is_declared_lost_and_returns() {
-    let node = Node::start();
+    let node = TestNode::start();
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
-    let ran = node.run(&give_up);
-    assert_eq!(ran.error(), "E-PRECONDITION");
-    assert!(ran.err.contains("the site's nodes are reachable: omit --unplanned"), "{}", ran.err);
-    hush(&node);
-    node.inside().boards.preview = Some(previewed(Ok(Fate {
+    let output = node.run(&give_up);
+    assert_eq!(output.error(), "E-PRECONDITION");
+    assert!(
+        output.err.contains("the site's nodes are reachable: omit --unplanned"),
+        "{}",
+        output.err
+    );
+    mark_suspect(&node);
+    node.state().canned.preview = Some(preview_with(Ok(Fate {
         queue: "billing".into(),
         state: Some(State::Stage("stranded".into())),
         contacts: 5,
@@ -458,7 +477,7 @@ fn site_is_declared_lost_and_returns() {
     // An operator has confirmed that the site's Asterisk is off.
     let again = |version| {
         let cluster = proto::api::v1::ClusterStatus { version, ..Default::default() };
-        node.inside().boards.cluster = Some(cluster);
+        node.state().canned.cluster = Some(cluster);
         node.run(&give_up)
     };
     let refused = again(2);
@@ -471,7 +490,7 @@ fn site_is_declared_lost_and_returns() {
     assert!(early.err.contains("once its nodes are reachable and have caught up"), "{}", early.err);
     let site = SiteId::new("kyiv").expect("a slug");
     let caught_up = Submission::new(principal("node-1"), SiteCommand::CaughtUp { site }.into());
-    node.inside().apply(caught_up).expect("a node");
+    node.state().apply(caught_up).expect("a node");
     assert_eq!(state(&node), "returning");
     node.run(&["site", "return", "kyiv", "--reason", "back", "--yes"]).ok();
     assert_eq!(state(&node), "active");
@@ -481,10 +500,10 @@ fn site_is_declared_lost_and_returns() {
 
 #[test]
 fn drained_site_can_be_declared_lost() {
-    let node = Node::start();
+    let node = TestNode::start();
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
     assert_eq!(node.run(&give_up).error(), "E-PRECONDITION", "the site's nodes are still in use");
-    drained(&node, &[]).ok();
+    run_drain(&node, &[]).ok();
     let lost = node.run(&give_up).ok();
     assert!(
         !lost.out.contains("returns to service automatically"),
@@ -496,44 +515,48 @@ fn drained_site_can_be_declared_lost() {
 
 #[test]
 fn unknown_outcome_is_looked_up_or_names_its_request() {
-    let node = Node::start();
-    node.inside().fault = Fault::Unsure;
-    let ran = drained(&node, &["--timeout", "300ms", "-o", "json"]);
-    assert_eq!(ran.error(), "E-OUTCOME-UNKNOWN");
-    let json = ran.json();
+    let node = TestNode::start();
+    node.state().fault = Fault::UnknownOutcome;
+    let output = run_drain(&node, &["--timeout", "300ms", "-o", "json"]);
+    assert_eq!(output.error(), "E-OUTCOME-UNKNOWN");
+    let json = output.json();
     assert_eq!(json["outcome"]["outcome"], "unknown");
     let request = json["outcome"]["request"].as_str().expect("a request");
-    assert!(request.len() == 32 && ran.err.contains(request), "{}", ran.err);
+    assert!(request.len() == 32 && output.err.contains(request), "{}", output.err);
     assert_eq!(state(&node), "active");
 
     // The change is committed, but the responding node does not know that.
-    node.inside().fault = Fault::UnsureOfAll;
-    let known = drained(&node, &["--timeout", "300ms", "-o", "json"]).ok().json();
-    assert_eq!(known["outcome"]["outcome"], "done");
-    assert_eq!(known["outcome"]["new_revision"], 2);
+    node.state().fault = Fault::AppliedButUnknown;
+    let resolved = run_drain(&node, &["--timeout", "300ms", "-o", "json"]).ok().json();
+    assert_eq!(resolved["outcome"]["outcome"], "done");
+    assert_eq!(resolved["outcome"]["new_revision"], 2);
     assert_eq!(state(&node), "drained");
 }
 
 #[test]
 fn wait_reports_drain_progress() {
-    let node = Node::start();
-    ring(&node);
+    let node = TestNode::start();
+    offer_email(&node);
     let wait = ["drain", "kyiv", "--reason", "works", "--yes", "--wait", "-o", "json"];
-    let mut cancelled = Person::who_answers(&[], || {
+    let mut cancelled = ScriptedTerminal::with_answers(&[], || {
         let site = SiteId::new("kyiv").expect("a slug");
         let cancel = SiteCommand::CancelDrain { site, expected: None };
-        node.inside().configure(cancel).expect("the operator role suffices");
+        node.state().configure(cancel).expect("the operator role suffices");
     });
     let answer = run_at(&node, &wait, &mut cancelled).1.expect("told");
     let failure = answer.failure.expect("the site is not drained");
     assert_eq!(failure.code, ErrorCode::NotDrained);
     assert!(failure.why.contains("the site is active"), "{failure}");
-    assert!(cancelled.seen.starts_with("kyiv: 1 offered, 2 in conversation"), "{}", cancelled.seen);
+    assert!(
+        cancelled.shown.starts_with("kyiv: 1 offered, 2 in conversation"),
+        "{}",
+        cancelled.shown
+    );
 
     let shown = node.run(&["site", "show", "kyiv", "-o", "json"]);
     assert_eq!(shown.error(), "E-NOT-FOUND", "this node's dashboard snapshot has no sites");
-    let mut done = Person::who_answers(&[], || {
-        let mut inside = node.inside();
+    let mut done = ScriptedTerminal::with_answers(&[], || {
+        let mut inside = node.state();
         let contact = ContactId::new("mail").expect("a valid ID");
         let with = inside.centre.contact(&contact).and_then(|c| c.stage.engagement());
         let token = with.expect("offered").token;
@@ -544,5 +567,5 @@ fn wait_reports_drain_progress() {
     assert_eq!(answer.failure, None);
     let json: serde_json::Value = serde_json::from_str(&answer.text).expect("JSON");
     assert_eq!(json["state"], "drained");
-    is_documented(&json);
+    assert_documented(&json);
 }

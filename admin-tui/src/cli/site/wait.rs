@@ -8,11 +8,11 @@ use language::{fixed, received, tr};
 use proto::api::v1 as api;
 use tokio::time::sleep;
 
-use super::impact::Impact;
-use crate::conversation::ClusterConnection;
+use super::impact::ImpactReport;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{plain, time};
-use crate::stop::Stop;
+use crate::stop::StopSignals;
 use crate::terminal::Terminal;
 
 /// The polling interval.
@@ -28,11 +28,11 @@ pub(super) fn wait_until_drained(
     site: &SiteId,
     terminal: &mut dyn Terminal,
 ) -> Result<(), Failure> {
-    conversation.ask(|client| follow(client, site, terminal))
+    conversation.request(|client| follow(client, site, terminal))
 }
 
 async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> Result<(), Failure> {
-    let stop = Stop::listen().map_err(|error| {
+    let stop = StopSignals::listen().map_err(|error| {
         Failure::new(
             ErrorCode::System,
             tr!("drain-wait-failed", site),
@@ -40,17 +40,17 @@ async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> R
             tr!("drain-wait-failed-remedy", site),
         )
     })?;
-    let ask = api::GetSiteImpactRequest { linearizable: true, site: site.to_string() };
-    let mut said = String::new();
+    let request = api::GetSiteImpactRequest { linearizable: true, site: site.to_string() };
+    let mut last_message = String::new();
     loop {
         let answer = tokio::select! {
             biased;
-            () = stop.asked() => return Err(interrupted(site)),
-            answer = client.ask(ask.clone()) => answer,
+            () = stop.requested() => return Err(interrupted(site)),
+            answer = client.ask(request.clone()) => answer,
         };
         let line = match answer {
             Ok(answer) => {
-                let (_, now) = Impact::of(answer)?;
+                let (_, now) = ImpactReport::of(answer)?;
                 match now.state {
                     "drained" => return Ok(()),
                     "draining" => drain_progress(&now),
@@ -63,20 +63,20 @@ async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> R
             }
             Err(error) => return Err(error.into()),
         };
-        if line != said {
+        if line != last_message {
             terminal.say(&format!("{site}: {line}"));
-            said = line;
+            last_message = line;
         }
         tokio::select! {
             biased;
-            () = stop.asked() => return Err(interrupted(site)),
+            () = stop.requested() => return Err(interrupted(site)),
             () = sleep(POLL_INTERVAL) => {}
         }
     }
 }
 
-fn drain_progress(now: &Impact) -> String {
-    let left = now.progress().words();
+fn drain_progress(now: &ImpactReport) -> String {
+    let left = now.progress().remaining_text();
     match &now.drain {
         Some(drain) if !drain.deadline_passed => {
             // Omit the remaining time, which would print a new line every second.

@@ -15,13 +15,13 @@ use proto::stored::v1::BackupHead;
 use proto::stored::v1::backup_item::Item;
 use serde::Serialize;
 
-use super::secret;
+use super::passphrase_input;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Facts, Printable, time};
+use crate::output::{Printable, PropertyList, time};
 
 /// A summary of a backup's contents.
 #[derive(Debug, Serialize)]
-pub(super) struct Summary {
+pub(super) struct BackupSummary {
     file: String,
     bytes: u64,
     name: String,
@@ -53,9 +53,9 @@ pub(super) struct Summary {
     encrypted: bool,
 }
 
-impl Printable for Summary {
+impl Printable for BackupSummary {
     fn table(&self) -> String {
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         let key = match self.authority {
             true => tr!("backup-ca-key-included"),
             false => tr!("backup-ca-key-missing"),
@@ -126,7 +126,7 @@ pub(super) fn read(
     path: &Path,
     file: File,
     passphrase: impl FnOnce() -> Result<String, Failure>,
-) -> Result<Summary, Failure> {
+) -> Result<BackupSummary, Failure> {
     let failed = |error: io::Error| Failure::unreadable(path, &error);
     let bytes = Rc::new(Cell::new(0));
     let (encrypted, file) =
@@ -134,7 +134,9 @@ pub(super) fn read(
     let candidates = if encrypted { candidates(&passphrase()?) } else { Vec::new() };
     let mut file = encrypted::open_with_any(file, &candidates).map_err(|why| match why {
         Unreadable::Io(error) => failed(error),
-        Unreadable::NoPassphrase | Unreadable::WrongPassphrase => secret::wrong(path),
+        Unreadable::NoPassphrase | Unreadable::WrongPassphrase => {
+            passphrase_input::wrong_passphrase(path)
+        }
     })?;
     let mut verifier = Verifier::new(path);
     let mut piece = vec![0; PIECE_BYTES];
@@ -157,17 +159,17 @@ pub(super) struct Verifier<'a> {
     reader: Reader,
     restorer: Option<Restorer>,
     head: Option<BackupHead>,
-    authority: bool,
+    has_ca: bool,
 }
 
 impl<'a> Verifier<'a> {
     pub(super) fn new(path: &'a Path) -> Self {
         let (reader, restorer) = (Reader::new(), Some(Restorer::new()));
-        Self { path, reader, restorer, head: None, authority: false }
+        Self { path, reader, restorer, head: None, has_ca: false }
     }
 
     pub(super) fn push(&mut self, piece: &[u8]) -> Result<(), Failure> {
-        let Self { path, reader, restorer, head, authority } = self;
+        let Self { path, reader, restorer, head, has_ca } = self;
         let pushed = reader.push(piece, |item| {
             match item {
                 Item::Head(found) => *head = Some(found),
@@ -178,7 +180,7 @@ impl<'a> Verifier<'a> {
                     let more = so_far.push(&bytes);
                     *restorer = Some(more.map_err(|why| BackupReadError::State(why.to_string()))?);
                 }
-                Item::Authority(_) => *authority = true,
+                Item::Authority(_) => *has_ca = true,
                 Item::Segment(_) | Item::Records(_) | Item::End(_) => {}
             }
             Ok::<_, BackupReadError>(())
@@ -190,8 +192,8 @@ impl<'a> Verifier<'a> {
     }
 
     /// Completes the verification. `bytes` and `encrypted` describe the file as stored.
-    pub(super) fn finish(self, bytes: u64, encrypted: bool) -> Result<Summary, Failure> {
-        let Self { path, reader, restorer, head, authority } = self;
+    pub(super) fn finish(self, bytes: u64, encrypted: bool) -> Result<BackupSummary, Failure> {
+        let Self { path, reader, restorer, head, has_ca } = self;
         let bad = |why: &str| damaged(path, why);
         let bad_state = |why: &str| damaged_state(path, why);
         reader.finish().map_err(|why| bad(&why.to_string()))?;
@@ -200,7 +202,7 @@ impl<'a> Verifier<'a> {
         let head: BackupHead = head.ok_or_else(|| bad(tr!("backup-header-missing")))?;
         let log_id = head.log_id.ok_or_else(|| bad(tr!("backup-log-position-missing")))?;
         let (contacts, agents, queues, sites) = centre.counts();
-        Ok(Summary {
+        Ok(BackupSummary {
             file: path.display().to_string(),
             bytes,
             name: crate::output::plain(&head.name).into_owned(),
@@ -219,7 +221,7 @@ impl<'a> Verifier<'a> {
             nodes: centre.nodes().count(),
             segments: head.segments,
             record_bytes: head.record_bytes,
-            authority,
+            authority: has_ca,
             encrypted,
         })
     }
@@ -229,7 +231,7 @@ fn damaged_state(path: &Path, why: &str) -> Failure {
     damaged(path, &tr!("backup-state-invalid", why = received(why)))
 }
 
-impl Summary {
+impl BackupSummary {
     /// Returns whether the backup contains the CA key.
     pub(super) fn has_ca_key(&self) -> bool {
         self.authority

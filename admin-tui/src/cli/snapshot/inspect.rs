@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::secret::Opens;
-use super::{file, secret};
+use super::passphrase_input::PassphraseUse;
+use super::{file, passphrase_input};
 use crate::failure::Failure;
 use crate::options::Options;
 use crate::output::print;
@@ -29,6 +29,12 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
     let InspectArgs { file: path, passphrase_file } = args;
-    let passphrase = || secret::to_open(Opens::Backup, passphrase_file.as_deref(), terminal);
+    let passphrase = || {
+        passphrase_input::obtain_existing(
+            PassphraseUse::Backup,
+            passphrase_file.as_deref(),
+            terminal,
+        )
+    };
     print(&file::read(path, file::open(path)?, passphrase)?, options.output)
 }

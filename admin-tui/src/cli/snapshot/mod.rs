@@ -2,9 +2,9 @@
 
 mod file;
 mod inspect;
+mod passphrase_input;
 mod restore;
 mod save;
-mod secret;
 
 use std::path::PathBuf;
 
@@ -17,7 +17,7 @@ pub use restore::RestoreArgs;
 pub use save::SaveArgs;
 
 use super::effect::Effect;
-use crate::failure::{Answer, ErrorCode, Failure};
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::terminal::Terminal;
 
@@ -40,10 +40,10 @@ impl SnapshotVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
             // Taking a backup adds an audit entry.
-            Self::Save(_) => Effect::Changes,
+            Self::Save(_) => Effect::Change,
             Self::Inspect(_) => Effect::None,
             // The cluster restarts from the backup.
-            Self::Restore(_) => Effect::Changes,
+            Self::Restore(_) => Effect::Change,
         }
     }
 
@@ -63,7 +63,7 @@ impl SnapshotVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         if self.inputs().filter(|path| files::is_stdin(path)).count() > 1 {
             return Err(Failure::new(
                 ErrorCode::InvalidArgument,
@@ -74,8 +74,8 @@ impl SnapshotVerb {
         }
         match self {
             Self::Save(args) => save::run(options, args, terminal),
-            Self::Inspect(args) => inspect::run(options, args, terminal).map(Answer::from),
-            Self::Restore(args) => restore::run(args, terminal).map(Answer::from),
+            Self::Inspect(args) => inspect::run(options, args, terminal).map(CommandOutput::from),
+            Self::Restore(args) => restore::run(args, terminal).map(CommandOutput::from),
         }
     }
 }

@@ -13,8 +13,8 @@ use clap::Args;
 use language::{Language, tr};
 use proto::{erased, files};
 
-use super::secret::Opens;
-use super::{file, secret};
+use super::passphrase_input::PassphraseUse;
+use super::{file, passphrase_input};
 use crate::daemon::Daemon;
 use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
@@ -80,8 +80,8 @@ fn erasure_list_path(
     if given.is_some() {
         return Ok(given.cloned());
     }
-    let question = tr!("restore-erased-list-prompt");
-    terminal.ask_typist(question).map(|answer| erased::named(&answer))
+    let prompt = tr!("restore-erased-list-prompt");
+    terminal.prompt_if_typed(prompt).map(|answer| erased::named(&answer))
 }
 
 /// Descriptors that the daemon inherits in place of streams that this process has consumed.
@@ -118,13 +118,15 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
         backup = files::temporary_copy(backup).map_err(unreadable)?;
         backup_path = inherited.pass(&backup).map_err(unreadable)?;
     }
-    let mut ask = |what| secret::to_open(what, args.passphrase_file.as_deref(), terminal);
+    let mut obtain =
+        |what| passphrase_input::obtain_existing(what, args.passphrase_file.as_deref(), terminal);
     let mut passphrase = None;
-    let summary =
-        file::read(&args.file, backup, || Ok(passphrase.insert(ask(Opens::Backup)?).clone()))?;
+    let summary = file::read(&args.file, backup, || {
+        Ok(passphrase.insert(obtain(PassphraseUse::Backup)?).clone())
+    })?;
     let needs_key = summary.has_ca_key() && !args.new_authority && args.authority.is_none();
     if needs_key && passphrase.is_none() {
-        passphrase = Some(ask(Opens::Key)?);
+        passphrase = Some(obtain(PassphraseUse::CaKey)?);
     }
     let not_restored = |why: String, remedy: &str| {
         Failure::new(ErrorCode::NotRestored, tr!("restore-failed"), why, remedy)
@@ -144,8 +146,8 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
         command.args(value.into_iter().flat_map(|value| [name, value]));
     }
     let system = |error: io::Error| not_restored(error.to_string(), tr!("remedy-try-again"));
-    if let Some(authority) = &args.authority {
-        command.arg("--authority").arg(inherited.argument(authority).map_err(system)?);
+    if let Some(ca) = &args.authority {
+        command.arg("--authority").arg(inherited.argument(ca).map_err(system)?);
     }
     if let Some(list) = erasure_list_path(args.erased.as_ref(), terminal).map_err(system)? {
         command.arg("--erased").arg(inherited.argument(&list).map_err(system)?);
@@ -177,14 +179,14 @@ mod tests {
     use super::*;
 
     /// A terminal that gives this answer, or is unattended if `None`.
-    struct Person(Option<&'static str>);
+    struct FixedTerminal(Option<&'static str>);
 
-    impl Terminal for Person {
+    impl Terminal for FixedTerminal {
         fn is_attended(&self) -> bool {
             self.0.is_some()
         }
 
-        fn ask(&mut self, _: &str, _: &str) -> io::Result<String> {
+        fn prompt(&mut self, _: &str, _: &str) -> io::Result<String> {
             self.0.map(str::to_owned).ok_or_else(|| io::Error::other("nobody is there"))
         }
 
@@ -194,10 +196,11 @@ mod tests {
     }
 
     #[test]
-    fn who_types_the_command_is_asked_for_the_list_of_erased_customers() {
+    fn interactive_restore_prompts_for_erasure_list() {
         let list = |given: Option<&str>, answer| {
             let given = given.map(PathBuf::from);
-            let list = erasure_list_path(given.as_ref(), &mut Person(answer)).expect("an answer");
+            let list =
+                erasure_list_path(given.as_ref(), &mut FixedTerminal(answer)).expect("an answer");
             list.map(|file| file.display().to_string())
         };
         assert_eq!(list(None, Some("erased.txt")).as_deref(), Some("erased.txt"));

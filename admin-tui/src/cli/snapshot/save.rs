@@ -12,12 +12,12 @@ use proto::files;
 use proto::stored::v1::backup_item::Item;
 use rustix::fs::{OFlags, fcntl_getfl, fstat, stat};
 
-use super::super::part::{Part, keep_stdout_for_data};
+use super::super::output_file::{OutputFile, keep_stdout_for_data};
 use super::file::Verifier;
-use super::secret::Opens;
-use super::{file, secret};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, ErrorCode, Failure};
+use super::passphrase_input::PassphraseUse;
+use super::{file, passphrase_input};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::print;
 use crate::terminal::Terminal;
@@ -64,7 +64,7 @@ pub(super) fn run(
     options: &Options,
     args: &SaveArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let SaveArgs { file: path, passphrase_file, without_authority, encrypt, force, reason } = args;
     let needs_no_passphrase = *without_authority && !encrypt;
     if needs_no_passphrase && passphrase_file.is_some() {
@@ -94,12 +94,14 @@ pub(super) fn run(
     }
     let passphrase = match passphrase_file {
         _ if needs_no_passphrase => None,
-        Some(path) => Some(secret::from_file(path)?),
-        None => match secret::from_environment()? {
+        Some(path) => Some(passphrase_input::from_file(path)?),
+        None => match passphrase_input::from_environment()? {
             Some(passphrase) => Some(passphrase),
-            None if *encrypt => Some(secret::prompt_passphrase(terminal, Opens::Backup, true)?),
+            None if *encrypt => {
+                Some(passphrase_input::prompt_passphrase(terminal, PassphraseUse::Backup, true)?)
+            }
             None if terminal.is_attended() => {
-                Some(secret::prompt_passphrase(terminal, Opens::Key, true)?)
+                Some(passphrase_input::prompt_passphrase(terminal, PassphraseUse::CaKey, true)?)
             }
             None => {
                 // An unattended backup without the key is better than none.
@@ -108,32 +110,34 @@ pub(super) fn run(
             }
         },
     };
-    let passphrase = passphrase.as_deref().map(secret::normalise_new_passphrase).transpose()?;
+    let passphrase =
+        passphrase.as_deref().map(passphrase_input::normalise_new_passphrase).transpose()?;
     let conversation = ClusterConnection::open(options)?;
     let encrypts = passphrase.as_deref().filter(|_| *encrypt);
     let mut to = To::create(path, encrypts)?;
     let reason = reason.as_ref().map(Label::as_str);
     let seals = passphrase.as_deref().filter(|_| !without_authority);
-    let mut backup = conversation
-        .ask(|client| async move { client.backup_with_ca_key_if_available(seals, reason).await })?;
+    let mut backup = conversation.request(|client| async move {
+        client.backup_with_ca_key_if_available(seals, reason).await
+    })?;
     terminal.say(&tr!("backup-receiving", node = backup.endpoint()));
-    let mut came = Came::new(path);
+    let mut download = BackupDownload::new(path);
     // A stream cannot be read back, so the bytes are verified as they pass.
-    let mut verifier = to.part.output().is_direct().then(|| Verifier::new(path));
+    let mut verifier = to.output.output().is_direct().then(|| Verifier::new(path));
     loop {
-        let (piece, sending) = conversation.ask(|_| async move {
+        let (piece, sending) = conversation.request(|_| async move {
             let piece = backup.piece().await;
             piece.map(|piece| (piece, backup))
         })?;
         backup = sending;
         let Some(piece) = piece else { break };
-        came.take(&piece, terminal)?;
+        download.push(&piece, terminal)?;
         if let Some(verifier) = &mut verifier {
             verifier.push(&piece)?;
         }
         to.write(&piece)?;
     }
-    came.finish()?;
+    download.finish()?;
     let (mut part, bytes) = to.finish()?;
     let summary = match verifier {
         Some(verifier) => verifier.finish(bytes, *encrypt)?,
@@ -152,7 +156,7 @@ pub(super) fn run(
 
 /// The backup being written, with optional encryption.
 struct To {
-    part: Part,
+    output: OutputFile,
     encrypter: Option<Encrypter>,
     /// The encryption header, held back until data arrives so that a failed request writes nothing
     /// to a pipe.
@@ -163,8 +167,8 @@ struct To {
 
 impl To {
     fn create(path: &Path, passphrase: Option<&str>) -> Result<Self, Failure> {
-        let part = Part::create(path)?;
-        if part.output().is_terminal() {
+        let output = OutputFile::create(path)?;
+        if output.output().is_terminal() {
             return Err(Failure::new(
                 ErrorCode::InvalidArgument,
                 tr!("backup-not-created"),
@@ -172,54 +176,55 @@ impl To {
                 tr!("backup-terminal-remedy"),
             ));
         }
-        let begun = passphrase.map(|passphrase| Encrypter::begin(passphrase.as_bytes()));
-        let (encrypter, header) = begun.transpose().map_err(|error| part.failed(error))?.unzip();
-        Ok(Self { part, encrypter, header: header.unwrap_or_default(), bytes: 0 })
+        let started = passphrase.map(|passphrase| Encrypter::begin(passphrase.as_bytes()));
+        let (encrypter, header) =
+            started.transpose().map_err(|error| output.failed(error))?.unzip();
+        Ok(Self { output, encrypter, header: header.unwrap_or_default(), bytes: 0 })
     }
 
     fn write_raw(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         let header = std::mem::take(&mut self.header);
         self.bytes += (header.len() + bytes.len()) as u64;
-        self.part.write(&header)?;
-        self.part.write(bytes)
+        self.output.write(&header)?;
+        self.output.write(bytes)
     }
 
     fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
         match &mut self.encrypter {
             None => self.write_raw(bytes),
             Some(encrypter) => {
-                let ready = encrypter.push(bytes).map_err(|error| self.part.failed(error))?;
+                let ready = encrypter.push(bytes).map_err(|error| self.output.failed(error))?;
                 self.write_raw(&ready)
             }
         }
     }
 
     /// Writes the end of the backup. Returns the unpublished output and its size in bytes.
-    fn finish(mut self) -> Result<(Part, u64), Failure> {
+    fn finish(mut self) -> Result<(OutputFile, u64), Failure> {
         if let Some(encrypter) = self.encrypter.take() {
-            let end = encrypter.end().map_err(|error| self.part.failed(error))?;
+            let end = encrypter.end().map_err(|error| self.output.failed(error))?;
             self.write_raw(&end)?;
         }
-        Ok((self.part, self.bytes))
+        Ok((self.output, self.bytes))
     }
 }
 
 /// Validates the incoming backup stream and reports progress.
-struct Came<'a> {
+struct BackupDownload<'a> {
     path: &'a Path,
     reader: Reader,
     bytes: u64,
     records: (u64, u64),
-    said: Instant,
+    reported_at: Instant,
 }
 
-impl<'a> Came<'a> {
+impl<'a> BackupDownload<'a> {
     fn new(path: &'a Path) -> Self {
-        let (reader, said) = (Reader::new(), Instant::now());
-        Self { path, reader, bytes: 0, records: (0, 0), said }
+        let (reader, reported_at) = (Reader::new(), Instant::now());
+        Self { path, reader, bytes: 0, records: (0, 0), reported_at }
     }
 
-    fn take(&mut self, piece: &[u8], terminal: &mut dyn Terminal) -> Result<(), Failure> {
+    fn push(&mut self, piece: &[u8], terminal: &mut dyn Terminal) -> Result<(), Failure> {
         self.bytes += piece.len() as u64;
         let records = &mut self.records;
         let pushed = self.reader.push(piece, |item| {
@@ -231,8 +236,8 @@ impl<'a> Came<'a> {
             Ok::<_, BadBackup>(())
         });
         pushed.map_err(|why| file::damaged(self.path, &why.to_string()))?;
-        if self.said.elapsed() >= PROGRESS_INTERVAL {
-            self.said = Instant::now();
+        if self.reported_at.elapsed() >= PROGRESS_INTERVAL {
+            self.reported_at = Instant::now();
             let megabytes = |bytes: u64| bytes / 1_000_000;
             let (done, all) = self.records;
             let text = tr!(

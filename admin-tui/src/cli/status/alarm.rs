@@ -15,7 +15,7 @@ pub(super) fn summary(alarms: &[AlarmRow]) -> Option<String> {
         (shelved, tr!("status-alarms-shelved", count = shelved)),
     ];
     let counts = counts.into_iter().filter(|(count, _)| *count > 0);
-    let counts: Vec<_> = counts.map(|(_, words)| words).collect();
-    let see = tr!("status-alarms-hint");
-    (!counts.is_empty()).then(|| format!("{}; {see}", counts.join(", ")))
+    let counts: Vec<_> = counts.map(|(_, text)| text).collect();
+    let hint = tr!("status-alarms-hint");
+    (!counts.is_empty()).then(|| format!("{}; {hint}", counts.join(", ")))
 }

@@ -15,9 +15,9 @@ use super::AlarmRow;
 use crate::output::time;
 
 /// The timeout for island queries. Nodes on the other side of a partition never respond.
-pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(1);
+pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 /// The id prefix of island alarms.
-const ALARM: &str = "island:";
+const ALARM_PREFIX: &str = "island:";
 
 /// An island that is serving callers or being merged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -70,30 +70,30 @@ pub(crate) struct Islands {
     /// Islands that are serving or being merged, sorted by site.
     pub now: Vec<IslandRow>,
     /// Recent completed merges, newest first.
-    pub past: Vec<MergeRow>,
+    pub past_merges: Vec<MergeRow>,
 }
 
 impl Islands {
     /// Queries all nodes concurrently.
     pub(crate) async fn read(client: &Client) -> Self {
-        let answers = client.islands(ANSWER_WITHIN).await;
+        let answers = client.islands(QUERY_TIMEOUT).await;
         Self::of(answers.into_iter().map(|(_, answer)| answer))
     }
 
     pub(crate) fn of(answers: impl Iterator<Item = api::GetIslandResponse>) -> Self {
-        let (mut now, mut past) = (Vec::new(), BTreeMap::new());
+        let (mut now, mut past_merges) = (Vec::new(), BTreeMap::new());
         for answer in answers {
             let api::GetIslandResponse { node, island, given_back, .. } = answer;
             now.extend(island.and_then(|status| IslandRow::of(node, status)));
-            let rows = given_back.into_iter().filter(|known| known.whole).map(MergeRow::of);
-            past.extend(rows.map(|row| (row.epoch.clone(), row)));
+            let rows = given_back.into_iter().filter(|merge| merge.whole).map(MergeRow::of);
+            past_merges.extend(rows.map(|row| (row.epoch.clone(), row)));
         }
         now.sort_by(|a, b| (&a.site, a.began_ms).cmp(&(&b.site, b.began_ms)));
-        let mut past: Vec<_> = past.into_values().collect();
-        past.sort_by_key(|row| Reverse(row.at_ms));
+        let mut past_merges: Vec<_> = past_merges.into_values().collect();
+        past_merges.sort_by_key(|row| Reverse(row.at_ms));
         // The node that ran an island may not know yet that the merge has completed.
-        now.retain(|island| !past.iter().any(|row| row.epoch == island.epoch));
-        Self { now, past }
+        now.retain(|island| !past_merges.iter().any(|row| row.epoch == island.epoch));
+        Self { now, past_merges }
     }
 }
 
@@ -133,7 +133,7 @@ impl IslandRow {
         format!("{calls}, {agents}; {left}")
     }
 
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let (site, progress) = (&self.site, self.progress());
         match self.state {
             "serves" => tr!("island-status-active", site, time = time(self.began_ms), progress),
@@ -155,24 +155,24 @@ fn hex(epoch: u64) -> String {
 }
 
 /// Returns the texts of island alarms for sites that are not in `known`.
-pub(super) fn suspected_islands(alarms: &[AlarmRow], known: &[IslandRow]) -> Vec<String> {
+pub(super) fn suspected_islands(alarms: &[AlarmRow], merge: &[IslandRow]) -> Vec<String> {
     let is_new = |alarm: &&AlarmRow| {
-        let site = alarm.id.strip_prefix(ALARM);
-        site.is_some_and(|site| !known.iter().any(|island| island.site == site))
+        let site = alarm.id.strip_prefix(ALARM_PREFIX);
+        site.is_some_and(|site| !merge.iter().any(|island| island.site == site))
     };
     alarms.iter().filter(is_new).map(|alarm| received(&alarm.text).into_owned()).collect()
 }
 
 /// Returns whether an alarm concerns a site that may be in island mode.
 pub(crate) fn is_island_alarm(alarm: &str) -> bool {
-    alarm.starts_with(ALARM)
+    alarm.starts_with(ALARM_PREFIX)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn answer(node: u64, epoch: u64, whole: bool) -> api::GetIslandResponse {
+    fn island_response(node: u64, epoch: u64, whole: bool) -> api::GetIslandResponse {
         let island =
             stored::Island { epoch, site: "kyiv".into(), began_ms: 1_000, ..Default::default() };
         let status = api::IslandStatus {
@@ -183,28 +183,28 @@ mod tests {
             to_give_back: 31,
             ended_by: None,
         };
-        let known =
+        let merge =
             stored::GivenBack { island: Some(island), whole, at_ms: 9_000, ..Default::default() };
         api::GetIslandResponse {
             node,
             site: "kyiv".into(),
             island: Some(status),
-            given_back: vec![known],
+            given_back: vec![merge],
             ..Default::default()
         }
     }
 
     #[test]
     fn island_is_listed_until_fully_merged() {
-        let islands = Islands::of([answer(1, 0xfeed, false)].into_iter());
-        let words =
+        let islands = Islands::of([island_response(1, 0xfeed, false)].into_iter());
+        let expected =
             "kyiv in ISLAND MODE since 1970-01-01 00:00:01Z: 1 call, 5 agents; 31 left to merge";
-        assert_eq!(islands.now.iter().map(IslandRow::words).collect::<Vec<_>>(), [words]);
-        assert_eq!((&*islands.now[0].epoch, islands.past.len()), ("000000000000feed", 0));
+        assert_eq!(islands.now.iter().map(IslandRow::describe).collect::<Vec<_>>(), [expected]);
+        assert_eq!((&*islands.now[0].epoch, islands.past_merges.len()), ("000000000000feed", 0));
         // Another node already knows that the merge is complete.
-        let mut other = answer(2, 0xfeed, true);
+        let mut other = island_response(2, 0xfeed, true);
         other.island = None;
-        let islands = Islands::of([answer(1, 0xfeed, false), other].into_iter());
-        assert!(islands.now.is_empty() && islands.past.len() == 1, "{islands:?}");
+        let islands = Islands::of([island_response(1, 0xfeed, false), other].into_iter());
+        assert!(islands.now.is_empty() && islands.past_merges.len() == 1, "{islands:?}");
     }
 }

@@ -3,7 +3,7 @@
 
 mod alarm;
 mod island;
-mod line;
+mod link;
 mod node;
 mod site;
 mod survival;
@@ -14,20 +14,20 @@ use language::{fixed, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use crate::conversation::ClusterConnection;
+use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printable, ahead, incomplete, note_zone};
-use survival::Survival;
+use crate::output::{Freshness, Printable, PropertyList, ahead, incomplete, note_zone};
+use survival::FaultTolerance;
 
 pub(super) use alarm::AlarmRow;
-pub(crate) use island::{ANSWER_WITHIN, IslandRow, Islands, MergeRow, is_island_alarm};
-pub(crate) use line::LinkRow;
+pub(crate) use island::{IslandRow, Islands, MergeRow, QUERY_TIMEOUT, is_island_alarm};
+pub(crate) use link::LinkRow;
 pub(crate) use node::NodeRow;
 pub(crate) use site::{Drain, SiteRow, Unreachable};
-pub(super) use survival::losses;
-pub(crate) use survival::missing_majority;
-pub(super) use upgrade::{Held, Progress, named};
+pub(super) use survival::format_tolerance;
+pub(crate) use survival::quorum_shortfall;
+pub(super) use upgrade::{BlockingNode, UpgradeProgress, format_blockers};
 
 /// Site states in which a site should not host the leader. Leadership moves as soon as another node
 /// can take it.
@@ -45,7 +45,7 @@ pub(super) fn read_cluster_linearizable(
 /// reports none.
 fn islands(options: &Options) -> Result<Islands, Failure> {
     let conversation = ClusterConnection::open(&options.for_members())?;
-    conversation.ask(|client| async move { Ok::<_, Failure>(Islands::read(&client).await) })
+    conversation.request(|client| async move { Ok::<_, Failure>(Islands::read(&client).await) })
 }
 
 /// Formats a node as `node 3 (lviv)`, or `node 3` if `site` is `None`.
@@ -74,7 +74,7 @@ impl RunningDrill {
         Self { id, site, until_ms, aborted: drill.aborted.is_some() }
     }
 
-    fn words(&self, now_ms: u64) -> String {
+    fn describe(&self, now_ms: u64) -> String {
         let Self { id, site, until_ms, aborted } = self;
         match *aborted || *until_ms <= now_ms {
             true => tr!("status-drill-recovering", id, site),
@@ -85,7 +85,7 @@ impl RunningDrill {
 
 /// The cluster, its nodes and its sites.
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct Status {
+pub(in crate::cli) struct StatusReport {
     freshness: Freshness,
     name: String,
     id: String,
@@ -94,7 +94,7 @@ pub(in crate::cli) struct Status {
     /// The active feature level.
     pub(in crate::cli) rules: u32,
     /// The progress of the upgrade to the next feature level.
-    pub(in crate::cli) upgrade: Progress,
+    pub(in crate::cli) upgrade: UpgradeProgress,
     replay: bool,
     /// Whether there is a leader with a quorum. Without one, nothing is committed and no contact is
     /// routed.
@@ -107,7 +107,7 @@ pub(in crate::cli) struct Status {
     agents: u64,
     queues: u64,
     members_revision: u64,
-    survival: Survival,
+    survival: FaultTolerance,
     /// The running drill, if any.
     drill: Option<RunningDrill>,
     pub(in crate::cli) alarms: Vec<AlarmRow>,
@@ -118,12 +118,12 @@ pub(in crate::cli) struct Status {
     pub(in crate::cli) islands: Vec<IslandRow>,
 }
 
-impl Status {
+impl StatusReport {
     pub(in crate::cli) fn read(options: &Options, read: ReadArgs) -> Result<Self, Failure> {
-        Self::ask(&ClusterConnection::open(options)?, read.linearizable)
+        Self::query(&ClusterConnection::open(options)?, read.linearizable)
     }
 
-    pub(in crate::cli) fn ask(
+    pub(in crate::cli) fn query(
         conversation: &ClusterConnection,
         linearizable: bool,
     ) -> Result<Self, Failure> {
@@ -146,7 +146,7 @@ impl Status {
         let api::ClusterStatus {
             name,
             id,
-            version: rules,
+            version: feature_level,
             replay,
             state_hash,
             nodes,
@@ -164,18 +164,18 @@ impl Status {
         } = cluster;
         note_zone(&time_zone);
         let nodes = NodeRow::all(nodes, &freshness);
-        let survival = Survival::of(&nodes);
+        let survival = FaultTolerance::of(&nodes);
         let sites = sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));
         let sites = sites.collect();
         let lines = LinkRow::all(lines, lines_shortened, &nodes, &freshness);
         Ok(Self {
             name,
             id,
-            version: rules,
-            rules,
-            upgrade: Progress::of(rules, &nodes, freshness.node),
+            version: feature_level,
+            rules: feature_level,
+            upgrade: UpgradeProgress::of(feature_level, &nodes, freshness.node),
             replay,
-            decides: freshness.hears_a_leader(),
+            decides: freshness.has_recent_leader(),
             leader: freshness.leader,
             term: freshness.term,
             state_hash,
@@ -195,7 +195,7 @@ impl Status {
     }
 
     /// Returns a failure if the cluster has no quorum.
-    pub(in crate::cli) fn undecided(&self) -> Option<Failure> {
+    pub(in crate::cli) fn no_quorum_failure(&self) -> Option<Failure> {
         (!self.decides).then(|| {
             Failure::new(
                 ErrorCode::NothingDecided,
@@ -218,7 +218,7 @@ impl Status {
     }
 }
 
-impl Printable for Status {
+impl Printable for StatusReport {
     fn table(&self) -> String {
         let leader = match self.leader {
             Some(node) => {
@@ -238,16 +238,16 @@ impl Printable for Status {
             None => tr!("status-no-leader-term", term = self.term),
         };
         let (hash, index) = (&self.state_hash, self.freshness.applied);
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         if let Some(drill) = &self.drill {
-            facts.fact("drill", drill.words(self.freshness.now_ms));
+            facts.fact("drill", drill.describe(self.freshness.now_ms));
         }
         if let Some(alarms) = alarm::summary(&self.alarms) {
             facts.fact("alarms", alarms);
         }
-        let islands = self.islands.iter().map(IslandRow::words);
-        for words in islands.chain(island::suspected_islands(&self.alarms, &self.islands)) {
-            facts.fact("island", words);
+        let islands = self.islands.iter().map(IslandRow::describe);
+        for text in islands.chain(island::suspected_islands(&self.alarms, &self.islands)) {
+            facts.fact("island", text);
         }
         facts
             .fact("cluster", format!("{} ({})", self.name, self.id))
@@ -255,9 +255,9 @@ impl Printable for Status {
             .fact("contacts", self.contacts.to_string())
             .fact("agents", self.agents.to_string())
             .fact("queues", self.queues.to_string())
-            .fact("feature level", self.upgrade.after(self.rules))
+            .fact("feature level", self.upgrade.describe(self.rules))
             .fact("state hash", tr!("status-hash-at-index", hash, index))
-            .fact("resilience", self.survival.words(self.decides));
+            .fact("resilience", self.survival.describe(self.decides));
         if let Some(lines) = LinkRow::summary(&self.lines) {
             facts.fact("links", lines);
         }
@@ -269,8 +269,8 @@ impl Printable for Status {
             facts.text(),
             NodeRow::table(&self.nodes, self.freshness.now_ms),
             SiteRow::table(&self.sites),
-            NodeRow::fetching(&self.nodes),
-            self.freshness.line()
+            NodeRow::fetch_progress(&self.nodes),
+            self.freshness.footer()
         )
     }
 }

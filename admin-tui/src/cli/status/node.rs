@@ -1,7 +1,7 @@
 //! The status row of a node.
 
 use acd::ids::{NodeId, SiteId};
-use acd::members::{Seat, spread_replacing};
+use acd::members::{VoterCandidate, spread_replacing};
 use acd::metrics::Ratio;
 use language::{fixed, tr};
 use proto::api::v1 as api;
@@ -80,27 +80,27 @@ impl NodeRow {
             if let Some(median) = median {
                 row.clock_error_ms = offset(row).map(|offset| offset - median);
             }
-            row.is_spare = row.may_vote() && !row.votes() && !voters.contains(&NodeId(row.id));
+            row.is_spare = row.can_vote() && !row.is_voting() && !voters.contains(&NodeId(row.id));
         }
         rows
     }
 
     /// Returns the voters that the leader would choose.
     fn voters(rows: &[Self]) -> Vec<NodeId> {
-        let may_vote = rows.iter().filter(|row| row.may_vote());
+        let may_vote = rows.iter().filter(|row| row.can_vote());
         let places = may_vote.filter_map(|row| Some((row, SiteId::new(&row.site).ok()?)));
         let places: Vec<_> = places.collect();
-        let seats = places.iter().map(|(row, site)| {
-            let (node, votes) = (NodeId(row.id), row.votes());
-            Seat { node, site, votes }
+        let candidates = places.iter().map(|(row, site)| {
+            let (node, votes) = (NodeId(row.id), row.is_voting());
+            VoterCandidate { node, site, votes }
         });
-        let vacated = rows.iter().filter(|row| row.leaving && row.votes());
+        let vacated = rows.iter().filter(|row| row.leaving && row.is_voting());
         let vacated: Vec<_> = vacated.filter_map(|row| SiteId::new(&row.site).ok()).collect();
-        spread_replacing(&seats.collect::<Vec<_>>(), &vacated.iter().collect::<Vec<_>>())
+        spread_replacing(&candidates.collect::<Vec<_>>(), &vacated.iter().collect::<Vec<_>>())
     }
 
     /// Returns whether the node is eligible to vote.
-    fn may_vote(&self) -> bool {
+    fn can_vote(&self) -> bool {
         matches!(self.wished, "voter" | "witness") && !self.leaving
     }
 
@@ -127,7 +127,7 @@ impl NodeRow {
             records_missing_to_ms,
             went_back,
         } = stored;
-        let meant = stored::NodeRole::try_from(role).unwrap_or_default();
+        let intended = stored::NodeRole::try_from(role).unwrap_or_default();
         // The responding node receives no heartbeats from itself.
         let answers = id == freshness.node;
         let state = match heard_ms {
@@ -137,7 +137,7 @@ impl NodeRow {
             None if !answers && applied.is_none() => "unknown",
             _ if went_back => "went-back",
             // A node without a quorum may still remember this node as the leader.
-            _ if !freshness.hears_a_leader() => "leaderless",
+            _ if !freshness.has_recent_leader() => "leaderless",
             _ if leads => "leading",
             _ => "following",
         };
@@ -146,12 +146,12 @@ impl NodeRow {
             id,
             site,
             address,
-            role: match (voter, meant) {
+            role: match (voter, intended) {
                 (true, stored::NodeRole::Witness) => "witness",
                 (true, _) => "voter",
                 (false, _) => "learner",
             },
-            wished: labels::node_role(meant),
+            wished: labels::node_role(intended),
             leaving,
             state,
             applied,
@@ -212,7 +212,7 @@ impl NodeRow {
 
     /// Returns a progress line for each node that is still fetching records from peers, which it
     /// does newest first.
-    pub(in crate::cli) fn fetching(nodes: &[Self]) -> String {
+    pub(in crate::cli) fn fetch_progress(nodes: &[Self]) -> String {
         let line = |row: &Self| {
             let (from, to) = row.records_missing_from_ms.zip(row.records_missing_to_ms)?;
             let (node, to) = (node_at(row.id, Some(&plain(&row.site))), time(to));
@@ -240,17 +240,17 @@ impl NodeRow {
         }
     }
 
-    pub(crate) fn votes(&self) -> bool {
+    pub(crate) fn is_voting(&self) -> bool {
         matches!(self.role, "voter" | "witness")
     }
 
     /// Returns whether the node does not count towards the quorum.
     pub(crate) fn is_lost(&self) -> bool {
-        self.is_silent() || self.state == "went-back"
+        self.is_unreachable() || self.state == "went-back"
     }
 
     /// Returns whether the node is unreachable, in which case its version is unknown.
-    pub(crate) fn is_silent(&self) -> bool {
+    pub(crate) fn is_unreachable(&self) -> bool {
         matches!(self.state, "silent" | "unknown")
     }
 
@@ -301,8 +301,8 @@ mod tests {
 
     fn freshness() -> Freshness {
         let (leader, age_ms) = (Some(1), Some(100));
-        let known = api::Freshness { leader, age_ms, ..api::Freshness::default() };
-        let stored = api::Freshness { node: 1, applied: 100, lag: 5, ..known };
+        let reported = api::Freshness { leader, age_ms, ..api::Freshness::default() };
+        let stored = api::Freshness { node: 1, applied: 100, lag: 5, ..reported };
         Freshness::of(Some(stored)).expect("complete")
     }
 
@@ -312,7 +312,7 @@ mod tests {
 
     #[test]
     fn node_state_follows_last_report() {
-        let heard = |heard_ms| api::NodeStatus {
+        let node_seen = |heard_ms| api::NodeStatus {
             node: 2,
             member: true,
             voter: true,
@@ -320,12 +320,12 @@ mod tests {
             heard_ms: Some(heard_ms),
             ..api::NodeStatus::default()
         };
-        let following = row(heard(200));
+        let following = row(node_seen(200));
         assert_eq!((following.state, following.role), ("following", "voter"));
         assert_eq!((following.applied, following.lag), (Some(80), Some(25)));
-        assert_eq!(row(api::NodeStatus { leads: true, ..heard(200) }).state, "leading");
+        assert_eq!(row(api::NodeStatus { leads: true, ..node_seen(200) }).state, "leading");
         // An isolated node may still remember this node as the leader.
-        assert_eq!(row(api::NodeStatus { leads: true, ..heard(3_000) }).state, "silent");
+        assert_eq!(row(api::NodeStatus { leads: true, ..node_seen(3_000) }).state, "silent");
         let unknown = row(api::NodeStatus { node: 3, member: true, ..api::NodeStatus::default() });
         assert_eq!((unknown.state, unknown.role, unknown.lag), ("unknown", "learner", None));
     }
@@ -399,10 +399,10 @@ mod tests {
             ..api::NodeStatus::default()
         });
         assert_eq!((own.state, own.applied, own.lag), ("leading", Some(100), Some(5)));
-        let alone = Freshness { age_ms: Some(8_000), ..freshness() };
+        let isolated = Freshness { age_ms: Some(8_000), ..freshness() };
         let old = api::NodeStatus { node: 1, member: true, leads: true, ..Default::default() };
         assert_eq!(
-            NodeRow::of(old, &alone).state,
+            NodeRow::of(old, &isolated).state,
             "leaderless",
             "a leader without a quorum is shown as leaderless"
         );

@@ -91,7 +91,7 @@ impl Drain {
         Self { deadline_ms, expiry_ms, callback, force, deadline_passed, expired }
     }
 
-    pub(in crate::cli) fn words(&self, now_ms: u64) -> String {
+    pub(in crate::cli) fn describe(&self, now_ms: u64) -> String {
         let mut all = vec![match self.deadline_passed {
             true => tr!("drain-deadline-passed").into(),
             false => tr!("drain-deadline", time = ahead(self.deadline_ms, now_ms)),
@@ -115,16 +115,16 @@ crate::cli::live::flattened!(SiteRow, Site);
 impl SiteRow {
     /// Builds the row. `nodes` are all members, as seen by the responding node.
     pub(crate) fn of(stored: api::SiteStatus, nodes: &[NodeRow], freshness: &Freshness) -> Self {
-        let mut row = Self::told(stored);
+        let mut row = Self::with_status(stored);
         let own: Vec<_> = nodes.iter().filter(|node| node.site == row.id).collect();
-        row.silent_nodes = own.iter().filter(|node| node.is_silent()).count();
+        row.silent_nodes = own.iter().filter(|node| node.is_unreachable()).count();
         // Without a leader, the cluster state does not mark unreachable sites.
         row.silent |=
-            !freshness.hears_a_leader() && !own.is_empty() && row.silent_nodes == own.len();
+            !freshness.has_recent_leader() && !own.is_empty() && row.silent_nodes == own.len();
         row
     }
 
-    fn told(stored: api::SiteStatus) -> Self {
+    fn with_status(stored: api::SiteStatus) -> Self {
         let now = (&stored).into();
         let returns_ms = match stored.state.and_then(|state| state.state) {
             Some(stored::site_state::State::Returning(returning)) => returning.until_ms,
@@ -177,13 +177,13 @@ impl SiteRow {
     }
 
     /// Returns whether the site receives contacts.
-    pub(crate) fn serves(&self) -> bool {
+    pub(crate) fn is_serving(&self) -> bool {
         self.state == "active" && !self.silent
     }
 
     /// Returns whether the site was shut down as planned: it is lost, but was drained and holds no
     /// contacts. This is not an emergency.
-    pub(crate) fn is_off_as_planned(&self) -> bool {
+    pub(crate) fn is_shut_down_as_planned(&self) -> bool {
         self.state == "lost" && self.drain.is_some() && self.engaged == 0
     }
 
@@ -257,7 +257,7 @@ mod tests {
     use super::*;
     use stored::site_state::{Active, Returning, State};
 
-    fn stored(state: State) -> api::SiteStatus {
+    fn site_status(state: State) -> api::SiteStatus {
         let agents = api::AgentCounts {
             free: 2,
             busy: 3,
@@ -280,7 +280,7 @@ mod tests {
 
     #[test]
     fn site_counts_agents_with_session_there() {
-        let row = SiteRow::told(stored(State::Active(Active {})));
+        let row = SiteRow::with_status(site_status(State::Active(Active {})));
         assert_eq!((row.agents, row.agents_by_state.unreachable), (11, 4));
         assert_eq!((row.occupancy, row.state_text()), (Some(0.75), "active, silent".into()));
     }
@@ -290,9 +290,9 @@ mod tests {
         let empty = api::SiteStatus {
             silent: false,
             nodes: Vec::new(),
-            ..stored(State::Active(Active {}))
+            ..site_status(State::Active(Active {}))
         };
-        let row = SiteRow::told(empty);
+        let row = SiteRow::with_status(empty);
         assert_eq!(
             (row.state, row.short_state()),
             ("active", "no nodes"),
@@ -303,7 +303,7 @@ mod tests {
     #[test]
     fn returning_site_shows_return_time() {
         let until_ms = Some(5);
-        let row = SiteRow::told(stored(State::Returning(Returning { until_ms })));
+        let row = SiteRow::with_status(site_status(State::Returning(Returning { until_ms })));
         assert_eq!((row.state, row.returns_ms), ("returning", Some(5)));
     }
 
@@ -315,9 +315,9 @@ mod tests {
             callback: true,
             ..stored::Drain::default()
         });
-        let text = drain.words(0);
+        let text = drain.describe(0);
         assert!(text.contains("in 10m; waiting contacts then become callbacks; expires"), "{text}");
         let late = Drain { deadline_passed: true, expired: true, ..drain };
-        assert!(late.words(0).contains("EXPIRED"), "{}", late.words(0));
+        assert!(late.describe(0).contains("EXPIRED"), "{}", late.describe(0));
     }
 }

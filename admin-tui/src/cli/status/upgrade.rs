@@ -1,7 +1,7 @@
 //! The progress of the upgrade to the next feature level.
 
 use acd::ids::NodeId;
-use acd::rules::{Knows, Upgrade, upgrade};
+use acd::rules::{SupportedLevel, Upgrade, upgrade};
 use language::tr;
 use serde::Serialize;
 
@@ -10,7 +10,7 @@ use crate::output::plain;
 
 /// A node that blocks an upgrade.
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct Held {
+pub(in crate::cli) struct BlockingNode {
     node: u64,
     site: String,
     /// The highest feature level that the node supports. `None` if the node is unreachable.
@@ -18,38 +18,38 @@ pub(in crate::cli) struct Held {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct Progress {
+pub(in crate::cli) struct UpgradeProgress {
     /// `none` (no node supports a higher level), `waits`, `ready`, or `unknown` (the responding
     /// node does not report feature levels).
     pub(in crate::cli) state: &'static str,
     /// The next feature level, if any node supports it.
     pub(in crate::cli) next: Option<u32>,
     /// The nodes that block the upgrade, sorted by id.
-    pub(in crate::cli) waits_for: Vec<Held>,
+    pub(in crate::cli) waits_for: Vec<BlockingNode>,
 }
 
-impl Progress {
+impl UpgradeProgress {
     /// Computes the progress. `rules` is the active feature level and `answers` is the responding
     /// node.
-    pub(in crate::cli) fn of(rules: u32, nodes: &[NodeRow], answers: u64) -> Self {
+    pub(in crate::cli) fn of(feature_level: u32, nodes: &[NodeRow], answers: u64) -> Self {
         let nothing = |state| Self { state, next: None, waits_for: Vec::new() };
         // A node that reports feature levels at all reports its own.
         if !nodes.iter().any(|row| row.id == answers && row.rules_known.is_some()) {
             return nothing("unknown");
         }
-        let knows = |row: &NodeRow| Knows {
+        let knows = |row: &NodeRow| SupportedLevel {
             node: NodeId(row.id),
-            rules: row.rules_known.filter(|_| !row.is_silent()),
+            rules: row.rules_known.filter(|_| !row.is_unreachable()),
         };
         let members: Vec<_> = nodes.iter().map(knows).collect();
-        match upgrade(rules, &members) {
+        match upgrade(feature_level, &members) {
             Upgrade::None => nothing("none"),
             Upgrade::Ready { next } => Self { next: Some(next), ..nothing("ready") },
             Upgrade::Waits { next, waits_for } => {
-                let held = |knows: Knows| {
+                let held = |knows: SupportedLevel| {
                     let row = nodes.iter().find(|row| row.id == knows.node.0)?;
                     let site = row.site.clone();
-                    Some(Held { node: row.id, site, rules_known: knows.rules })
+                    Some(BlockingNode { node: row.id, site, rules_known: knows.rules })
                 };
                 let waits_for = waits_for.into_iter().filter_map(held).collect();
                 Self { state: "waits", next: Some(next), waits_for }
@@ -58,12 +58,12 @@ impl Progress {
     }
 
     /// Formats the active feature level and the upgrade's progress.
-    pub(in crate::cli) fn after(&self, rules: u32) -> String {
-        let now = tr!("upgrade-current-level", rules);
+    pub(in crate::cli) fn describe(&self, feature_level: u32) -> String {
+        let now = tr!("upgrade-current-level", rules = feature_level);
         let then = match (self.next, self.state) {
             (Some(next), "ready") => tr!("upgrade-level-ready", next),
             (Some(next), _) => {
-                tr!("upgrade-level-blocked", next, nodes = named(&self.waits_for))
+                tr!("upgrade-level-blocked", next, nodes = format_blockers(&self.waits_for))
             }
             (None, "unknown") => tr!("upgrade-levels-not-reported").into(),
             (None, _) => return now,
@@ -73,13 +73,13 @@ impl Progress {
 }
 
 /// Formats the nodes that block an upgrade.
-pub(in crate::cli) fn named(nodes: &[Held]) -> String {
-    let words = nodes.iter().map(|held| {
+pub(in crate::cli) fn format_blockers(nodes: &[BlockingNode]) -> String {
+    let descriptions = nodes.iter().map(|held| {
         let node = node_at(held.node, Some(&plain(&held.site)));
         match held.rules_known {
-            Some(known) => tr!("upgrade-node-supports", node, known),
+            Some(supported) => tr!("upgrade-node-supports", node, known = supported),
             None => tr!("upgrade-node-unreachable", node),
         }
     });
-    words.collect::<Vec<_>>().join("; ")
+    descriptions.collect::<Vec<_>>().join("; ")
 }

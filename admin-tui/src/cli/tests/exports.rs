@@ -9,7 +9,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde_json::{Map, Value, json};
 
-use crate::testing::Node;
+use crate::testing::TestNode;
 
 /// A file of each format, with its options.
 const FILES: [(&str, &[&str]); 4] = [
@@ -24,26 +24,26 @@ const NOON_MS: u64 = 1_801_476_000_000;
 type Row = Map<String, Value>;
 
 /// Starts a node whose centre is in Kyiv's time zone.
-fn in_kyiv() -> Node {
-    let node = Node::start();
+fn node_in_kyiv() -> TestNode {
+    let node = TestNode::start();
     let cluster = api::ClusterStatus { time_zone: "Europe/Kyiv".into(), ..Default::default() };
-    node.inside().boards.cluster = Some(cluster);
+    node.state().canned.cluster = Some(cluster);
     node
 }
 
 /// Exports a report in each format, and returns the rows as read by openpyxl and DuckDB. Returns
 /// `None` if they are not installed.
-fn written(node: &Node, report: &str) -> Option<Vec<Vec<Row>>> {
-    let libraries = test_support::cache().join("clients/python");
+fn export_and_read(node: &TestNode, report: &str) -> Option<Vec<Vec<Row>>> {
+    let libraries = test_support::cache_dir().join("clients/python");
     let is_missing = |name: &&str| !libraries.join(name).exists();
     if let Some(name) = ["duckdb", "openpyxl"].into_iter().find(is_missing) {
-        let folder = libraries.display();
-        test_support::skip(format_args!("there is no {name} in {folder}: .ci/install gets it"));
+        let dir = libraries.display();
+        test_support::skip(format_args!("there is no {name} in {dir}: .ci/install gets it"));
         return None;
     }
     let report: Vec<_> = report.split(' ').collect();
     let files = FILES.map(|(name, style)| {
-        let file = node.file(name, "").display().to_string();
+        let file = node.write_file(name, "").display().to_string();
         node.run(&[&report[..], &["--file", &file], style].concat()).ok();
         file
     });
@@ -58,7 +58,7 @@ fn written(node: &Node, report: &str) -> Option<Vec<Vec<Row>>> {
 
 /// Normalises a field for comparison: strips the apostrophe that escapes formulas in CSV, and maps
 /// empty strings to null.
-fn meant(value: &Value) -> Value {
+fn normalise(value: &Value) -> Value {
     match value {
         Value::Number(number) => json!(number.as_f64()),
         Value::String(text) if text.is_empty() => Value::Null,
@@ -67,9 +67,9 @@ fn meant(value: &Value) -> Value {
     }
 }
 
-fn assert_alike(files: &[Vec<Row>]) {
+fn assert_same_rows(files: &[Vec<Row>]) {
     let of_row = |row: &Row| -> Row {
-        row.iter().map(|(name, value)| (name.clone(), meant(value))).collect()
+        row.iter().map(|(name, value)| (name.clone(), normalise(value))).collect()
     };
     let of_file = |rows: &Vec<Row>| rows.iter().map(of_row).collect::<Vec<_>>();
     assert_eq!(files.len(), FILES.len());
@@ -80,7 +80,7 @@ fn assert_alike(files: &[Vec<Row>]) {
 
 #[test]
 fn all_export_formats_hold_same_numbers() {
-    let node = in_kyiv();
+    let node = node_in_kyiv();
     let contacts = stored::QueueCounters {
         offered: 41,
         answered: 38,
@@ -99,8 +99,8 @@ fn all_export_formats_hold_same_numbers() {
     };
     let from_ms = NOON_MS + 1_800_000;
     let borys = api::ReportRow { from_ms, id: "borys".into(), ..api::ReportRow::default() };
-    node.inside().boards.report = vec![anna, borys];
-    let Some(files) = written(&node, "report agents --by 30m") else { return };
+    node.state().canned.report = vec![anna, borys];
+    let Some(files) = export_and_read(&node, "report agents --by 30m") else { return };
     for (name, value) in [
         ("from", json!("2027-02-01 12:00:00")),
         ("id", json!("anna")),
@@ -117,12 +117,12 @@ fn all_export_formats_hold_same_numbers() {
         (&later["from"], &later["occupancy"]),
         (&json!("2027-02-01 12:30:00"), &Value::Null)
     );
-    assert_alike(&files);
+    assert_same_rows(&files);
 }
 
 #[test]
 fn customer_data_is_exported_as_text() {
-    let node = in_kyiv();
+    let node = node_in_kyiv();
     let attribute =
         |name: &str, value: &str| stored::Attribute { name: name.into(), value: value.into() };
     let items = vec![
@@ -142,8 +142,8 @@ fn customer_data_is_exported_as_text() {
         ..stored::ContactRecord::default()
     };
     let record = Some(record);
-    node.inside().boards.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
-    let Some(files) = written(&node, "report contacts") else { return };
+    node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
+    let Some(files) = export_and_read(&node, "report contacts") else { return };
     for (name, value) in [
         ("customer", json!("=1+1")),
         ("number", json!("+380441234567")),
@@ -153,13 +153,13 @@ fn customer_data_is_exported_as_text() {
     ] {
         assert_eq!(files[0][0][name], value, "{name}");
     }
-    assert_alike(&files);
+    assert_same_rows(&files);
 }
 
 #[test]
 fn exported_file_is_not_world_readable() {
-    let node = in_kyiv();
-    let file = node.file("other.csv", "").with_file_name("contacts.csv");
+    let node = node_in_kyiv();
+    let file = node.write_file("other.csv", "").with_file_name("contacts.csv");
     node.run(&["report", "contacts", "--file", &file.display().to_string()]).ok();
     let mode = fs::metadata(&file).expect("the file was written").permissions().mode();
     assert_eq!(mode & 0o607, 0o600, "{mode:o}");

@@ -6,13 +6,13 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use stored::site_state::{Lost, State};
 
-use super::boards::node;
-use super::is_documented;
+use super::assert_documented;
+use super::fixtures::node;
 use crate::cli::Cli;
-use crate::testing::{ADMIN, Node};
+use crate::testing::{ADMIN, TestNode};
 
 /// Returns the status of node 1 in Kyiv after a minute without quorum.
-fn cut_off() -> api::GetIslandResponse {
+fn partitioned_status() -> api::GetIslandResponse {
     api::GetIslandResponse {
         node: 1,
         site: "kyiv".into(),
@@ -22,7 +22,7 @@ fn cut_off() -> api::GetIslandResponse {
     }
 }
 
-fn serving() -> api::IslandStatus {
+fn serving_island() -> api::IslandStatus {
     let island = stored::Island {
         epoch: 0xfeed,
         site: "kyiv".into(),
@@ -39,10 +39,10 @@ fn serving() -> api::IslandStatus {
     }
 }
 
-fn lose_kyiv(node: &Node) {
+fn lose_kyiv(node: &TestNode) {
     let state = stored::SiteState { state: Some(State::Lost(Lost {})) };
-    let mut inside = node.inside();
-    let cluster = inside.boards.cluster.as_mut().expect("the value was set earlier");
+    let mut inside = node.state();
+    let cluster = inside.canned.cluster.as_mut().expect("the value was set earlier");
     cluster.sites[0].state = Some(state);
     cluster.alarms.push(stored::Alarm {
         id: "island:kyiv".into(),
@@ -56,17 +56,17 @@ fn island_is_visible_from_both_sides() {
     let node = node();
     lose_kyiv(&node);
     let status = ["cluster", "status"];
-    let told = node.run(&status).ok().out;
-    assert!(told.contains("kyiv may be in island mode"), "{told}");
+    let output = node.run(&status).ok().out;
+    assert!(output.contains("kyiv may be in island mode"), "{output}");
 
-    node.inside().boards.island =
-        Some(api::GetIslandResponse { island: Some(serving()), ..cut_off() });
-    let words =
+    node.state().canned.island =
+        Some(api::GetIslandResponse { island: Some(serving_island()), ..partitioned_status() });
+    let expected =
         "kyiv in ISLAND MODE since 1970-01-01 00:00:01Z: 12 calls, 5 agents; 31 left to merge";
     for args in [&status[..], &["site", "show", "kyiv"]] {
-        let told = node.run(args).ok().out;
-        assert!(told.contains(words) && !told.contains("may be in island mode"), "{told}");
-        is_documented(&node.run(&[args, &["-o", "json"]].concat()).ok().json());
+        let output = node.run(args).ok().out;
+        assert!(output.contains(expected) && !output.contains("may be in island mode"), "{output}");
+        assert_documented(&node.run(&[args, &["-o", "json"]].concat()).ok().json());
     }
     let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
     assert_eq!(json["islands"][0]["epoch"], "000000000000feed");
@@ -76,9 +76,12 @@ fn island_is_visible_from_both_sides() {
 #[test]
 fn live_commands_go_to_island_only_without_quorum() {
     let node = node();
-    let epoch = |line: &[&str], heard_ms| {
-        node.inside().boards.island =
-            Some(api::GetIslandResponse { heard_ms, island: Some(serving()), ..cut_off() });
+    let epoch = |line: &[&str], last_seen_ms| {
+        node.state().canned.island = Some(api::GetIslandResponse {
+            heard_ms: last_seen_ms,
+            island: Some(serving_island()),
+            ..partitioned_status()
+        });
         let identity = node.identity(ADMIN, &[node.address]);
         let program = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
         let cli = Cli::try_parse_from(program.iter().chain(line)).expect("a command");
@@ -95,10 +98,14 @@ fn live_commands_go_to_island_only_without_quorum() {
 #[test]
 fn island_responses_are_marked() {
     let node = node();
-    node.inside().freshness.island = true;
-    let ran = node.run(&["alarm", "list"]);
-    assert!(ran.out.contains("ISLAND MODE: ") && ran.out.contains("only that site"), "{}", ran.out);
-    assert_eq!(ran.error(), "E-NOTHING-DECIDED");
+    node.state().freshness.island = true;
+    let run_result = node.run(&["alarm", "list"]);
+    assert!(
+        run_result.out.contains("ISLAND MODE: ") && run_result.out.contains("only that site"),
+        "{}",
+        run_result.out
+    );
+    assert_eq!(run_result.error(), "E-NOTHING-DECIDED");
     let json = node.run(&["queue", "list", "-o", "json"]).ok().json();
     assert_eq!(json["freshness"]["island"], true);
 }
@@ -106,13 +113,18 @@ fn island_responses_are_marked() {
 #[test]
 fn island_is_shown_until_fully_merged() {
     let node = node();
-    let mut island = serving();
+    let mut island = serving_island();
     island.set_state(api::island_status::State::Ended);
-    let (heard_ms, island) = (Some(200), Some(island));
-    let told = api::GetIslandResponse { heard_ms, in_service: true, island, ..cut_off() };
-    node.inside().boards.island = Some(told);
-    let told = node.run(&["cluster", "status"]).ok().out;
-    assert!(told.contains("kyiv has left island mode: 31 left to merge"), "{told}");
+    let (last_seen_ms, island) = (Some(200), Some(island));
+    let output = api::GetIslandResponse {
+        heard_ms: last_seen_ms,
+        in_service: true,
+        island,
+        ..partitioned_status()
+    };
+    node.state().canned.island = Some(output);
+    let output = node.run(&["cluster", "status"]).ok().out;
+    assert!(output.contains("kyiv has left island mode: 31 left to merge"), "{output}");
 }
 
 #[test]
@@ -120,20 +132,21 @@ fn operator_starts_and_ends_island() {
     let node = node();
     let begin = ["node", "island", "begin"];
     assert_eq!(node.run(&begin).error(), "E-UNAVAILABLE", "a node of an earlier release");
-    node.inside().boards.island = Some(api::GetIslandResponse { heard_ms: Some(200), ..cut_off() });
+    node.state().canned.island =
+        Some(api::GetIslandResponse { heard_ms: Some(200), ..partitioned_status() });
     let refused = node.run(&begin);
     assert_eq!(refused.error(), "E-PRECONDITION");
     assert!(refused.err.contains("the cluster is serving its site"), "{}", refused.err);
 
-    node.inside().boards.island = Some(cut_off());
+    node.state().canned.island = Some(partitioned_status());
     let planned = node.run(&[&begin[..], &["--dry-run"]].concat()).ok().out;
     assert!(planned.contains("has had no quorum for 1m"), "{planned}");
     assert_eq!(node.run(&[&begin[..], &["--yes"]].concat()).error(), "E-NEEDS-REASON");
     let sure = ["--yes", "--reason", "the gateway is down", "-o", "json"];
-    let begun = node.run(&[&begin[..], &sure].concat()).ok().json();
-    is_documented(&begun);
-    assert_eq!(begun["outcome"]["outcome"], "done");
-    assert_eq!(begun["island"]["state"], "serves");
+    let started = node.run(&[&begin[..], &sure].concat()).ok().json();
+    assert_documented(&started);
+    assert_eq!(started["outcome"]["outcome"], "done");
+    assert_eq!(started["island"]["state"], "serves");
     let again = node.run(&[&begin[..], &sure].concat()).ok().json();
     assert_eq!(again["outcome"]["outcome"], "unchanged");
 
@@ -141,7 +154,7 @@ fn operator_starts_and_ends_island() {
     let ended = node.run(&end).ok().out;
     assert!(ended.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{ended}");
     assert!(ended.contains("kyiv has left island mode"), "{ended}");
-    let sent = node.sent();
+    let sent = node.sent_commands();
     assert!(
         matches!(
             &sent[..],
@@ -158,12 +171,13 @@ fn operator_starts_and_ends_island() {
 fn operator_forbids_island_before_it_starts() {
     let node = node();
     let forbid = ["node", "island", "forbid", "--yes", "--reason", "the phones are dead, too"];
-    node.inside().boards.island = Some(api::GetIslandResponse { heard_ms: Some(200), ..cut_off() });
+    node.state().canned.island =
+        Some(api::GetIslandResponse { heard_ms: Some(200), ..partitioned_status() });
     assert_eq!(node.run(&forbid).error(), "E-PRECONDITION", "the cluster serves the site");
-    node.inside().boards.island = Some(cut_off());
-    let told = node.run(&forbid).ok().out;
-    assert!(told.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{told}");
-    let sent = node.sent();
+    node.state().canned.island = Some(partitioned_status());
+    let output = node.run(&forbid).ok().out;
+    assert!(output.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{output}");
+    let sent = node.sent_commands();
     let [Command::Cluster(first), Command::Cluster(last)] = &sent[..] else { panic!("{sent:?}") };
     assert!(matches!(first, ClusterCommand::Isolated { .. }), "{first:?}");
     assert!(matches!(last, ClusterCommand::EndIsland { .. }), "{last:?}");

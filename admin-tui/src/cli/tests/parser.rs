@@ -38,7 +38,7 @@ fn global_options_are_accepted_in_any_position() {
 }
 
 #[test]
-fn what_cannot_be_meant_is_a_wrong_use() {
+fn invalid_arguments_are_usage_errors() {
     for (args, part) in [
         (&["cluster", "status", "--endpoint", "kyiv"][..], "HOST:PORT"),
         (&["cluster", "status", "--endpoint", "https://kyiv:1"], "HOST:PORT"),
@@ -106,8 +106,8 @@ fn reference_documents_every_command_and_option() {
                 continue;
             };
             let name = format!("`--{long}`");
-            let is_there = section.contains(&name) || common.contains(&name);
-            assert!(is_there, "{name} of `{path}`");
+            let is_documented = section.contains(&name) || common.contains(&name);
+            assert!(is_documented, "{name} of `{path}`");
         }
         for command in command.get_subcommands().filter(|command| command.get_name() != "help") {
             visit(command, path);

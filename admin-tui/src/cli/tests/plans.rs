@@ -10,7 +10,7 @@ use stored::overflow::{Callback, Outcome as Overflow, Reject};
 use stored::presence::{Offline, Presence, Ready, Unreachable};
 
 use crate::output::time;
-use crate::testing::{Node, previewed};
+use crate::testing::{TestNode, preview_with};
 
 const PLANS: &str = include_str!("../../../../test-support/plans.json");
 
@@ -30,14 +30,14 @@ fn number(value: &Value) -> u32 {
 }
 
 /// Returns a plan's failed preconditions or, if there are none, its consequences.
-fn says(plan: &Value) -> Vec<String> {
+fn plan_messages(plan: &Value) -> Vec<String> {
     let preconditions = plan["preconditions"].as_array().expect("a list").iter();
     let missing = preconditions.filter(|it| it["holds"] == false).map(|it| it["text"].clone());
     let missing = texts(&Value::Array(missing.collect()));
     if missing.is_empty() { texts(&plan["consequences"]) } else { missing }
 }
 
-fn plan(node: &Node, args: &[&str]) -> Value {
+fn plan(node: &TestNode, args: &[&str]) -> Value {
     node.run(&[args, &["--dry-run", "-o", "json"]].concat()).json()
 }
 
@@ -46,40 +46,40 @@ fn channel(word: &Value) -> i32 {
     stored::Channel::from_str_name(&format!("CHANNEL_{word}")).expect("a channel").into()
 }
 
-fn overflow(told: &Value) -> Option<stored::Overflow> {
-    let outcome = match told["queue"].as_str() {
+fn overflow(source: &Value) -> Option<stored::Overflow> {
+    let outcome = match source["queue"].as_str() {
         Some(other) => Overflow::Queue(other.to_owned()),
-        None if told == "callback" => Overflow::Callback(Callback {}),
+        None if source == "callback" => Overflow::Callback(Callback {}),
         None => Overflow::Reject(Reject {}),
     };
     Some(stored::Overflow { outcome: Some(outcome) })
 }
 
-fn newcomers(told: &Value) -> Newcomers {
+fn newcomers(source: &Value) -> Newcomers {
     Newcomers {
-        queue: told["queue"].as_str().expect("a queue").to_owned(),
-        channels: told["channels"].as_array().expect("a list").iter().map(channel).collect(),
-        fate: overflow(&told["fate"]),
+        queue: source["queue"].as_str().expect("a queue").to_owned(),
+        channels: source["channels"].as_array().expect("a list").iter().map(channel).collect(),
+        fate: overflow(&source["fate"]),
     }
 }
 
 /// Builds a queue status from the JSON that the gateway sends to the web app.
-fn queue(id: &str, told: &Value) -> api::QueueStatus {
-    let until = told["closed_until"].as_str();
+fn queue(id: &str, source: &Value) -> api::QueueStatus {
+    let until = source["closed_until"].as_str();
     let until = until.map(|until| until.parse::<jiff::Timestamp>().expect("a time"));
-    let channels = told["channels"].as_array().into_iter().flatten();
+    let channels = source["channels"].as_array().into_iter().flatten();
     let config = stored::QueueConfig {
         id: id.to_owned(),
         channels: channels.map(channel).collect(),
-        closed: overflow(&told["when_closed"]),
+        closed: overflow(&source["when_closed"]),
         ..Default::default()
     };
-    let free = number(&told["free"]);
+    let free = number(&source["free"]);
     api::QueueStatus {
         config: Some(config),
-        open: told["open"] != false,
+        open: source["open"] != false,
         closed_until_ms: until.map(|until| until.as_millisecond() as u64),
-        waiting: number(&told["waiting"]),
+        waiting: number(&source["waiting"]),
         agents: Some(api::AgentCounts { free, ..Default::default() }),
         ..Default::default()
     }
@@ -88,9 +88,9 @@ fn queue(id: &str, told: &Value) -> api::QueueStatus {
 /// Builds a node's preview of a change to contact `c-1`.
 fn preview(then: &Value) -> api::PreviewResponse {
     if let Some(code) = then["refused"].as_str() {
-        return previewed(Err(code));
+        return preview_with(Err(code));
     }
-    previewed(Ok(Fate {
+    preview_with(Ok(Fate {
         queue: then["queue"].as_str().expect("a queue").to_owned(),
         callback: then["callback"] == true,
         state: then["stage"].as_str().map(|stage| State::Stage(stage.to_owned())),
@@ -116,10 +116,10 @@ fn agent(state: &Value) -> api::AgentStatus {
 
 #[test]
 fn queue_closure_plans_match_web_app() {
-    let node = Node::start();
+    let node = TestNode::start();
     for case in cases("queues") {
-        let mut inside = node.inside();
-        inside.boards.queues = vec![queue("billing", &case["queue"])];
+        let mut inside = node.state();
+        inside.canned.queues = vec![queue("billing", &case["queue"])];
         let then = case["then"].as_object().into_iter().flatten();
         let fates = then.map(|(state, contacts)| Fate {
             queue: "billing".to_owned(),
@@ -130,10 +130,10 @@ fn queue_closure_plans_match_web_app() {
             contacts: number(contacts).into(),
             ..Fate::default()
         });
-        let told = previewed(Ok(Fate::default()));
+        let source = preview_with(Ok(Fate::default()));
         let newcomers = case["newcomers"].as_array().into_iter().flatten().map(newcomers).collect();
-        inside.boards.preview =
-            Some(api::PreviewResponse { fates: fates.collect(), newcomers, ..told });
+        inside.canned.preview =
+            Some(api::PreviewResponse { fates: fates.collect(), newcomers, ..source });
         drop(inside);
         let close = ["queue", "close", "billing", "--for", "2h", "--flush"];
         let plan = match case["to"].as_str() {
@@ -147,50 +147,50 @@ fn queue_closure_plans_match_web_app() {
         let expected = texts(&case["says"]).into_iter();
         let expected =
             expected.map(|text| text.replace("{time}", &until).replace("{before}", &before));
-        assert_eq!(says(plan), expected.collect::<Vec<_>>(), "{case}");
+        assert_eq!(plan_messages(plan), expected.collect::<Vec<_>>(), "{case}");
     }
 }
 
 #[test]
 fn contact_plans_match_web_app() {
-    let node = Node::start();
+    let node = TestNode::start();
     for case in cases("contacts") {
-        let told = &case["contact"];
-        let waits_as = Some(&told["waits_as"]).filter(|kind| kind.is_string());
-        let with = told["agent"].as_str();
+        let source = &case["contact"];
+        let waits_as = Some(&source["waits_as"]).filter(|kind| kind.is_string());
+        let with = source["agent"].as_str();
         let with =
             with.map(|agent| stored::Engagement { agent: agent.to_owned(), ..Default::default() });
         let contact = api::ContactStatus {
             id: "c-1".into(),
-            channel: channel(&told["channel"]),
+            channel: channel(&source["channel"]),
             waits_as: waits_as.map(channel),
             queue: "billing".into(),
             stage: "queued".into(),
             with,
             ..Default::default()
         };
-        let mut inside = node.inside();
-        inside.boards.preview = Some(preview(&case["then"]));
-        inside.boards.contacts = vec![contact];
-        inside.boards.queues = vec![queue("general", &case["to"])];
+        let mut inside = node.state();
+        inside.canned.preview = Some(preview(&case["then"]));
+        inside.canned.contacts = vec![contact];
+        inside.canned.queues = vec![queue("general", &case["to"])];
         drop(inside);
         let args = ["contact", "move", "c-1", "--to", "general"];
         let plan = match case["to"].is_null() {
             true => plan(&node, &["contact", "remove", "c-1"]),
             false => plan(&node, &args),
         };
-        assert_eq!(says(&plan["plan"]), texts(&case["says"]), "{case}");
+        assert_eq!(plan_messages(&plan["plan"]), texts(&case["says"]), "{case}");
     }
 }
 
 #[test]
 fn agent_state_plans_match_web_app() {
-    let node = Node::start();
+    let node = TestNode::start();
     for case in cases("agents") {
         let then = &case["then"];
-        let told = match then["refused"].as_str() {
-            Some(code) => previewed(Err(code)),
-            None => previewed(Ok(Fate::default())),
+        let source = match then["refused"].as_str() {
+            Some(code) => preview_with(Err(code)),
+            None => preview_with(Ok(Fate::default())),
         };
         let fate = then["presence"].as_str().map(|presence| AgentFate {
             agent: "anna".into(),
@@ -198,10 +198,10 @@ fn agent_state_plans_match_web_app() {
             once_free: then["once_free"] == true,
             left: number(&then["left"]),
         });
-        let mut inside = node.inside();
-        inside.boards.agents = vec![agent(&case["state"])];
+        let mut inside = node.state();
+        inside.canned.agents = vec![agent(&case["state"])];
         let agents = fate.into_iter().collect();
-        inside.boards.preview = Some(api::PreviewResponse { agents, ..told });
+        inside.canned.preview = Some(api::PreviewResponse { agents, ..source });
         drop(inside);
         let plan = plan(&node, &["agent", case["to"].as_str().expect("a word"), "anna"]);
         assert_eq!(json!([plan["agents"][0]["then"]]), case["says"], "{case}");

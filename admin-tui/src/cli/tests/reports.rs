@@ -5,7 +5,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::run_unattended;
-use crate::testing::Node;
+use crate::testing::TestNode;
 
 fn counters(offered: u32, answered: u32) -> Option<stored::QueueCounters> {
     Some(stored::QueueCounters { offered, answered, ..stored::QueueCounters::default() })
@@ -42,8 +42,8 @@ fn line<'a>(text: &'a str, id: &str) -> Vec<&'a str> {
 
 #[test]
 fn comparison_appears_in_brackets_and_extra_columns() {
-    let node = Node::start();
-    node.inside().boards.report = rows();
+    let node = TestNode::start();
+    node.state().canned.report = rows();
     let plain = node.run(&["report", "queues"]).ok();
     assert_eq!(line(&plain.out, "billing")[2..4], ["41", "38"]);
     let compared = node.run(&["report", "queues", "--compare"]).ok();
@@ -63,7 +63,7 @@ fn comparison_appears_in_brackets_and_extra_columns() {
 
 #[test]
 fn file_has_all_four_service_levels() {
-    let node = Node::start();
+    let node = TestNode::start();
     let contacts = stored::QueueCounters {
         answered_in_target: 6,
         abandoned: 2,
@@ -71,7 +71,7 @@ fn file_has_all_four_service_levels() {
         ..counters(10, 8).expect("some")
     };
     let row = api::ReportRow { contacts: Some(contacts), ..api::ReportRow::default() };
-    node.inside().boards.report = vec![row];
+    node.state().canned.report = vec![row];
     let csv = node.run(&["report", "queues", "--file", "-"]).ok().out;
     let mut lines = csv.lines().map(|line| line.split(',').collect::<Vec<_>>());
     let (header, row) = (lines.next().expect("a header"), lines.next().expect("a row"));
@@ -88,16 +88,16 @@ fn file_has_all_four_service_levels() {
 
 #[test]
 fn outbound_calls_have_own_table_and_last_columns() {
-    let node = Node::start();
+    let node = TestNode::start();
     let of_calls = |calls, reached, talk_ms, handling_ms| {
         Some(stored::OutgoingCounters { calls, reached, talk_ms, handling_ms })
     };
-    let mut told = rows();
-    told[0].outgoing = of_calls(12, 9, 600_000, 725_000);
-    if let Some(earlier) = &mut told[0].earlier {
+    let mut reported = rows();
+    reported[0].outgoing = of_calls(12, 9, 600_000, 725_000);
+    if let Some(earlier) = &mut reported[0].earlier {
         earlier.outgoing = of_calls(1, 0, 0, 0);
     }
-    node.inside().boards.report = told;
+    node.state().canned.report = reported;
     let plain = node.run(&["report", "queues"]).ok().out;
     assert!(plain.contains("12 outbound calls; use `--calls` to show them"), "{plain}");
     for report in ["queues", "agents", "sites"] {
@@ -128,11 +128,11 @@ fn outbound_calls_have_own_table_and_last_columns() {
 
 #[test]
 fn repeat_contacts_show_first_contact_resolution() {
-    let node = Node::start();
-    node.inside().boards.report = rows();
-    let told = node.run(&["report", "queues", "--repeats"]).ok();
-    assert_eq!(line(&told.out, "billing")[2..], ["3", "8", "6", "75.0 %", "1", "2"]);
-    assert_eq!(line(&told.out, "sales")[5], "no data");
+    let node = TestNode::start();
+    node.state().canned.report = rows();
+    let reported = node.run(&["report", "queues", "--repeats"]).ok();
+    assert_eq!(line(&reported.out, "billing")[2..], ["3", "8", "6", "75.0 %", "1", "2"]);
+    assert_eq!(line(&reported.out, "sales")[5], "no data");
     let json = node.run(&["report", "queues", "--repeats", "14", "-o", "json"]).ok().json();
     assert_eq!(json["rows"][0]["repeats"]["first_contact_resolution"], 0.75);
     assert_eq!(node.run(&["report", "agents", "--repeats"]).code, 2.into());
@@ -140,8 +140,8 @@ fn repeat_contacts_show_first_contact_resolution() {
 
 #[test]
 fn each_report_names_its_drill_down_command() {
-    let node = Node::start();
-    node.inside().boards.report = rows();
+    let node = TestNode::start();
+    node.state().canned.report = rows();
     for (report, whose) in [
         ("queues", "--queue sales --counted-as abandoned"),
         ("queues --repeats 14", "--queue sales --counted-as repeat --repeat-days 14"),
@@ -149,19 +149,19 @@ fn each_report_names_its_drill_down_command() {
         ("sites", "--site sales --counted-as abandoned"),
         ("agents --calls", "--agent sales --counted-as called"),
     ] {
-        let words: Vec<_> = ["report"].into_iter().chain(report.split(' ')).collect();
-        let told = node.run(&words).ok().out;
-        let line = told.split('`').nth(1).unwrap_or_else(|| panic!("{told}"));
+        let args: Vec<_> = ["report"].into_iter().chain(report.split(' ')).collect();
+        let reported = node.run(&args).ok().out;
+        let line = reported.split('`').nth(1).unwrap_or_else(|| panic!("{reported}"));
         let line = line.replace("ID", "sales");
         assert_eq!(line, format!("quorumcall report contacts {whose}"));
-        let words: Vec<_> = line.split(' ').skip(1).collect();
-        node.run(&words).ok();
+        let args: Vec<_> = line.split(' ').skip(1).collect();
+        node.run(&args).ok();
     }
 }
 
 #[test]
 fn call_back_list_prefers_requested_number() {
-    let node = Node::start();
+    let node = TestNode::start();
     let attribute =
         |name: &str, value: &str| stored::Attribute { name: name.into(), value: value.into() };
     let items = vec![
@@ -177,29 +177,29 @@ fn call_back_list_prefers_requested_number() {
         ..stored::ContactRecord::default()
     };
     let record = Some(record);
-    node.inside().boards.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
-    let told = node.run(&["report", "contacts", "--call-back"]).ok();
-    assert_eq!(line(&told.out, "+380447654321")[2..4], ["17", "billing"]);
+    node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
+    let reported = node.run(&["report", "contacts", "--call-back"]).ok();
+    assert_eq!(line(&reported.out, "+380447654321")[2..4], ["17", "billing"]);
 }
 
 #[test]
 fn contacts_are_listed_with_closing_interval() {
-    let node = Node::start();
+    let node = TestNode::start();
     let cluster = api::ClusterStatus { time_zone: "Europe/Kyiv".into(), ..Default::default() };
-    node.inside().boards.cluster = Some(cluster);
+    node.state().canned.cluster = Some(cluster);
     // 10:44 on 2026-12-21 in Kyiv.
     let closed_ms = 1_797_842_640_000;
     let record = stored::ContactRecord { contact: "c-1".into(), closed_ms, ..Default::default() };
     let record = Some(record);
-    node.inside().boards.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
+    node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
     let list = ["report", "contacts", "--from", "yesterday", "--to", "today"];
     let by = |length, more: &[&str]| node.run(&[&list[..], &["--by", length], more].concat()).ok();
     assert!(!node.run(&list).ok().out.contains("FROM"));
     for (length, from) in [("30m", "10:30"), ("6h", "06:00"), ("week", "00:00")] {
-        let told = by(length, &[]).out;
+        let reported = by(length, &[]).out;
         assert!(
-            told.starts_with("FROM ") && told.contains(&format!("2026-12-21 {from}")),
-            "{told}"
+            reported.starts_with("FROM ") && reported.contains(&format!("2026-12-21 {from}")),
+            "{reported}"
         );
     }
     let csv = by("30m", &["--file", "-"]).out;
@@ -212,10 +212,10 @@ fn contacts_are_listed_with_closing_interval() {
 
 #[test]
 fn uncomputable_intervals_fail_with_cause() {
-    let node = Node::start();
+    let node = TestNode::start();
     let record = stored::ContactRecord { closed_ms: u64::MAX, ..Default::default() };
     let record = Some(record);
-    node.inside().boards.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
+    node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
     for (zone, why) in [
         ("", "why: the response contains a time after the year 2999"),
         (
@@ -224,7 +224,7 @@ fn uncomputable_intervals_fail_with_cause() {
         ),
     ] {
         let cluster = api::ClusterStatus { time_zone: zone.into(), ..Default::default() };
-        node.inside().boards.cluster = Some(cluster);
+        node.state().canned.cluster = Some(cluster);
         let refused = node.run(&["report", "contacts", "--by", "day"]);
         assert_eq!(refused.error(), "E-NODE-FAILED");
         assert!(refused.err.contains(why), "{refused:?}");
@@ -233,30 +233,34 @@ fn uncomputable_intervals_fail_with_cause() {
 
 #[test]
 fn last_contacts_are_read_without_earlier_pages() {
-    let node = Node::start();
+    let node = TestNode::start();
     let closed = |n: u32| {
         let record = stored::ContactRecord { contact: format!("c-{n}"), ..Default::default() };
         api::RecordedContact { record: Some(record), amendments: Vec::new() }
     };
-    node.inside().boards.records = (0..250).map(closed).collect();
+    node.state().canned.records = (0..250).map(closed).collect();
     let last = ["report", "contacts", "--last", "100", "--linearizable", "-o", "json"];
     let json = node.run(&last).ok().json();
     let contacts = json["contacts"].as_array().expect("a list");
     let ids: Vec<_> = contacts.iter().filter_map(|contact| contact["contact"].as_str()).collect();
     assert_eq!((ids.len(), ids[0], ids[99]), (100, "c-150", "c-249"));
-    assert_eq!(node.inside().linearizable, 2, "one read for the time zone and one for the page");
+    assert_eq!(
+        node.state().linearizable_reads,
+        2,
+        "one read for the time zone and one for the page"
+    );
     assert_eq!(json["more"], true);
-    let told = |last: &str| node.run(&["report", "contacts", "--last", last]).ok().out;
-    assert!(told("100").contains("There may be earlier contacts"));
-    assert!(!told("250").contains("There may be earlier contacts"));
+    let reported = |last: &str| node.run(&["report", "contacts", "--last", last]).ok().out;
+    assert!(reported("100").contains("There may be earlier contacts"));
+    assert!(!reported("250").contains("There may be earlier contacts"));
 }
 
 #[test]
 fn search_in_deleted_range_warns() {
-    let node = Node::start();
-    node.inside().boards.deleted_before_ms = Some(1_797_804_000_000);
-    let told = node.run(&["report", "contacts", "--from", "90d"]).ok().out;
-    assert!(told.contains("closed before 2026-12-20 22:00 have been deleted"), "{told}");
+    let node = TestNode::start();
+    node.state().canned.deleted_before_ms = Some(1_797_804_000_000);
+    let reported = node.run(&["report", "contacts", "--from", "90d"]).ok().out;
+    assert!(reported.contains("closed before 2026-12-20 22:00 have been deleted"), "{reported}");
 }
 
 #[test]
@@ -264,7 +268,7 @@ fn agent_history_shows_reason_duration_and_author() {
     use stored::agent_state::State;
     use stored::not_ready_reason::Reason;
 
-    let node = Node::start();
+    let node = TestNode::start();
     let state = |state, began_ms, ended_ms, set_by: Option<&str>| stored::AgentRecord {
         site: "kyiv".into(),
         state: Some(stored::AgentState { state: Some(state) }),
@@ -276,14 +280,14 @@ fn agent_history_shows_reason_duration_and_author() {
     let reason = Some(Reason::Supervisor("training".into()));
     let trained = State::NotReady(stored::NotReadyReason { reason });
     let ready = State::Ready(stored::agent_state::Nothing {});
-    node.inside().boards.states = api::ListAgentStatesResponse {
+    node.state().canned.states = api::ListAgentStatesResponse {
         states: vec![state(trained, 0, 1_800_000, Some("vera"))],
         present: Some(state(ready, 1_800_000, 1_860_000, None)),
         ..api::ListAgentStatesResponse::default()
     };
-    let told = node.run(&["agent", "history", "anna", "--from", "7d"]).ok().out;
-    assert_eq!(line(&told, "30m")[2..], ["not ready: training (supervisor)", "kyiv", "vera"]);
-    assert_eq!(line(&told, "1m so far")[2..], ["ready", "kyiv"]);
+    let reported = node.run(&["agent", "history", "anna", "--from", "7d"]).ok().out;
+    assert_eq!(line(&reported, "30m")[2..], ["not ready: training (supervisor)", "kyiv", "vera"]);
+    assert_eq!(line(&reported, "1m so far")[2..], ["ready", "kyiv"]);
     let csv = node.run(&["agent", "history", "anna", "--file", "-"]).ok().out;
     let first = "anna,1970-01-01 00:00:00,1970-01-01 00:30:00,1800,not-ready,training,kyiv,vera";
     assert_eq!(csv.lines().nth(1), Some(first));
@@ -301,33 +305,33 @@ fn agent_history_shows_reason_duration_and_author() {
 
 #[test]
 fn export_warns_of_incomplete_data() {
-    let node = Node::start();
-    let said = |line: &str| {
+    let node = TestNode::start();
+    let output_of = |line: &str| {
         let (text, warnings) = run_unattended(&node, line, || {});
         (text, warnings.len())
     };
     let files =
         ["report queues --file -", "report contacts --file -", "customer export +380441234567"];
     for line in files {
-        assert_eq!(said(line).1, 0, "{line}");
+        assert_eq!(output_of(line).1, 0, "{line}");
     }
-    node.inside().boards.incomplete = true;
+    node.state().canned.incomplete = true;
     for line in files {
-        assert_eq!(said(line).1, 1, "{line}");
+        assert_eq!(output_of(line).1, 1, "{line}");
     }
     for line in ["report queues", "report contacts", "customer show +380441234567"] {
-        let (text, warnings) = said(line);
+        let (text, warnings) = output_of(line);
         assert!(text.contains("This node ") && warnings == 0, "{line}: {text}");
     }
     let contact = api::GetContactResponse { incomplete: true, ..Default::default() };
     let records = vec![stored::ContactRecord::default()];
-    node.inside().boards.contact = Some(api::GetContactResponse { records, ..contact });
-    assert!(said("contact show c-1").0.contains("This node lacks some records"));
+    node.state().canned.contact = Some(api::GetContactResponse { records, ..contact });
+    assert!(output_of("contact show c-1").0.contains("This node lacks some records"));
 }
 
 #[test]
 fn range_rejected_by_node_is_invalid_argument() {
-    let node = Node::start();
+    let node = TestNode::start();
     let refused = node.run(&["report", "queues", "--from", "2020-01-01", "--to", "2026-01-01"]);
     assert_eq!(refused.error(), "E-INVALID-ARGUMENT");
     assert!(refused.err.contains("why: a report can cover at most 400 days"), "{}", refused.err);

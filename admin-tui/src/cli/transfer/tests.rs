@@ -8,13 +8,13 @@ use proto::stored::v1 as stored;
 
 use super::*;
 use crate::cli::{self, Cli, ClusterVerb};
-use crate::testing::{ADMIN, Fault, Node};
+use crate::testing::{ADMIN, Fault, TestNode};
 
 const TRANSFER: [&str; 4] = ["cluster", "transfer-leader", "--reason", "new fans"];
 
 /// Starts a cluster led by node 1 in Kyiv, with node 2 in Lviv and node 3 in Dnipro.
-fn node() -> Node {
-    let node = Node::start();
+fn node() -> TestNode {
+    let node = TestNode::start();
     let active = stored::site_state::State::Active(stored::site_state::Active {});
     let site = |(number, id): (u64, &str)| api::SiteStatus {
         id: id.into(),
@@ -31,8 +31,8 @@ fn node() -> Node {
         ..api::NodeStatus::default()
     };
     let all = [(1, "kyiv"), (2, "lviv"), (3, "dnipro")];
-    let mut inside = node.inside();
-    inside.boards.cluster = Some(api::ClusterStatus {
+    let mut inside = node.state();
+    inside.canned.cluster = Some(api::ClusterStatus {
         nodes: all.into_iter().map(member).collect(),
         sites: all.into_iter().map(site).collect(),
         ..api::ClusterStatus::default()
@@ -47,20 +47,20 @@ fn node() -> Node {
     node
 }
 
-struct Person {
-    says: Option<bool>,
-    read: String,
+struct ScriptedTerminal {
+    answer: Option<bool>,
+    shown: String,
 }
 
-impl Terminal for Person {
+impl Terminal for ScriptedTerminal {
     fn is_attended(&self) -> bool {
-        self.says.is_some()
+        self.answer.is_some()
     }
 
-    fn ask(&mut self, text: &str, question: &str) -> io::Result<String> {
-        self.read = format!("{text}{question}");
-        let says = self.says.ok_or(io::ErrorKind::UnexpectedEof)?;
-        Ok(if says { "yes" } else { "no" }.into())
+    fn prompt(&mut self, text: &str, question: &str) -> io::Result<String> {
+        self.shown = format!("{text}{question}");
+        let answer = self.answer.ok_or(io::ErrorKind::UnexpectedEof)?;
+        Ok(if answer { "yes" } else { "no" }.into())
     }
 
     fn say(&mut self, _: &str) {}
@@ -70,32 +70,36 @@ impl Terminal for Person {
 
 /// Runs the command with the given answer to the prompt, or unattended if `None`. Also returns the
 /// text shown to the operator.
-fn run_before(node: &Node, says: Option<bool>, args: &[&str]) -> (Result<Answer, Failure>, String) {
+fn run_with_answer(
+    node: &TestNode,
+    answer: Option<bool>,
+    args: &[&str],
+) -> (Result<CommandOutput, Failure>, String) {
     let identity = node.identity(ADMIN, &[node.address]);
     let start = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
     let cli = Cli::try_parse_from(start.iter().chain(&TRANSFER).chain(args)).expect("proper");
     let cli::Command::Cluster(ClusterVerb::TransferLeader(args)) = &cli.command else { panic!() };
-    let mut person = Person { says, read: String::new() };
-    let ran = run(&cli.options, args, &mut person);
-    (ran, person.read)
+    let mut person = ScriptedTerminal { answer, shown: String::new() };
+    let run_result = run(&cli.options, args, &mut person);
+    (run_result, person.shown)
 }
 
-fn wishes(node: &Node) -> Vec<(LeaderChoice, String)> {
-    let wish = |(command, reason): &(Command, Option<Label>)| match command {
+fn leader_requests(node: &TestNode) -> Vec<(LeaderChoice, String)> {
+    let to_request = |(command, reason): &(Command, Option<Label>)| match command {
         Command::Cluster(acd::command::ClusterCommand::TransferLeader { to, .. }) => {
             (to.clone(), reason.as_ref().expect("a reason").to_string())
         }
         other => panic!("{other:?}"),
     };
-    node.inside().commands.iter().map(wish).collect()
+    node.state().commands.iter().map(to_request).collect()
 }
 
 #[test]
 fn transfer_runs_after_confirmation() {
     let node = node();
-    node.inside().elected = Some(2);
-    let (ran, read) = run_before(&node, Some(true), &["--to-site", "lviv"]);
-    let answer = ran.expect("done");
+    node.state().elected = Some(2);
+    let (run_result, read) = run_with_answer(&node, Some(true), &["--to-site", "lviv"]);
+    let answer = run_result.expect("done");
     assert_eq!(answer.failure, None);
     assert!(
         read.starts_with(
@@ -111,33 +115,33 @@ fn transfer_runs_after_confirmation() {
         "{text}"
     );
     let lviv = LeaderChoice::Site(SiteId::new("lviv").expect("a slug"));
-    assert_eq!(wishes(&node), [(lviv, "new fans".to_owned())]);
+    assert_eq!(leader_requests(&node), [(lviv, "new fans".to_owned())]);
 }
 
 #[test]
 fn nothing_is_sent_without_confirmation() {
     let node = node();
-    let (ran, _) = run_before(&node, Some(false), &["--to", "2"]);
-    assert_eq!(ran.expect_err("refused").code, ErrorCode::NotConfirmed);
-    let (ran, _) = run_before(&node, None, &["--to", "2"]);
-    let answer = ran.expect("the plan is printed");
+    let (run_result, _) = run_with_answer(&node, Some(false), &["--to", "2"]);
+    assert_eq!(run_result.expect_err("refused").code, ErrorCode::NotConfirmed);
+    let (run_result, _) = run_with_answer(&node, None, &["--to", "2"]);
+    let answer = run_result.expect("the plan is printed");
     assert!(
         answer
             .text
             .starts_with("node 1 (kyiv) is the leader in term 7; leadership passes to node 2")
     );
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::NeedsYes));
-    let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--dry-run"]].concat()).ok();
-    assert_eq!(ran.out, answer.text);
-    assert_eq!(wishes(&node), []);
+    let run_result = node.run(&[&TRANSFER[..], &["--to", "2", "--dry-run"]].concat()).ok();
+    assert_eq!(run_result.out, answer.text);
+    assert_eq!(leader_requests(&node), []);
 }
 
 #[test]
 fn scripts_get_json_and_need_no_terminal() {
     let node = node();
-    node.inside().elected = Some(3);
+    node.state().elected = Some(3);
     let json = node.run(&[&TRANSFER[..], &["--yes", "-o", "json"]].concat()).ok().json();
-    assert_eq!(wishes(&node), [(LeaderChoice::NotNode(NodeId(1)), "new fans".to_owned())]);
+    assert_eq!(leader_requests(&node), [(LeaderChoice::NotNode(NodeId(1)), "new fans".to_owned())]);
     assert_eq!((&json["from"], &json["leader"]), (&1.into(), &3.into()));
     assert_eq!((&json["site"], &json["moved"]), (&"dnipro".into(), &true.into()));
     assert_eq!(json["returns_to"], "kyiv");
@@ -152,33 +156,37 @@ fn scripts_get_json_and_need_no_terminal() {
 fn transfer_to_current_leader_does_nothing() {
     let node = node();
     for to in [&["--to", "1"][..], &["--to-site", "kyiv"]] {
-        let ran = node.run(&[&TRANSFER[..], to].concat()).ok();
-        assert_eq!(ran.out, "node 1 (kyiv) is still the leader\n");
+        let run_result = node.run(&[&TRANSFER[..], to].concat()).ok();
+        assert_eq!(run_result.out, "node 1 (kyiv) is still the leader\n");
     }
-    assert_eq!(wishes(&node), []);
+    assert_eq!(leader_requests(&node), []);
 }
 
 #[test]
 fn rejected_transfer_reports_reason() {
     let node = node();
-    node.inside().stays = Some("node 2 is not responding".into());
-    let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
-    assert_eq!(ran.error(), "E-REFUSED");
+    node.state().transfer_rejection = Some("node 2 is not responding".into());
+    let run_result = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
+    assert_eq!(run_result.error(), "E-REFUSED");
     let why = "why: leader-stays: leadership was not transferred: node 2 is not responding";
-    assert!(ran.err.contains(why), "{}", ran.err);
+    assert!(run_result.err.contains(why), "{}", run_result.err);
 }
 
 #[test]
 fn unexpected_election_result_is_reported() {
     let node = node();
-    node.inside().elected = Some(3);
-    let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
-    assert_eq!(ran.error(), "E-LEADER-ELSEWHERE");
-    assert!(ran.err.contains("the leader is node 3 (dnipro), not node 2"), "{}", ran.err);
+    node.state().elected = Some(3);
+    let run_result = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
+    assert_eq!(run_result.error(), "E-LEADER-ELSEWHERE");
     assert!(
-        ran.out.starts_with("leadership transferred from node 1 (kyiv) to node 3 (dnipro)"),
+        run_result.err.contains("the leader is node 3 (dnipro), not node 2"),
         "{}",
-        ran.out
+        run_result.err
+    );
+    assert!(
+        run_result.out.starts_with("leadership transferred from node 1 (kyiv) to node 3 (dnipro)"),
+        "{}",
+        run_result.out
     );
 }
 
@@ -188,33 +196,33 @@ fn transfer_fails_without_target_or_leader() {
     for (to, part) in
         [(["--to", "9"], "node 9 not found"), (["--to-site", "odesa"], "site odesa not found")]
     {
-        let ran = node.run(&[&TRANSFER[..], &to, &["--yes"]].concat());
-        assert_eq!(ran.error(), "E-NOT-FOUND");
-        assert!(ran.err.contains(part), "{}", ran.err);
+        let run_result = node.run(&[&TRANSFER[..], &to, &["--yes"]].concat());
+        assert_eq!(run_result.error(), "E-NOT-FOUND");
+        assert!(run_result.err.contains(part), "{}", run_result.err);
     }
-    node.inside().freshness.leader = None;
+    node.state().freshness.leader = None;
     assert_eq!(node.run(&[&TRANSFER[..], &["--yes"]].concat()).error(), "E-UNAVAILABLE");
 }
 
 #[test]
-fn an_outcome_that_nobody_knows_is_told_as_such() {
+fn unknown_outcome_is_reported() {
     let node = node();
-    node.inside().fault = Fault::Unsure;
-    let (ran, _) = run_before(&node, None, &["--to", "2", "--yes", "--timeout", "1s"]);
-    let failure = ran.expect_err("unknown");
+    node.state().fault = Fault::UnknownOutcome;
+    let (run_result, _) = run_with_answer(&node, None, &["--to", "2", "--yes", "--timeout", "1s"]);
+    let failure = run_result.expect_err("unknown");
     assert_eq!(failure.code, ErrorCode::OutcomeUnknown);
     let request = failure.request.expect("the failure has a request ID for the console to look up");
-    let look = format!("`quorumcall audit list --request {:032x}`", request.0);
-    assert!(failure.remedy.contains(&look), "{failure}");
+    let hint = format!("`quorumcall audit list --request {:032x}`", request.0);
+    assert!(failure.remedy.contains(&hint), "{failure}");
 }
 
 #[test]
 fn highest_priority_site_keeps_leadership() {
     let node = node();
-    node.inside().elected = Some(2);
+    node.state().elected = Some(2);
     let priority = |at: usize, priority: u32| {
-        let mut inside = node.inside();
-        let sites = &mut inside.boards.cluster.as_mut().expect("there").sites;
+        let mut inside = node.state();
+        let sites = &mut inside.canned.cluster.as_mut().expect("there").sites;
         sites[at].leader_priority = priority;
     };
     let returns_to = |args: &[&str]| {

@@ -4,43 +4,43 @@ use acd::ids::SiteId;
 use acd::text::Label;
 use proto::api::v1 as api;
 
-use crate::testing::{Fault, Node};
+use crate::testing::{Fault, TestNode};
 
 const FINALIZE: [&str; 2] = ["cluster", "finalize-upgrade"];
 const YES: [&str; 3] = ["--yes", "--reason", "all is new"];
 
 /// Returns three nodes with the given supported feature levels, where `None` means unreachable. The
 /// first node responds.
-fn node(known: [Option<u32>; 3]) -> Node {
-    let node = Node::start();
-    let mut inside = node.inside();
+fn node(supported: [Option<u32>; 3]) -> TestNode {
+    let node = TestNode::start();
+    let mut inside = node.state();
     let now = inside.centre.version();
-    let member = |(number, (site, known)): (u64, (&str, Option<u32>))| api::NodeStatus {
+    let member = |(number, (site, supported)): (u64, (&str, Option<u32>))| api::NodeStatus {
         node: number,
         site: site.into(),
         voter: true,
         member: true,
         applied: Some(90),
-        heard_ms: Some(if known.is_some() { 100 } else { 9_000 }),
-        rules_known: Some(known.unwrap_or(now + 1)),
+        heard_ms: Some(if supported.is_some() { 100 } else { 9_000 }),
+        rules_known: Some(supported.unwrap_or(now + 1)),
         program: "9.9.9".into(),
         ..api::NodeStatus::default()
     };
     let sites = ["kyiv", "lviv", "dnipro"];
-    inside.boards.cluster = Some(api::ClusterStatus {
+    inside.canned.cluster = Some(api::ClusterStatus {
         version: now,
-        nodes: (1..).zip(sites.into_iter().zip(known)).map(member).collect(),
+        nodes: (1..).zip(sites.into_iter().zip(supported)).map(member).collect(),
         ..api::ClusterStatus::default()
     });
     drop(inside);
     node
 }
 
-fn now() -> u32 {
-    Node::start().inside().centre.version()
+fn current_level() -> u32 {
+    TestNode::start().state().centre.version()
 }
 
-fn raised(node: &Node) -> Vec<u32> {
+fn raised_levels(node: &TestNode) -> Vec<u32> {
     let to = |(command, reason): &(Command, Option<Label>)| match command {
         Command::Cluster(ClusterCommand::RaiseVersion { to }) => {
             assert_eq!(reason.as_ref().map(Label::as_str), Some("all is new"));
@@ -48,12 +48,12 @@ fn raised(node: &Node) -> Vec<u32> {
         }
         other => panic!("{other:?}"),
     };
-    node.inside().commands.iter().map(to).collect()
+    node.state().commands.iter().map(to).collect()
 }
 
 #[test]
 fn level_is_raised_when_all_nodes_support_it() {
-    let (now, next) = (now(), now() + 1);
+    let (now, next) = (current_level(), current_level() + 1);
     let node = node([Some(next); 3]);
     let status = node.run(&["cluster", "status"]).ok();
     let ready = format!(
@@ -62,7 +62,7 @@ fn level_is_raised_when_all_nodes_support_it() {
     assert!(status.out.contains(&ready), "{}", status.out);
     let plan = node.run(&[&FINALIZE[..], &["--dry-run"]].concat()).ok();
     assert!(plan.out.contains(&format!("feature level: {now} → {next}. This cannot be undone")));
-    assert_eq!(raised(&node), [0; 0], "a plan changes nothing");
+    assert_eq!(raised_levels(&node), [0; 0], "a plan changes nothing");
     let refused = node.run(&FINALIZE);
     assert_eq!(refused.error(), "E-NEEDS-YES");
     assert_eq!(node.run(&[&FINALIZE[..], &["--yes"]].concat()).error(), "E-NEEDS-REASON");
@@ -73,21 +73,21 @@ fn level_is_raised_when_all_nodes_support_it() {
         "{}",
         done.out
     );
-    assert_eq!(raised(&node), [next]);
+    assert_eq!(raised_levels(&node), [next]);
 }
 
 #[test]
 fn upgrade_names_old_and_unreachable_nodes() {
-    let (now, next) = (now(), now() + 1);
+    let (now, next) = (current_level(), current_level() + 1);
     let node = node([Some(next), Some(now), None]);
-    let words = format!(
+    let expected = format!(
         "feature level {next} is blocked by node 2 (lviv), which supports level {now}; node 3 \
          (dnipro), which is unreachable"
     );
-    let ran = node.run(&[&FINALIZE[..], &YES].concat());
-    assert_eq!(ran.error(), "E-PRECONDITION");
-    assert!(ran.err.contains(&words), "{}", ran.err);
-    assert_eq!(raised(&node), [0; 0]);
+    let run_result = node.run(&[&FINALIZE[..], &YES].concat());
+    assert_eq!(run_result.error(), "E-PRECONDITION");
+    assert!(run_result.err.contains(&expected), "{}", run_result.err);
+    assert_eq!(raised_levels(&node), [0; 0]);
     let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
     assert_eq!((&json["rules"], &json["upgrade"]["state"]), (&now.into(), &"waits".into()));
     assert_eq!(json["upgrade"]["next"], next);
@@ -104,10 +104,10 @@ fn upgrade_names_old_and_unreachable_nodes() {
 
 #[test]
 fn upgrade_does_nothing_at_highest_level() {
-    let node = node([Some(now()); 3]);
-    let ran = node.run(&[&FINALIZE[..], &YES].concat()).ok();
-    assert!(ran.out.contains("no node supports a higher one"), "{}", ran.out);
-    assert_eq!(raised(&node), [0; 0]);
+    let node = node([Some(current_level()); 3]);
+    let run_result = node.run(&[&FINALIZE[..], &YES].concat()).ok();
+    assert!(run_result.out.contains("no node supports a higher one"), "{}", run_result.out);
+    assert_eq!(raised_levels(&node), [0; 0]);
     let json = node.run(&[&FINALIZE[..], &YES, &["-o", "json"]].concat()).ok().json();
     assert_eq!(
         (&json["plan"]["next"], &json["outcome"]["outcome"]),
@@ -123,43 +123,43 @@ fn upgrade_does_nothing_at_highest_level() {
 
 #[test]
 fn older_node_cannot_report_upgrade_progress() {
-    let node = node([Some(now()); 3]);
+    let node = node([Some(current_level()); 3]);
     let forget = |row: &mut api::NodeStatus| {
         (row.rules_known, row.program) = (None, String::new());
     };
-    node.inside().boards.cluster.as_mut().expect("there").nodes.iter_mut().for_each(forget);
-    let ran = node.run(&[&FINALIZE[..], &YES].concat());
-    assert_eq!(ran.error(), "E-PRECONDITION");
-    assert!(ran.err.contains("--endpoint"), "{}", ran.err);
+    node.state().canned.cluster.as_mut().expect("there").nodes.iter_mut().for_each(forget);
+    let run_result = node.run(&[&FINALIZE[..], &YES].concat());
+    assert_eq!(run_result.error(), "E-PRECONDITION");
+    assert!(run_result.err.contains("--endpoint"), "{}", run_result.err);
     let status = node.run(&["cluster", "status"]).ok();
     assert!(status.out.contains("does not report supported feature levels"), "{}", status.out);
 }
 
 #[test]
 fn rejection_and_unknown_outcome_are_reported() {
-    let next = now() + 1;
+    let next = current_level() + 1;
     let node = node([Some(next); 3]);
-    node.inside().waits = Some("node 2 (lviv) supports feature level 1".into());
-    let ran = node.run(&[&FINALIZE[..], &YES].concat());
-    assert_eq!(ran.error(), "E-REFUSED");
+    node.state().upgrade_rejection = Some("node 2 (lviv) supports feature level 1".into());
+    let run_result = node.run(&[&FINALIZE[..], &YES].concat());
+    assert_eq!(run_result.error(), "E-REFUSED");
     assert!(
-        ran.err.contains("upgrade-waits: node 2 (lviv) supports feature level 1"),
+        run_result.err.contains("upgrade-waits: node 2 (lviv) supports feature level 1"),
         "{}",
-        ran.err
+        run_result.err
     );
-    node.inside().waits = None;
-    node.inside().fault = Fault::Unsure;
-    let ran = node.run(&[&FINALIZE[..], &YES, &["--timeout", "1s"]].concat());
-    assert_eq!(ran.error(), "E-OUTCOME-UNKNOWN");
+    node.state().upgrade_rejection = None;
+    node.state().fault = Fault::UnknownOutcome;
+    let run_result = node.run(&[&FINALIZE[..], &YES, &["--timeout", "1s"]].concat());
+    assert_eq!(run_result.error(), "E-OUTCOME-UNKNOWN");
 }
 
 #[test]
 fn retirement_can_be_cancelled() {
-    let node = node([Some(now()); 3]);
+    let node = node([Some(current_level()); 3]);
     let set = |leaving| {
-        let mut inside = node.inside();
+        let mut inside = node.state();
         let revision = inside.centre.members_revision().0;
-        let cluster = inside.boards.cluster.as_mut().expect("there");
+        let cluster = inside.canned.cluster.as_mut().expect("there");
         for row in &mut cluster.nodes {
             row.role = proto::stored::v1::NodeRole::Voter.into();
         }
@@ -167,7 +167,7 @@ fn retirement_can_be_cancelled() {
         cluster.members_revision = revision;
     };
     {
-        let mut inside = node.inside();
+        let mut inside = node.state();
         let lviv = SiteId::new("lviv").expect("a slug");
         let config = SiteConfig::new(lviv.clone(), Label::new("Lviv").expect("a label"));
         inside.configure(SiteCommand::Put { config, expected: None }).expect("a site");
@@ -180,10 +180,10 @@ fn retirement_can_be_cancelled() {
     let plan = node.run(&["node", "keep", "2", "--dry-run"]).ok();
     assert!(plan.out.contains("none → voter"), "{}", plan.out);
     assert!(plan.out.contains("1 → 1, 2, 3"), "{}", plan.out);
-    let kept = [&["node", "keep", "2"][..], &YES].concat();
-    assert!(node.run(&kept).ok().out.contains("\n\nnode 2: done"));
-    assert!(!node.inside().centre.node(acd::ids::NodeId(2)).expect("there").leaving);
+    let keep_args = [&["node", "keep", "2"][..], &YES].concat();
+    assert!(node.run(&keep_args).ok().out.contains("\n\nnode 2: done"));
+    assert!(!node.state().centre.node(acd::ids::NodeId(2)).expect("there").leaving);
     set(false);
-    assert_eq!(node.run(&kept).ok().out, "node 2: unchanged\n");
-    assert_eq!(node.inside().commands.len(), 1);
+    assert_eq!(node.run(&keep_args).ok().out, "node 2: unchanged\n");
+    assert_eq!(node.state().commands.len(), 1);
 }

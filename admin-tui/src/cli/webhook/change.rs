@@ -12,15 +12,15 @@ use language::tr;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::{Configured, LOOK_UP, find, known, parse_webhook, put};
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Act, Flow, Proposal, Sent};
+use super::{LIST_COMMAND, WebhookSettings, find, parse_webhook, put_command, require};
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
 use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Plan, Report};
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::cli::plan::{Plan, PlanReport};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
-use crate::output::{Facts, plain};
+use crate::output::{PropertyList, plain};
 use crate::terminal::Terminal;
 use crate::values::parse_queue;
 
@@ -76,7 +76,7 @@ fn parse_event(text: &str) -> Result<EventName, String> {
 #[derive(Debug, Serialize)]
 struct AddPlan {
     #[serde(flatten)]
-    config: Configured,
+    config: WebhookSettings,
     /// The signing secret, shown only once. `None` if nothing was sent or the existing secret is
     /// kept.
     secret: Option<String>,
@@ -88,12 +88,12 @@ impl Plan for AddPlan {
     }
 
     fn text(&self) -> String {
-        let Configured { id, url, events, queues, addresses } = &self.config;
+        let WebhookSettings { id, url, events, queues, addresses } = &self.config;
         let list = |of: &[String], none: &str| match of {
             [] => none.to_owned(),
             of => of.join(", "),
         };
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("webhook", id.clone())
             .fact("URL", url.clone())
@@ -103,15 +103,15 @@ impl Plan for AddPlan {
         facts.text()
     }
 
-    fn look(&self) -> String {
-        LOOK_UP.into()
+    fn inspect_command(&self) -> String {
+        LIST_COMMAND.into()
     }
 
-    fn told(&self, outcome: &Outcome) -> String {
+    fn format_outcome(&self, outcome: &Outcome) -> String {
         match &self.secret {
             // Print only the secret, so that scripts can capture it.
             Some(secret) if outcome.is_done() => format!("{secret}\n"),
-            _ => format!("{}: {}\n", plain(&self.name()), outcome.words()),
+            _ => format!("{}: {}\n", plain(&self.name()), outcome.describe()),
         }
     }
 }
@@ -122,7 +122,7 @@ pub(super) fn add(
     conversation: &ClusterConnection,
     args: &WebhookAddArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let WebhookAddArgs { webhook, url, events, queues, addresses, new_secret: renews, consent } =
         args;
     let old = find(conversation, webhook)?;
@@ -135,18 +135,18 @@ pub(super) fn add(
         addresses: addresses.iter().map(ToString::to_string).collect(),
     };
     let revision = old.map_or(0, |old| old.revision);
-    let command = put(config.clone(), secret.clone(), revision)?;
+    let command = put_command(config.clone(), secret.clone(), revision)?;
     let plan = AddPlan { config: config.into(), secret: None };
     let proposal = Proposal {
         text: plan.text(),
-        report: Report::planned(plan),
-        obstacle: None,
-        ask: Ask::YesOrNo(tr!("webhook-add-confirm", url = url.as_str())),
+        report: PlanReport::planned(plan),
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!("webhook-add-confirm", url = url.as_str())),
         needs_reason: false,
     };
-    let flow = Flow { options, consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |report, reason, _| {
-        let sent = Sent::command(conversation, &command, reason.as_ref())?;
+    let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
+    flow.execute(proposal, |report, reason, _| {
+        let sent = SentCommand::command(conversation, &command, reason.as_ref())?;
         report.outcome = sent.outcome();
         report.plan.secret = secret;
         Ok(sent.failure(&report.plan))
@@ -156,7 +156,7 @@ pub(super) fn add(
 #[derive(Debug, Serialize)]
 struct RemovalPlan {
     #[serde(flatten)]
-    config: Configured,
+    config: WebhookSettings,
 }
 
 impl Plan for RemovalPlan {
@@ -165,7 +165,7 @@ impl Plan for RemovalPlan {
     }
 
     fn text(&self) -> String {
-        let mut facts = Facts::default();
+        let mut facts = PropertyList::default();
         facts
             .fact("webhook", self.config.id.clone())
             .fact("URL", self.config.url.clone())
@@ -173,8 +173,8 @@ impl Plan for RemovalPlan {
         facts.text()
     }
 
-    fn look(&self) -> String {
-        LOOK_UP.into()
+    fn inspect_command(&self) -> String {
+        LIST_COMMAND.into()
     }
 }
 
@@ -183,16 +183,16 @@ pub(super) fn remove(
     conversation: &ClusterConnection,
     args: &WebhookRemoveArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let WebhookRemoveArgs { webhook, consent } = args;
-    let stored::Webhook { config, revision, .. } = known(conversation, webhook)?;
+    let stored::Webhook { config, revision, .. } = require(conversation, webhook)?;
     let plan = RemovalPlan { config: config.unwrap_or_default().into() };
     let expected = Some(Revision(revision));
-    let act = Act {
-        obstacle: None,
-        ask: Ask::YesOrNo(tr!("webhook-remove-confirm", url = plan.config.url)),
+    let action = PlannedCommand {
+        failed_precondition: None,
+        confirmation: Confirmation::YesOrNo(tr!("webhook-remove-confirm", url = plan.config.url)),
         needs_reason: false,
         command: ConfigCommand::DeleteWebhook { webhook: webhook.clone(), expected }.into(),
     };
-    Flow { options, consent, terminal, out: &mut io::sink() }.send(conversation, plan, act)
+    ChangeFlow { options, consent, terminal, out: &mut io::sink() }.send(conversation, plan, action)
 }

@@ -1,7 +1,7 @@
 //! `quorumcall webhook`: delivery of events to external HTTP endpoints.
 
 mod change;
-mod trial;
+mod test_delivery;
 
 use acd::codec::command_from_stored;
 use acd::command::Command;
@@ -14,17 +14,17 @@ use proto::stored::v1::config_command::{self, PutWebhook};
 use serde::Serialize;
 
 use super::effect::Effect;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, Table, duration, incomplete, left, print, right, whole};
 use crate::terminal::Terminal;
-use crate::values::slug;
+use crate::values::slug_format;
 use change::{WebhookAddArgs, WebhookRemoveArgs};
-use trial::WebhookTestArgs;
+use test_delivery::WebhookTestArgs;
 
 /// The command line that lists the webhooks.
-const LOOK_UP: &str = "quorumcall webhook list";
+const LIST_COMMAND: &str = "quorumcall webhook list";
 
 /// Webhook subcommands.
 #[derive(Debug, Subcommand)]
@@ -40,16 +40,16 @@ pub enum WebhookVerb {
 }
 
 fn parse_webhook(text: &str) -> Result<WebhookId, String> {
-    WebhookId::new(text).map_err(|why| format!("{why}: {}", slug()))
+    WebhookId::new(text).map_err(|why| format!("{why}: {}", slug_format()))
 }
 
 impl WebhookVerb {
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Self::List(_) => Effect::Reads,
-            Self::Add(args) => Effect::unless(args.consent.dry_run),
-            Self::Remove(args) => Effect::unless(args.consent.dry_run),
-            Self::Test(_) => Effect::Changes,
+            Self::List(_) => Effect::Read,
+            Self::Add(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Remove(args) => Effect::for_dry_run(args.consent.dry_run),
+            Self::Test(_) => Effect::Change,
         }
     }
 
@@ -57,25 +57,25 @@ impl WebhookVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<CommandOutput, Failure> {
         let conversation = ClusterConnection::open(options)?;
         match self {
             Self::Add(args) => change::add(options, &conversation, args, terminal),
             Self::List(read) => {
-                let (freshness, webhooks) = webhooks(&conversation, *read)?;
+                let (freshness, webhooks) = list_webhooks(&conversation, *read)?;
                 let row = |webhook| WebhookRow::of(webhook, freshness.now_ms);
                 let webhooks = webhooks.into_iter().map(row).collect();
-                print(&WebhookList { freshness, webhooks }, options.output).map(Answer::from)
+                print(&WebhookList { freshness, webhooks }, options.output).map(CommandOutput::from)
             }
             Self::Remove(args) => change::remove(options, &conversation, args, terminal),
-            Self::Test(args) => trial::run(options, &conversation, args),
+            Self::Test(args) => test_delivery::run(options, &conversation, args),
         }
     }
 }
 
 /// A webhook's configuration.
 #[derive(Clone, Debug, Serialize)]
-struct Configured {
+struct WebhookSettings {
     id: String,
     url: String,
     events: Vec<String>,
@@ -83,7 +83,7 @@ struct Configured {
     addresses: Vec<String>,
 }
 
-impl From<stored::WebhookConfig> for Configured {
+impl From<stored::WebhookConfig> for WebhookSettings {
     fn from(config: stored::WebhookConfig) -> Self {
         let stored::WebhookConfig { id, url, events, queues, addresses } = config;
         Self { id, url, events, queues, addresses }
@@ -93,7 +93,7 @@ impl From<stored::WebhookConfig> for Configured {
 #[derive(Debug, Serialize)]
 struct WebhookRow {
     #[serde(flatten)]
-    config: Configured,
+    config: WebhookSettings,
     /// The gateway that delivers the events, if any.
     sender: Option<String>,
     /// All events up to this time have been delivered.
@@ -130,7 +130,7 @@ impl WebhookRow {
     }
 
     /// Describes any delivery problem.
-    fn remark(&self) -> String {
+    fn delivery_problem(&self) -> String {
         match (&self.sender, &self.failure) {
             _ if self.gone => tr!("webhook-gone").into(),
             (None, _) => tr!("webhook-no-gateway").into(),
@@ -150,27 +150,33 @@ impl Printable for WebhookList {
         let columns = [left("ID"), whole("URL"), right("WAITING"), right("LAG"), left("REMARKS")];
         let mut table = Table::new(columns);
         for row in &self.webhooks {
-            let behind = self.freshness.now_ms.saturating_sub(row.delivered_ms);
-            let lag = if row.waiting > 0 { duration(behind) } else { String::new() };
-            let Configured { id, url, .. } = &row.config;
-            table.row([id.clone(), url.clone(), row.waiting.to_string(), lag, row.remark()]);
+            let lag_ms = self.freshness.now_ms.saturating_sub(row.delivered_ms);
+            let lag = if row.waiting > 0 { duration(lag_ms) } else { String::new() };
+            let WebhookSettings { id, url, .. } = &row.config;
+            table.row([
+                id.clone(),
+                url.clone(),
+                row.waiting.to_string(),
+                lag,
+                row.delivery_problem(),
+            ]);
         }
-        format!("{}\n{}", table.text("no webhooks"), self.freshness.line())
+        format!("{}\n{}", table.text("no webhooks"), self.freshness.footer())
     }
 }
 
 /// Lists the webhooks, sorted by id.
-fn webhooks(
+fn list_webhooks(
     conversation: &ClusterConnection,
     read: ReadArgs,
 ) -> Result<(Freshness, Vec<stored::Webhook>), Failure> {
     let answer =
-        conversation.ask(|client| async move { client.webhooks(read.linearizable).await })?;
+        conversation.request(|client| async move { client.webhooks(read.linearizable).await })?;
     Ok((Freshness::of(answer.freshness)?, answer.webhooks))
 }
 
 /// Returns whether the webhook has this id.
-fn is_called(webhook: &stored::Webhook, id: &WebhookId) -> bool {
+fn has_id(webhook: &stored::Webhook, id: &WebhookId) -> bool {
     webhook.config.as_ref().is_some_and(|config| config.id == id.as_str())
 }
 
@@ -179,22 +185,22 @@ fn find(
     conversation: &ClusterConnection,
     id: &WebhookId,
 ) -> Result<Option<stored::Webhook>, Failure> {
-    let (_, webhooks) = webhooks(conversation, ReadArgs { linearizable: true })?;
-    Ok(webhooks.into_iter().find(|webhook| is_called(webhook, id)))
+    let (_, webhooks) = list_webhooks(conversation, ReadArgs { linearizable: true })?;
+    Ok(webhooks.into_iter().find(|webhook| has_id(webhook, id)))
 }
 
 /// Like `find`, but fails if the webhook does not exist.
-fn known(conversation: &ClusterConnection, id: &WebhookId) -> Result<stored::Webhook, Failure> {
+fn require(conversation: &ClusterConnection, id: &WebhookId) -> Result<stored::Webhook, Failure> {
     find(conversation, id)?.ok_or_else(|| {
         let why = tr!("rejection-unknown", kind = "webhook", id);
-        let remedy = tr!("remedy-check-current-state", command = LOOK_UP);
+        let remedy = tr!("remedy-check-current-state", command = LIST_COMMAND);
         Failure::not_found(tr!("error-nothing-changed"), why, remedy)
     })
 }
 
 /// Builds the command that configures a webhook. `revision` is the expected revision, or 0 for a
 /// new webhook.
-fn put(
+fn put_command(
     config: stored::WebhookConfig,
     secret: Option<String>,
     revision: u64,

@@ -6,8 +6,8 @@ use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::webhook::WebhookProgress;
 
-use crate::cli::tests::is_documented;
-use crate::testing::{Node, principal};
+use crate::cli::tests::assert_documented;
+use crate::testing::{TestNode, principal};
 
 const ADD: [&str; 9] = [
     "webhook",
@@ -22,22 +22,22 @@ const ADD: [&str; 9] = [
 ];
 
 /// Reports delivery progress on behalf of a gateway.
-fn report(node: &Node, progress: Option<WebhookProgress>) {
+fn report_progress(node: &TestNode, progress: Option<WebhookProgress>) {
     let webhook = WebhookId::new("crm").expect("a slug");
     let sender = Label::new("web-kyiv 1").expect("a label");
     let report = ConfigCommand::ReportWebhook { webhook, sender, progress };
     let report = Submission::new(principal("web-kyiv"), report.into());
-    node.inside().apply(report).expect("the gateway's report is applied");
+    node.state().apply(report).expect("the gateway's report is applied");
 }
 
 #[test]
 fn secret_is_shown_once_and_kept_on_update() {
-    let node = Node::start();
+    let node = TestNode::start();
     let run = |more: &[&str]| node.run(&[&ADD[..], more].concat());
-    let secret = || node.inside().centre.webhooks().next().map(|known| known.secret.clone());
+    let secret = || node.state().centre.webhooks().next().map(|webhook| webhook.secret.clone());
     assert_eq!(run(&[]).error(), "E-NEEDS-YES");
     let planned = run(&["--dry-run", "-o", "json"]).ok().json();
-    is_documented(&planned);
+    assert_documented(&planned);
     assert!(planned["plan"]["secret"].is_null() && secret().is_none(), "{planned}");
 
     let added = run(&["--yes"]).ok().out;
@@ -46,50 +46,50 @@ fn secret_is_shown_once_and_kept_on_update() {
     let changed = run(&["--queue", "billing", "--yes"]);
     assert_eq!(changed.error(), "E-REFUSED", "there is no such queue");
     let changed = run(&["--event", "agent", "--yes", "-o", "json"]).ok().json();
-    is_documented(&changed);
+    assert_documented(&changed);
     assert!(changed["plan"]["secret"].is_null() && secret() == Some(first.clone()), "{changed}");
     let renewed = run(&["--new-secret", "--yes"]).ok().out;
     assert!(secret().is_some_and(|now| now != first && now.reveal() == renewed.trim()));
 
     let listed = node.run(&["webhook", "list", "-o", "json"]).ok().json();
-    is_documented(&listed);
+    assert_documented(&listed);
     assert_eq!(listed["webhooks"][0]["events"][0], "contact.closed");
     assert!(!listed.to_string().contains("whsec_"), "{listed}");
-    let trail = format!("{:?}", node.inside().commands);
-    assert!(!trail.contains(first.reveal()), "{trail}");
+    let audit_log = format!("{:?}", node.state().commands);
+    assert!(!audit_log.contains(first.reveal()), "{audit_log}");
 
     let remove = ["webhook", "remove", "crm"];
     node.run(&[&remove[..], &["--dry-run"]].concat()).ok();
     let removed = node.run(&[&remove[..], &["--yes", "-o", "json"]].concat()).ok().json();
-    is_documented(&removed);
+    assert_documented(&removed);
     assert!(secret().is_none());
     assert_eq!(node.run(&[&remove[..], &["--yes"]].concat()).error(), "E-NOT-FOUND");
 }
 
 #[test]
 fn webhook_test_reports_receiver_response() {
-    let node = Node::start();
+    let node = TestNode::start();
     let (roles, site, expected) = (Roles::of(&[Role::Gateway]), None, None);
     let gateway = principal("web-kyiv");
     let put = ConfigCommand::PutPrincipal { principal: gateway, roles, site, expected };
-    node.inside().configure(put).expect("granted");
+    node.state().configure(put).expect("granted");
     node.run(&[&ADD[..], &["--yes"]].concat()).ok();
     let list = || node.run(&["webhook", "list"]).ok().out;
     assert!(list().contains("no gateway is delivering its events"), "{}", list());
 
-    report(&node, None);
+    report_progress(&node, None);
     // Pretend that the gateway has already tested all future revisions.
     let tested = Revision(99);
-    report(&node, Some(WebhookProgress { tested, ..WebhookProgress::default() }));
+    report_progress(&node, Some(WebhookProgress { tested, ..WebhookProgress::default() }));
     let test = ["webhook", "test", "crm"];
     assert_eq!(node.run(&test).ok().out, "crm accepted the test event\n");
-    is_documented(&node.run(&[&test[..], &["-o", "json"]].concat()).ok().json());
+    assert_documented(&node.run(&[&test[..], &["-o", "json"]].concat()).ok().json());
 
     let why = Label::new("the receiver answers 404 Not Found").ok();
     let (failure, test_failure, waiting) = (why.clone(), why, 3);
     let progress =
         WebhookProgress { tested, failure, test_failure, waiting, ..WebhookProgress::default() };
-    report(&node, Some(progress));
+    report_progress(&node, Some(progress));
     let refused = node.run(&test);
     assert_eq!(refused.error(), "E-WEBHOOK");
     assert!(refused.err.contains("404 Not Found"), "{}", refused.err);

@@ -7,7 +7,7 @@ use acd::ids::RequestId;
 use language::tr;
 
 use super::Model;
-use crate::cli::typed;
+use crate::cli::shell_join;
 use crate::console::text_input::TextInput;
 use crate::failure::{ErrorCode, Failure};
 
@@ -22,40 +22,40 @@ pub(crate) struct Task {
     pub number: u64,
     pub line: Vec<String>,
     /// The command's messages, oldest first.
-    pub said: VecDeque<String>,
+    pub messages: VecDeque<String>,
     /// When the last message arrived, or when the command started.
-    pub heard_at: Duration,
+    pub last_message_at: Duration,
 }
 
 impl Task {
-    pub(crate) fn words(&self) -> String {
-        match self.said.back() {
-            None => typed(&self.line),
-            Some(said) => format!("{}: {said}", typed(&self.line)),
+    pub(crate) fn status_text(&self) -> String {
+        match self.messages.back() {
+            None => shell_join(&self.line),
+            Some(message) => format!("{}: {message}", shell_join(&self.line)),
         }
     }
 }
 
 /// A prompt from a command that has not changed anything yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Question {
+pub(crate) struct CommandPrompt {
     /// The id of the command.
     pub task: u64,
     /// The plan. Empty if an earlier prompt showed it.
     pub text: String,
     pub question: String,
-    pub answer: Answer,
+    pub answer: PromptAnswer,
     /// The plan's scroll offset, in lines.
-    pub scrolled: usize,
+    pub scroll: usize,
     /// When the prompt became visible, if it has.
-    pub since: Option<Duration>,
+    pub shown_at: Option<Duration>,
     /// Whether a non-Latin letter was pressed at a yes/no prompt.
-    pub wants_latin: bool,
+    pub non_latin_pressed: bool,
 }
 
 /// The kind of answer, with the text typed so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub(crate) enum PromptAnswer {
     /// Yes or no. The default is no.
     YesOrNo,
     Text(TextInput),
@@ -73,7 +73,7 @@ pub(crate) struct Outcome {
     /// When the command finished.
     pub ended_at: Duration,
     /// Whether the outcome is unknown.
-    pub is_unclear: bool,
+    pub is_unknown: bool,
     /// Whether the operator has viewed the outcome.
     pub is_seen: bool,
     /// The command's request id, if the failure has one.
@@ -84,9 +84,9 @@ pub(crate) struct Outcome {
 
 /// The severity of a notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Weight {
-    Said,
-    Refused,
+pub(crate) enum Severity {
+    Info,
+    Rejected,
     /// The command's outcome is unknown.
     Unknown,
 }
@@ -95,9 +95,9 @@ pub(crate) enum Weight {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Notice {
     pub text: String,
-    pub weight: Weight,
+    pub severity: Severity,
     /// Whether the last outcome has more details.
-    pub is_outcome: bool,
+    pub has_details: bool,
     /// When the notice was posted.
     pub at: Duration,
 }
@@ -109,8 +109,8 @@ impl Model {
     }
 
     /// Returns whether any command is running and not waiting at a prompt.
-    pub(crate) fn works(&self) -> bool {
-        let is_asked = |task: &Task| self.questions.iter().any(|asked| asked.task == task.number);
+    pub(crate) fn is_busy(&self) -> bool {
+        let is_asked = |task: &Task| self.prompts.iter().any(|prompt| prompt.task == task.number);
         self.tasks.iter().any(|task| !is_asked(task))
     }
 
@@ -122,42 +122,42 @@ impl Model {
     }
 
     /// Registers a new command and returns its id.
-    pub(crate) fn begin(&mut self, line: Vec<String>) -> u64 {
+    pub(crate) fn start_task(&mut self, line: Vec<String>) -> u64 {
         self.last_task += 1;
-        let (number, said) = (self.last_task, VecDeque::new());
-        self.tasks.push(Task { number, line, said, heard_at: self.now });
+        let (number, messages) = (self.last_task, VecDeque::new());
+        self.tasks.push(Task { number, line, messages, last_message_at: self.now });
         self.last_task
     }
 
-    pub(crate) fn add_task_message(&mut self, task: u64, words: String) {
-        self.answered = self.answered.filter(|answered| *answered != task);
+    pub(crate) fn add_task_message(&mut self, task: u64, message: String) {
+        self.last_answered = self.last_answered.filter(|answered| *answered != task);
         if let Some(task) = self.tasks.iter_mut().find(|other| other.number == task) {
-            task.said.push_back(words);
-            if task.said.len() > TASK_MESSAGES_MAX {
-                task.said.pop_front();
+            task.messages.push_back(message);
+            if task.messages.len() > TASK_MESSAGES_MAX {
+                task.messages.pop_front();
             }
-            task.heard_at = self.now;
+            task.last_message_at = self.now;
         }
     }
 
     /// Records that a command has finished.
-    pub(crate) fn end(&mut self, task: u64, text: String, failure: Option<Failure>) {
-        self.questions.retain(|question| question.task != task);
-        self.answered = self.answered.filter(|answered| *answered != task);
+    pub(crate) fn finish_task(&mut self, task: u64, text: String, failure: Option<Failure>) {
+        self.prompts.retain(|prompt| prompt.task != task);
+        self.last_answered = self.last_answered.filter(|answered| *answered != task);
         let Some(at) = self.tasks.iter().position(|other| other.number == task) else { return };
         let Task { number, line, .. } = self.tasks.remove(at);
-        let (words, weight) = match &failure {
-            None => (summarise_outcome(&text, &line), Weight::Said),
+        let (message, severity) = match &failure {
+            None => (summarise_outcome(&text, &line), Severity::Info),
             Some(failure) if failure.code == ErrorCode::OutcomeUnknown => {
-                (format!("{}. {}", failure.what, failure.remedy), Weight::Unknown)
+                (format!("{}. {}", failure.what, failure.remedy), Severity::Unknown)
             }
-            Some(failure) => (format!("{}: {}", failure.what, failure.why), Weight::Refused),
+            Some(failure) => (format!("{}: {}", failure.what, failure.why), Severity::Rejected),
         };
         if failure.is_none() {
-            self.places.values_mut().for_each(|place| place.keep_marks(&line));
+            self.list_states.values_mut().for_each(|place| place.keep_marks(&line));
         }
-        self.notice = Some(Notice { text: words, weight, is_outcome: true, at: self.now });
-        let is_unclear = weight == Weight::Unknown;
+        self.notice = Some(Notice { text: message, severity, has_details: true, at: self.now });
+        let is_unknown = severity == Severity::Unknown;
         let request = failure.as_ref().and_then(|failure| failure.request);
         self.outcomes.push_back(Outcome {
             number,
@@ -165,28 +165,28 @@ impl Model {
             text,
             failure,
             ended_at: self.now,
-            is_unclear,
+            is_unknown,
             is_seen: false,
             look_up_at: request.map(|_| self.now),
             request,
         });
         if self.outcomes.len() > OUTCOMES_MAX {
             // Evict known outcomes before unknown ones.
-            let known = self.outcomes.iter().position(|outcome| !outcome.is_unclear);
-            self.outcomes.remove(known.unwrap_or(0));
+            let evictable = self.outcomes.iter().position(|outcome| !outcome.is_unknown);
+            self.outcomes.remove(evictable.unwrap_or(0));
         }
     }
 
     pub(crate) fn say(&mut self, text: impl Into<String>) {
-        self.show_notice(text.into(), Weight::Said);
+        self.show_notice(text.into(), Severity::Info);
     }
 
     pub(crate) fn refuse(&mut self, text: impl Into<String>) {
-        self.show_notice(text.into(), Weight::Refused);
+        self.show_notice(text.into(), Severity::Rejected);
     }
 
-    fn show_notice(&mut self, text: String, weight: Weight) {
-        self.notice = Some(Notice { text, weight, is_outcome: false, at: self.now });
+    fn show_notice(&mut self, text: String, severity: Severity) {
+        self.notice = Some(Notice { text, severity, has_details: false, at: self.now });
     }
 }
 
@@ -198,10 +198,10 @@ fn summarise_outcome(text: &str, line: &[String]) -> String {
         tr!("freshness-as-of-seconds", seconds = '\n'),
     ];
     let ages = ages.each_ref().map(|age| age.split('\n').next().unwrap_or_default());
-    let is_age = |said: &str| ages.iter().any(|age| !age.is_empty() && said.starts_with(age));
-    let mut lines = text.lines().filter(|said| !said.trim().is_empty() && !is_age(said));
+    let is_age = |message: &str| ages.iter().any(|age| !age.is_empty() && message.starts_with(age));
+    let mut lines = text.lines().filter(|message| !message.trim().is_empty() && !is_age(message));
     match (lines.next(), lines.next()) {
         (Some(one), None) => one.to_owned(),
-        _ => tr!("console-command-done", line = typed(line)),
+        _ => tr!("console-command-done", line = shell_join(line)),
     }
 }

@@ -5,12 +5,12 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use stored::site_state::{Drained, Lost, State};
 
-use super::screens::LOOK;
+use super::screens::APPEARANCE;
 use super::{Session, sample};
 use crate::console::update::{Effect, Message};
 
 /// Returns a snapshot with all sites in service and no alarms.
-fn calm() -> api::FollowResponse {
+fn healthy() -> api::FollowResponse {
     let mut answer = sample::draining();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     (cluster.sites[2].state, cluster.sites[2].drain) = (cluster.sites[1].state, None);
@@ -20,30 +20,30 @@ fn calm() -> api::FollowResponse {
 
 #[test]
 fn alarm_shows_meaning_action_and_owner() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("7");
-    for words in [
+    for phrase in [
         "All nodes at the site are unreachable. Callers keep their queue positions",
         "\nd  site show lviv\n",
         "\na  petro, for 50s: the carrier looks for the break\n",
     ] {
-        assert!(session.shows(words), "{words}: {}", session.text());
+        assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     session.press("j");
-    for words in ["The service level is below target", "\na  not acknowledged\n"] {
-        assert!(session.shows(words), "{words}: {}", session.text());
+    for phrase in ["The service level is below target", "\na  not acknowledged\n"] {
+        assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     // No agent of the queue is on a break, so the operator must choose others to move in.
-    let mut answer = sample::answer();
+    let mut answer = sample::snapshot();
     answer.queues[0].agents.as_mut().expect("counts").not_ready = 0;
-    session.tell(answer);
+    session.deliver_snapshot(answer);
     session.press("d");
     assert!(session.shows(":agent move --to billing --for 1h"), "{}", session.text());
 }
 
 #[test]
 fn selected_wallboard_alarm_shows_action_and_meaning() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     for (keys, advice) in [
         ("g", "d site show lviv  All nodes at the site are unreachable. Callers keep"),
         ("j", "d agent ready --queue billing --presence not-ready  The service level is below"),
@@ -63,30 +63,30 @@ fn selected_wallboard_alarm_shows_action_and_meaning() {
 
 #[test]
 fn drilled_site_alarm_points_to_drill() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("7");
-    session.tell(sample::drilled());
-    for words in ["The site is down for a drill.", "\nd  drill show 3\n"] {
-        assert!(session.shows(words), "{words}: {}", session.text());
+    session.deliver_snapshot(sample::drilled());
+    for phrase in ["The site is down for a drill.", "\nd  drill show 3\n"] {
+        assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     let mut over = sample::drilled();
     let drill = over.cluster.as_mut().and_then(|cluster| cluster.drill.as_mut());
     drill.expect("a drill").until_ms = sample::NOW_MS;
-    session.tell(over);
+    session.deliver_snapshot(over);
     assert!(session.shows("\nd  site show lviv\n"), "{}", session.text());
 }
 
 #[test]
 fn alarms_are_usable_on_smallest_screen() {
-    let mut session = Session::new(LOOK, (40, 10));
-    session.tell(sample::answer());
+    let mut session = Session::new(APPEARANCE, (40, 10));
+    session.deliver_snapshot(sample::snapshot());
     session.press("7");
-    for words in [
+    for phrase in [
         "site lviv is down: no contacts",
         "\nd  site show lviv\n",
         "\na  petro, for 50s: the carrier",
     ] {
-        assert!(session.shows(words), "{words}: {}", session.text());
+        assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     session.press("a");
     let acknowledges =
@@ -96,30 +96,34 @@ fn alarms_are_usable_on_smallest_screen() {
 
 #[test]
 fn long_meaning_leaves_room_for_action_and_owner() {
-    let mut answer = sample::answer();
+    let mut answer = sample::snapshot();
     let alarms = &mut answer.cluster.as_mut().expect("a cluster").alarms;
     let lost =
         alarms.iter_mut().find(|alarm| alarm.id == "site-lost:lviv").expect("a valid alarm ID");
     lost.id = "island:lviv".into();
-    let mut session = Session::new(LOOK, (40, 30));
-    session.tell(answer);
+    let mut session = Session::new(APPEARANCE, (40, 30));
+    session.deliver_snapshot(answer);
     session.press("7");
-    for words in ["\nThe site is partitioned", "\nd  site show lviv\n", "\na  petro, for 50s"] {
-        assert!(session.shows(words), "{words}: {}", session.text());
+    for phrase in ["\nThe site is partitioned", "\nd  site show lviv\n", "\na  petro, for 50s"] {
+        assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
 }
 
 #[test]
 fn relocated_agents_of_lost_site_are_not_unreachable() {
-    let mut session = Session::new(LOOK, (80, 24));
-    let mut answer = sample::answer();
-    session.tell(answer.clone());
+    let mut session = Session::new(APPEARANCE, (80, 24));
+    let mut answer = sample::snapshot();
+    session.deliver_snapshot(answer.clone());
     assert!(session.shows("20 agents are unreachable"), "{}", session.text());
     let sites = &mut answer.cluster.as_mut().expect("a cluster").sites;
     sites[2].agents = Some(api::AgentCounts::default());
-    session.tell(answer);
-    let words = "lviv went down 57s ago: no contacts are routed there";
-    assert!(session.shows(words) && !session.shows("agents are unreachable"), "{}", session.text());
+    session.deliver_snapshot(answer);
+    let phrase = "lviv went down 57s ago: no contacts are routed there";
+    assert!(
+        session.shows(phrase) && !session.shows("agents are unreachable"),
+        "{}",
+        session.text()
+    );
 }
 
 #[test]
@@ -129,42 +133,42 @@ fn planned_shutdown_is_not_critical() {
     lviv.state = Some(stored::SiteState { state: Some(State::Lost(Lost {})) });
     for (engaged, symbol) in [(0, '▲'), (3, '✖')] {
         answer.cluster.as_mut().expect("a cluster").sites[2].engaged = engaged;
-        let mut session = Session::new(LOOK, (80, 24));
-        session.tell(answer.clone());
-        for words in ["sites", "lost"] {
-            let words = format!("{symbol} {words}");
-            assert!(session.shows(&words), "{words}: {}", session.text());
+        let mut session = Session::new(APPEARANCE, (80, 24));
+        session.deliver_snapshot(answer.clone());
+        for phrase in ["sites", "lost"] {
+            let phrase = format!("{symbol} {phrase}");
+            assert!(session.shows(&phrase), "{phrase}: {}", session.text());
         }
     }
 }
 
 #[test]
 fn out_of_service_agents_are_excluded_from_occupancy() {
-    let mut answer = calm();
-    let mut session = Session::new(LOOK, (80, 24));
-    session.tell(answer.clone());
+    let mut answer = healthy();
+    let mut session = Session::new(APPEARANCE, (80, 24));
+    session.deliver_snapshot(answer.clone());
     assert!(session.shows("53 of 56"), "{}", session.text());
     let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
     lviv.state = Some(stored::SiteState { state: Some(State::Drained(Drained {})) });
     let counts = lviv.agents.as_mut().expect("counts");
     (counts.free, counts.out_of_service) = (0, 19);
-    session.tell(answer.clone());
+    session.deliver_snapshot(answer.clone());
     assert!(session.shows("35 of 37") && session.shows("19 out of service"), "{}", session.text());
     // A node of an earlier release counts them as available.
     let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
     let counts = lviv.agents.as_mut().expect("counts");
     (counts.free, counts.out_of_service) = (19, 0);
-    session.tell(answer);
+    session.deliver_snapshot(answer);
     assert!(session.shows("35 of 37"), "{}", session.text());
 }
 
 #[test]
 fn closed_queue_shows_reopening_time_and_treatment() {
-    let mut session = Session::new(LOOK, (80, 24));
-    let mut answer = calm();
-    session.tell(answer.clone());
-    let words = "no alarms; vip is closed: new contacts are REJECTED";
-    assert!(session.shows(words), "{}", session.text());
+    let mut session = Session::new(APPEARANCE, (80, 24));
+    let mut answer = healthy();
+    session.deliver_snapshot(answer.clone());
+    let phrase = "no alarms; vip is closed: new contacts are REJECTED";
+    assert!(session.shows(phrase), "{}", session.text());
     let row = |session: &Session| {
         let text = session.text();
         text.lines().find(|line| line.contains("  vip ")).expect("a row").to_owned()
@@ -174,28 +178,28 @@ fn closed_queue_shows_reopening_time_and_treatment() {
     for queue in &mut answer.queues[1..] {
         (queue.open, queue.opens_ms) = (false, Some(sample::NOW_MS + 15 * 3_600_000));
     }
-    session.tell(answer.clone());
+    session.deliver_snapshot(answer.clone());
     assert_eq!(session.text().matches("  in 15h  ").count(), 2, "{}", session.text());
-    assert!(session.shows(words) && !session.shows("support is closed"), "{}", session.text());
+    assert!(session.shows(phrase) && !session.shows("support is closed"), "{}", session.text());
     session.press("6");
-    session.tell(answer.clone());
+    session.deliver_snapshot(answer.clone());
     assert!(row(&session).contains("takes no new contacts"), "{}", session.text());
     session.press("c");
     assert!(session.shows("queue reopen vip --dry-run"), "{}", session.text());
     answer.queues.truncate(2);
     session.press("<esc>1");
-    session.tell(answer);
+    session.deliver_snapshot(answer);
     assert!(session.shows("no alarms\n"), "{}", session.text());
 }
 
 #[test]
 fn nothing_is_shown_as_healthy_while_disconnected() {
     for size in [(40, 10), (80, 24), (200, 50)] {
-        let mut session = Session::new(LOOK, size);
-        session.tell(calm());
+        let mut session = Session::new(APPEARANCE, size);
+        session.deliver_snapshot(healthy());
         assert!(session.shows("● sites") && session.shows("3 of 3"), "{}", session.text());
-        let why = "kyiv:7400: no response before the timeout".into();
-        session.happens(Message::Silent { why, bars: false });
+        let reason = "kyiv:7400: no response before the timeout".into();
+        session.deliver(Message::FeedDown { reason, access_denied: false });
         assert!(!session.shows("no alarms") && !session.shows("● sites"), "{}", session.text());
         assert!(!session.text().contains("  3 of 3"), "{}", session.text());
         session.press("7");

@@ -12,7 +12,7 @@ use ratatui::style::{Color, Modifier};
 use super::{Session, sample};
 use crate::console::frames::FrameScheduler;
 use crate::console::screen::Screen;
-use crate::console::theme::{Look, Theme};
+use crate::console::theme::{Appearance, Theme};
 use crate::console::update::Message;
 
 /// The size of the roster. Only a window of it is transferred.
@@ -21,9 +21,9 @@ const AGENTS: u64 = 10_000;
 const SECONDS: u32 = 30;
 
 /// A writer that counts bytes.
-struct Line<'a>(&'a AtomicUsize);
+struct ByteCounter<'a>(&'a AtomicUsize);
 
-impl Write for Line<'_> {
+impl Write for ByteCounter<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.0.fetch_add(bytes.len(), Ordering::Relaxed);
         Ok(bytes.len())
@@ -35,9 +35,9 @@ impl Write for Line<'_> {
 }
 
 /// A terminal emulator.
-struct Terminal<'a>(&'a RefCell<vt100::Parser>);
+struct Emulator<'a>(&'a RefCell<vt100::Parser>);
 
-impl Write for Terminal<'_> {
+impl Write for Emulator<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         // The emulator would drop replacement characters.
         let text = String::from_utf8_lossy(bytes).replace('\u{fffd}', "?");
@@ -50,7 +50,7 @@ impl Write for Terminal<'_> {
     }
 }
 
-impl Terminal<'_> {
+impl Emulator<'_> {
     /// Asserts that each cell matches what the session draws.
     fn check(&self, session: &Session) {
         let (parser, buffer) = (self.0.borrow(), session.buffer());
@@ -81,7 +81,7 @@ impl Terminal<'_> {
 
 /// Returns the agent window after `half` half-seconds. Four in ten rows change each time.
 fn agents(half: u64) -> api::FollowResponse {
-    let mut answer = sample::answer();
+    let mut answer = sample::snapshot();
     let now_ms = sample::NOW_MS + half * 500;
     let freshness = answer.freshness.as_mut().expect("freshness");
     (freshness.now_ms, freshness.applied) = (now_ms, half);
@@ -109,59 +109,63 @@ fn agents(half: u64) -> api::FollowResponse {
 /// The cost of a view.
 struct Cost {
     /// Bytes of the first frame.
-    whole: usize,
+    first_frame_bytes: usize,
     /// Bytes per second after the first frame.
-    later: usize,
+    bytes_per_second: usize,
     /// CPU usage, in percent of one core.
-    busy: f64,
+    cpu_percent: f64,
 }
 
 /// Measures the view that `key` opens.
 fn cost(key: &str) -> Cost {
     let size = (200, 50);
-    let mut session = Session::new(Look { theme: Theme::Default, unicode: true }, size);
-    session.tell(agents(0));
+    let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
+    session.deliver_snapshot(agents(0));
     session.press(key);
-    session.tell(agents(0));
+    session.deliver_snapshot(agents(0));
     let written = AtomicUsize::new(0);
-    let mut screen = Screen::new(Line(&written), size);
+    let mut screen = Screen::new(ByteCounter(&written), size);
     screen.draw(&session.model).expect("the operation is infallible");
-    let whole = written.swap(0, Ordering::Relaxed);
+    let first_frame_bytes = written.swap(0, Ordering::Relaxed);
     let mut busy = Duration::ZERO;
     for half in 1..=u64::from(SECONDS) * 2 {
         let answer = agents(half);
         session.now += Duration::from_millis(500);
-        let begun = Instant::now();
-        session.tell(answer);
+        let started = Instant::now();
+        session.deliver_snapshot(answer);
         screen.draw(&session.model).expect("the operation is infallible");
-        busy += begun.elapsed();
+        busy += started.elapsed();
     }
-    let later = written.load(Ordering::Relaxed) / SECONDS as usize;
-    Cost { whole, later, busy: busy.as_secs_f64() * 100.0 / f64::from(SECONDS) }
+    let bytes_per_second = written.load(Ordering::Relaxed) / SECONDS as usize;
+    Cost {
+        first_frame_bytes,
+        bytes_per_second,
+        cpu_percent: busy.as_secs_f64() * 100.0 / f64::from(SECONDS),
+    }
 }
 
 #[test]
 fn incremental_updates_reproduce_each_frame() {
     let size = (200, 50);
     let parser = RefCell::new(vt100::Parser::new(size.1, size.0, 0));
-    let mut screen = Screen::new(Terminal(&parser), size);
-    let mut session = Session::new(Look { theme: Theme::Default, unicode: true }, size);
+    let mut screen = Screen::new(Emulator(&parser), size);
+    let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
     let mut draw = |session: &Session| {
         screen.draw(&session.model).expect("the operation is infallible");
-        Terminal(&parser).check(session);
+        Emulator(&parser).check(session);
     };
     draw(&session);
     for keys in ["", "4", "1", "3", "z", "z1"] {
         session.press(keys);
-        session.tell(sample::answer());
+        session.deliver_snapshot(sample::snapshot());
         draw(&session);
         for half in 1..5 {
-            session.tell(agents(half));
+            session.deliver_snapshot(agents(half));
             draw(&session);
         }
     }
     parser.borrow_mut().screen_mut().set_size(24, 80);
-    session.happens(Message::Resized(80, 24));
+    session.deliver(Message::Resized(80, 24));
     draw(&session);
 }
 
@@ -169,18 +173,24 @@ fn incremental_updates_reproduce_each_frame() {
 fn console_is_usable_on_slow_link() {
     // A third above the baseline for the agents view at 32a586f (`docs/benchmarks.md`): 7.2 KB,
     // then 0.9 KB per second.
-    const WHOLE_MAX: usize = 7_200 * 4 / 3;
-    const LATER_MAX: usize = 900 * 4 / 3;
+    const FIRST_FRAME_BYTES_MAX: usize = 7_200 * 4 / 3;
+    const BYTES_PER_SECOND_MAX: usize = 900 * 4 / 3;
     for (view, key) in [("wallboard", "1"), ("agents", "4")] {
-        let Cost { whole, later, .. } = cost(key);
-        assert!(whole > 0 && whole <= WHOLE_MAX, "{view}: {whole} bytes in the first frame");
-        assert!(later > 0 && later <= LATER_MAX, "{view}: {later} bytes a second");
+        let Cost { first_frame_bytes, bytes_per_second, .. } = cost(key);
+        assert!(
+            first_frame_bytes > 0 && first_frame_bytes <= FIRST_FRAME_BYTES_MAX,
+            "{view}: {first_frame_bytes} bytes in the first frame"
+        );
+        assert!(
+            bytes_per_second > 0 && bytes_per_second <= BYTES_PER_SECOND_MAX,
+            "{view}: {bytes_per_second} bytes a second"
+        );
     }
 }
 
 /// Returns a snapshot of a quiet day, with few contacts and short waits.
 fn quiet(second: u64) -> api::FollowResponse {
-    let agents = sample::answer().agents;
+    let agents = sample::snapshot().agents;
     let mut answer = api::FollowResponse { agents, ..sample::draining() };
     answer.freshness.as_mut().expect("freshness").now_ms = sample::NOW_MS + second * 1_000;
     for (at, queue) in (0..).zip(&mut answer.queues) {
@@ -197,24 +207,25 @@ fn quiet(second: u64) -> api::FollowResponse {
 /// rate.
 fn quiet_cost(key: &str) -> usize {
     let size = (200, 50);
-    let mut session = Session::new(Look { theme: Theme::Default, unicode: true }, size);
-    session.tell(quiet(0));
+    let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
+    session.deliver_snapshot(quiet(0));
     session.press(key);
     // Deliver the agents that the first snapshot lacked.
-    session.tell(quiet(0));
-    session.happens(Message::Hours { to_ms: None, rows: Some(sample::hours()) });
+    session.deliver_snapshot(quiet(0));
+    session.deliver(Message::Hours { to_ms: None, rows: Some(sample::service_levels()) });
     let written = AtomicUsize::new(0);
-    let (mut screen, mut frames) = (Screen::new(Line(&written), size), FrameScheduler::default());
+    let (mut screen, mut frames) =
+        (Screen::new(ByteCounter(&written), size), FrameScheduler::default());
     screen.draw(&session.model).expect("the operation is infallible");
-    frames.drawn(session.now);
+    frames.record_draw(session.now);
     assert!(written.swap(0, Ordering::Relaxed) > 1_000);
     for second in 1..=u64::from(SECONDS) {
         session.now += Duration::from_secs(1);
-        let told = session.told(quiet(second));
-        frames.update(&mut session.model, session.now, told);
+        let message = session.snapshot_message(quiet(second));
+        frames.update(&mut session.model, session.now, message);
         if frames.next_at(session.model.view()).is_some_and(|at| at <= session.now) {
             screen.draw(&session.model).expect("the operation is infallible");
-            frames.drawn(session.now);
+            frames.record_draw(session.now);
         }
     }
     written.load(Ordering::Relaxed) / SECONDS as usize
@@ -232,10 +243,10 @@ fn quiet_wallboards_send_under_one_kilobyte_per_second() {
 #[ignore = "it prints numbers"]
 fn what_a_console_costs() {
     for (view, key) in [("wallboard", "1"), ("wall", "W"), ("agents", "4")] {
-        let Cost { whole, later, busy } = cost(key);
+        let Cost { first_frame_bytes, bytes_per_second, cpu_percent } = cost(key);
         println!(
-            "{view}, 200x50, {AGENTS} agents, 40 % of the rows change twice a second: {later} bytes \
-             a second (a whole screen: {whole}), {busy:.2} % of a core"
+            "{view}, 200x50, {AGENTS} agents, 40 % of the rows change twice a second: {bytes_per_second} bytes \
+             a second (a whole screen: {first_frame_bytes}), {cpu_percent:.2} % of a core"
         );
     }
 }

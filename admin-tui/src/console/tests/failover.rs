@@ -5,9 +5,9 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::{Session, sample, terminals};
-use crate::cli::Watched;
-use crate::console::failover::{Course, LAST_DRILL, Loss};
-use crate::console::theme::{Look, Theme};
+use crate::cli::DrillObservation;
+use crate::console::failover::{FailoverProgress, LAST_DRILL, Loss};
+use crate::console::theme::{Appearance, Theme};
 use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 
@@ -52,13 +52,13 @@ pub(super) fn drill() -> stored::Drill {
 }
 
 fn with_drill(drill: stored::Drill) -> api::FollowResponse {
-    let mut answer = sample::answer();
+    let mut answer = sample::snapshot();
     answer.cluster.as_mut().expect("a cluster").drill = Some(drill);
     answer
 }
 
 /// Returns a snapshot from `after_ms` into the drill, in which the longest wait is `wait_ms`.
-fn board(after_ms: u64, wait_ms: u64) -> api::FollowResponse {
+fn snapshot_after(after_ms: u64, wait_ms: u64) -> api::FollowResponse {
     let mut answer = with_drill(drill());
     answer.freshness.as_mut().expect("freshness").now_ms = drill().started_ms + after_ms;
     for queue in &mut answer.queues {
@@ -70,17 +70,17 @@ fn board(after_ms: u64, wait_ms: u64) -> api::FollowResponse {
 
 impl Session {
     /// Returns the last request for a failover's phases.
-    fn asked_for(&self) -> (u64, Loss) {
-        let asked = self.effects.iter().rev().find_map(|effect| match effect {
+    fn last_failover_request(&self) -> (u64, Loss) {
+        let request = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::ReadFailoverTimeline { number, loss, .. } => Some((*number, loss.clone())),
             _ => None,
         });
-        asked.expect("a query about a site loss")
+        request.expect("a query about a site loss")
     }
 
-    fn answer_course(&mut self, course: Course) {
-        let (number, _) = self.asked_for();
-        self.happens(Message::Course { number, course: Ok(Box::new(course)) });
+    fn respond_with_progress(&mut self, progress: FailoverProgress) {
+        let (number, _) = self.last_failover_request();
+        self.deliver(Message::Failover { number, progress: Ok(Box::new(progress)) });
     }
 
     /// Returns the screen line that contains `what`.
@@ -95,29 +95,29 @@ impl Session {
 
 #[test]
 fn a_drill_at_every_size() {
-    for (terminal, language, look, size) in terminals() {
+    for (terminal, language, appearance, size) in terminals() {
         let text = language.within(|| {
-            let mut session = Session::new(look, size);
+            let mut session = Session::new(appearance, size);
             // The initial backlog is cleared after 23 seconds.
             for (after_ms, wait_ms) in [(2_000, 90_000), (23_000, 12_000), (64_000, 40_000)] {
-                session.tell(board(after_ms, wait_ms));
+                session.deliver_snapshot(snapshot_after(after_ms, wait_ms));
             }
             session.press("f");
             session.text()
         });
-        assert!(look.unicode || text.is_ascii(), "{text}");
+        assert!(appearance.unicode || text.is_ascii(), "{text}");
         insta::assert_snapshot!(format!("failover-{terminal}"), text);
     }
 }
 
 #[test]
 fn phases_fit_on_smallest_screen() {
-    let look = Look { theme: Theme::Mono, unicode: true };
+    let appearance = Appearance { theme: Theme::Mono, unicode: true };
     for language in Language::ALL {
         language.within(|| {
             for answer in [with_drill(drill()), sample::draining()] {
-                let mut session = Session::new(look, (40, 10));
-                session.tell(answer);
+                let mut session = Session::new(appearance, (40, 10));
+                session.deliver_snapshot(answer);
                 session.press("f");
                 let text = session.text();
                 // Skip the header, the warning or breadcrumbs, and the state.
@@ -130,8 +130,8 @@ fn phases_fit_on_smallest_screen() {
 
 #[test]
 fn drill_phases_update_live() {
-    let mut session = Session::begun();
-    let begun = stored::Drill {
+    let mut session = Session::with_sample();
+    let started = stored::Drill {
         suspect_ms: None,
         lost_ms: None,
         leader: None,
@@ -139,20 +139,21 @@ fn drill_phases_update_live() {
         taken_back: 0,
         ..drill()
     };
-    session.tell(with_drill(begun.clone()));
+    session.deliver_snapshot(with_drill(started.clone()));
     // The operations list and the `f` key open the same view.
     session.press("6");
-    session.tell(with_drill(begun.clone()));
+    session.deliver_snapshot(with_drill(started.clone()));
     session.press("<enter>");
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
     session.press("f");
     assert_eq!(session.model.breadcrumbs().len(), 2);
     assert!(session.line("first offer elsewhere").contains("not yet"));
     assert!(session.line("new leader").contains("not yet"));
-    session.tell(with_drill(stored::Drill { suspect_ms: drill().suspect_ms, ..begun }));
+    session
+        .deliver_snapshot(with_drill(stored::Drill { suspect_ms: drill().suspect_ms, ..started }));
     assert!(session.line("lviv is unreachable").contains("520ms"));
     assert!(!session.shows("new leader"), "there was a leader throughout: {}", session.text());
-    session.tell(with_drill(drill()));
+    session.deliver_snapshot(with_drill(drill()));
     assert!(session.line("first offer elsewhere").contains("560ms  goal: city 800ms"));
     assert!(session.line("node 1 is leader (kyiv)").contains("no leader for 460ms"));
     assert!(session.line("lviv marked as lost").contains("3.4s  goal: 6s"));
@@ -161,44 +162,47 @@ fn drill_phases_update_live() {
 
 #[test]
 fn backlog_clearance_is_shown_even_if_console_opened_later() {
-    let look = Look { theme: Theme::Mono, unicode: true };
-    let mut session = Session::new(look, (120, 30));
-    session.tell(board(10_000, 15_000));
+    let appearance = Appearance { theme: Theme::Mono, unicode: true };
+    let mut session = Session::new(appearance, (120, 30));
+    session.deliver_snapshot(snapshot_after(10_000, 15_000));
     session.press("f");
     assert!(session.line("backlog cleared").contains("not yet"));
-    session.tell(board(20_000, 12_000));
+    session.deliver_snapshot(snapshot_after(20_000, 12_000));
     let line = session.line("backlog cleared");
     assert!(line.contains(" 20s ") && line.contains("per this console"), "{line}");
 
-    let mut late = Session::new(look, (120, 30));
-    late.tell(board(60_000, 12_000));
+    let mut late = Session::new(appearance, (120, 30));
+    late.deliver_snapshot(snapshot_after(60_000, 12_000));
     late.press("f");
     assert!(late.line("backlog cleared").contains("before the console opened"));
     late.wait(std::time::Duration::from_secs(1));
-    let asked = late.effects.iter().find_map(|effect| match effect {
+    let request = late.effects.iter().find_map(|effect| match effect {
         Effect::ReadBacklogCleared { moment_ms, until_ms } => {
             Some((*moment_ms, until_ms - moment_ms))
         }
         _ => None,
     });
-    let (moment_ms, span_ms) = asked.expect("a query to the nodes");
+    let (moment_ms, span_ms) = request.expect("a query to the nodes");
     assert_eq!((moment_ms, span_ms), (drill().started_ms, 60_000));
-    late.happens(Message::Served { moment_ms, served_ms: Some(moment_ms + 30_000) });
+    late.deliver(Message::BacklogCleared { moment_ms, cleared_ms: Some(moment_ms + 30_000) });
     let line = late.line("backlog cleared");
     assert!(line.contains(" 30s ") && line.contains("per node records"), "{line}");
 }
 
 #[test]
 fn finished_drill_report_can_be_copied() {
-    let mut session = Session::begun();
-    session.tell(with_drill(drill()));
+    let mut session = Session::with_sample();
+    session.deliver_snapshot(with_drill(drill()));
     session.press("f");
     // The drill has disappeared from the snapshots.
-    session.tell(sample::answer());
+    session.deliver_snapshot(sample::snapshot());
     session.wait(std::time::Duration::from_secs(2));
-    assert_eq!(session.asked_for().1, Loss::Drill(3));
+    assert_eq!(session.last_failover_request().1, Loss::Drill(3));
     let ended = stored::Drill { ended_ms: Some(sample::NOW_MS), ..drill() };
-    session.answer_course(Course::of_drill(ended, vec!["lviv was not back".into()]));
+    session.respond_with_progress(FailoverProgress::for_drill(
+        ended,
+        vec!["lviv was not back".into()],
+    ));
     assert!(session.shows("with 1 deviation: lviv was not back"), "{}", session.text());
     assert!(session.line("lviv is in service").contains("never"));
     session.effects.clear();
@@ -207,9 +211,11 @@ fn finished_drill_report_can_be_copied() {
     session.press("r");
     let page = View::Page(vec![["drill", "show", "3"].map(str::to_owned).to_vec()]);
     assert_eq!(session.model.view(), &page);
-    let number = session.model.page.awaited.expect("a question");
-    session
-        .happens(Message::Read { number, text: "# Drill 3\n\n- Run by: \u{1b}[31mpetro\n".into() });
+    let number = session.model.page.in_flight.expect("a question");
+    session.deliver(Message::PageText {
+        number,
+        text: "# Drill 3\n\n- Run by: \u{1b}[31mpetro\n".into(),
+    });
     session.press("y");
     let copied = session.effects.iter().find_map(|effect| match effect {
         Effect::Copy(text) => Some(text.as_str()),
@@ -221,16 +227,16 @@ fn finished_drill_report_can_be_copied() {
 #[test]
 fn finished_drill_can_be_reopened() {
     let ended = stored::Drill { ended_ms: Some(sample::NOW_MS - 720_000), ..drill() };
-    let mut session = Session::begun();
-    session.tell(sample::draining());
+    let mut session = Session::with_sample();
+    session.deliver_snapshot(sample::draining());
     let mut calm = sample::draining();
     // All sites are in service.
     let sites = &mut calm.cluster.as_mut().expect("a cluster").sites;
     (sites[2].state, sites[2].drain) = (sites[0].state, None);
-    session.tell(calm.clone());
+    session.deliver_snapshot(calm.clone());
     session.press("f");
-    assert_eq!(session.asked_for().1, Loss::Drill(LAST_DRILL));
-    session.answer_course(Course::of_drill(ended.clone(), Vec::new()));
+    assert_eq!(session.last_failover_request().1, Loss::Drill(LAST_DRILL));
+    session.respond_with_progress(FailoverProgress::for_drill(ended.clone(), Vec::new()));
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
     assert!(session.shows("drill finished with no deviations"), "{}", session.text());
 
@@ -241,8 +247,8 @@ fn finished_drill_can_be_reopened() {
     });
     let report = api::DrillReport { drill: Some(ended), ..Default::default() };
     let drills = Ok(vec![report]);
-    session.happens(Message::Drills { number: number.expect("a question"), drills });
-    session.tell(calm);
+    session.deliver(Message::Drills { number: number.expect("a question"), drills });
+    session.deliver_snapshot(calm);
     assert!(session.line("lviv: no deviations").contains("12m ago"), "{}", session.text());
     // Running operations are listed above it.
     session.press("G<enter>");
@@ -251,32 +257,36 @@ fn finished_drill_can_be_reopened() {
 
 #[test]
 fn drill_report_includes_console_observations() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     for (after_ms, seconds) in [(300, 1), (5_000, 4), (6_000, 1)] {
         session.now += std::time::Duration::from_secs(seconds);
-        session.tell(board(after_ms, 1_000));
+        session.deliver_snapshot(snapshot_after(after_ms, 1_000));
     }
     session.press("fr");
-    let watched = session.effects.iter().rev().find_map(|effect| match effect {
-        Effect::Read { watched, .. } => *watched,
+    let observations = session.effects.iter().rev().find_map(|effect| match effect {
+        Effect::ReadPage { observations, .. } => *observations,
         _ => None,
     });
     let began_ms = drill().started_ms;
-    let seen =
-        Watched { drill: 3, from_ms: began_ms + 300, to_ms: began_ms + 6_000, silence_ms: 4_000 };
-    assert_eq!(watched, Some(seen));
+    let seen = DrillObservation {
+        drill: 3,
+        from_ms: began_ms + 300,
+        to_ms: began_ms + 6_000,
+        longest_gap_ms: 4_000,
+    };
+    assert_eq!(observations, Some(seen));
 }
 
 #[test]
 fn site_lost_alarm_opens_failover_view() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("7/lost<enter><enter>");
-    let loss = Loss::City("lviv".into());
+    let loss = Loss::Site("lviv".into());
     assert_eq!(
-        (session.model.view(), session.asked_for().1),
+        (session.model.view(), session.last_failover_request().1),
         (&View::Failover(loss.clone()), loss)
     );
-    session.answer_course(sample::loss());
+    session.respond_with_progress(sample::loss_progress());
     assert!(session.shows("lviv is lost: out of service for 1m"), "{}", session.text());
     assert!(session.line("lviv marked as lost").contains("2.6s"));
     assert!(session.line("first offer elsewhere").contains("leader elsewhere"));
@@ -296,8 +306,8 @@ fn copied_phases_omit_key_hints() {
         (with_drill(drill()), "simulated by petro: twice a year", "c to end early"),
         (sample::draining(), "manual", "r in sites (2)"),
     ] {
-        let mut session = Session::begun();
-        session.tell(answer);
+        let mut session = Session::with_sample();
+        session.deliver_snapshot(answer);
         session.press("f");
         assert!(session.shows(remark) && session.shows(hint), "{}", session.text());
         session.press("Y");
@@ -312,8 +322,8 @@ fn copied_phases_omit_key_hints() {
 fn copied_phases_use_centre_time_zone() {
     let mut answer = with_drill(drill());
     answer.freshness.as_mut().expect("freshness").time_zone = "Europe/Kyiv".into();
-    let mut session = Session::begun();
-    session.tell(answer);
+    let mut session = Session::with_sample();
+    session.deliver_snapshot(answer);
     session.press("fY");
     let Some(Effect::Copy(text)) = session.effects.last() else { panic!("{:?}", session.effects) };
     assert!(text.contains("\n| PHASE | AFTER | TIME | REMARKS |\n"), "{text}");
@@ -323,12 +333,12 @@ fn copied_phases_use_centre_time_zone() {
 
 #[test]
 fn planned_failover_has_failover_view() {
-    let mut session = Session::begun();
-    session.tell(sample::draining());
+    let mut session = Session::with_sample();
+    session.deliver_snapshot(sample::draining());
     session.press("f");
     let loss = Loss::Drain("lviv".into());
     assert_eq!(
-        (session.model.view(), session.asked_for().1),
+        (session.model.view(), session.last_failover_request().1),
         (&View::Failover(loss.clone()), loss)
     );
     // Data from the snapshot appears immediately.
@@ -338,7 +348,12 @@ fn planned_failover_has_failover_view() {
     assert!(!session.line("leader elsewhere").contains("not yet"));
     let began_ms = sample::NOW_MS - 60_000;
     let (site, drained_ms) = ("lviv".into(), Some(began_ms + 45_000));
-    session.answer_course(Course { site, began_ms, drained_ms, ..Course::default() });
+    session.respond_with_progress(FailoverProgress {
+        site,
+        began_ms,
+        drained_ms,
+        ..FailoverProgress::default()
+    });
     assert!(session.line("lviv is drained").contains("45s"), "{}", session.text());
     session.effects.clear();
     session.wait(std::time::Duration::from_secs(60));

@@ -27,8 +27,8 @@ fn island() -> IslandRow {
 }
 
 /// Returns a snapshot from the quorum side, where Lviv is lost.
-fn answer() -> api::FollowResponse {
-    let mut answer = sample::answer();
+fn quorum_snapshot() -> api::FollowResponse {
+    let mut answer = sample::snapshot();
     let alarm = stored::Alarm {
         id: "island:lviv".into(),
         text: acd::alarm::may_be_island("lviv"),
@@ -39,36 +39,36 @@ fn answer() -> api::FollowResponse {
     answer
 }
 
-fn questions(session: &Session) -> usize {
+fn poll_count(session: &Session) -> usize {
     session.effects.iter().filter(|effect| matches!(effect, Effect::ReadIslands)).count()
 }
 
 #[test]
 fn possible_island_is_polled_and_shown_in_every_view() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.wait(Duration::from_secs(2));
-    assert_eq!(questions(&session), 0, "no site may enter island mode");
-    session.tell(answer());
+    assert_eq!(poll_count(&session), 0, "no site may enter island mode");
+    session.deliver_snapshot(quorum_snapshot());
     session.wait(Duration::from_secs(2));
     session.wait(Duration::from_secs(2));
-    assert_eq!(questions(&session), 1, "a request is in flight");
-    session.happens(Message::Islands(Islands { now: vec![island()], past: Vec::new() }));
+    assert_eq!(poll_count(&session), 1, "a request is in flight");
+    session.deliver(Message::Islands(Islands { now: vec![island()], past_merges: Vec::new() }));
     assert!(session.shows("12 calls, 5 agents; 31 left to merge"), "{}", session.text());
     assert!(session.shows("▲ island"), "{}", session.text());
     session.wait(Duration::from_secs(2));
-    assert_eq!(questions(&session), 2);
+    assert_eq!(poll_count(&session), 2);
 
     session.press("6");
-    session.tell(answer());
-    let row = |session: &Session, words: &str| {
+    session.deliver_snapshot(quorum_snapshot());
+    let row = |session: &Session, phrase: &str| {
         let text = session.text();
-        text.lines().skip(2).any(|line| line.contains("lviv") && line.contains(words))
+        text.lines().skip(2).any(|line| line.contains("lviv") && line.contains(phrase))
     };
     assert!(row(&session, "31 left to merge"), "{}", session.text());
     session.press("c");
     assert!(session.shows("node island end 3 --dry-run"), "{}", session.text());
     session.press("<esc>");
-    session.tell(answer());
+    session.deliver_snapshot(quorum_snapshot());
 
     let past = MergeRow {
         epoch: island().epoch,
@@ -79,17 +79,17 @@ fn possible_island_is_polled_and_shown_in_every_view() {
         closed: 29,
         live: 2,
     };
-    session.happens(Message::Islands(Islands { now: Vec::new(), past: vec![past] }));
+    session.deliver(Message::Islands(Islands { now: Vec::new(), past_merges: vec![past] }));
     assert!(row(&session, "merged 31 calls"), "{}", session.text());
 }
 
 #[test]
 fn island_view_warns_that_it_covers_one_site() {
-    let mut session = Session::begun();
-    let mut answer = answer();
+    let mut session = Session::with_sample();
+    let mut answer = quorum_snapshot();
     let freshness = answer.freshness.as_mut().expect("the response includes its freshness");
     freshness.token = Some(api::Token { epoch: EPOCH, ..Default::default() });
-    session.tell(answer);
-    session.happens(Message::Islands(Islands { now: vec![island()], past: Vec::new() }));
+    session.deliver_snapshot(answer);
+    session.deliver(Message::Islands(Islands { now: vec![island()], past_merges: Vec::new() }));
     assert!(session.shows("lviv ONLY: partitioned"), "{}", session.text());
 }

@@ -2,23 +2,23 @@
 
 mod alarms;
 mod cost;
-mod demonstration;
-mod desk;
+mod demo;
 mod failover;
-mod finding;
-mod first_screen;
 mod frames;
 mod islands;
 mod keys;
 mod marks;
+mod mouse;
 mod operations;
+mod operator_tasks;
 mod outcomes;
 mod plans;
-mod pointer;
 mod sample;
 mod screens;
+mod search;
 mod timeline;
-mod wall;
+mod wall_display;
+mod wallboard;
 
 use std::time::Duration;
 
@@ -31,7 +31,7 @@ use ratatui::layout::Rect;
 use super::canvas::Canvas;
 use super::key::KeyPress;
 use super::model::Model;
-use super::theme::{Look, Theme};
+use super::theme::{Appearance, Theme};
 use super::update::{Effect, Message, update};
 use super::view;
 use super::views::View;
@@ -51,8 +51,8 @@ fn missing_locale_is_treated_as_utf8() {
 
 /// Returns the snapshot name suffix, language, look and size of each tested terminal. Languages
 /// other than English require Unicode.
-fn terminals() -> impl Iterator<Item = (String, Language, Look, (u16, u16))> {
-    const LOOKS: [(&str, Language, bool); 4] = [
+fn terminals() -> impl Iterator<Item = (String, Language, Appearance, (u16, u16))> {
+    const APPEARANCES: [(&str, Language, bool); 4] = [
         ("unicode", Language::English, true),
         ("ascii", Language::English, false),
         ("uk", Language::Ukrainian, true),
@@ -60,10 +60,10 @@ fn terminals() -> impl Iterator<Item = (String, Language, Look, (u16, u16))> {
     ];
     let sizes = [(40, 10), (80, 24), (130, 40), (200, 50)].into_iter();
     sizes.flat_map(|size| {
-        LOOKS.map(|(name, language, unicode)| {
+        APPEARANCES.map(|(name, language, unicode)| {
             let theme = if unicode { Theme::Default } else { Theme::Mono };
             let (width, height) = size;
-            (format!("{width}x{height}-{name}"), language, Look { theme, unicode }, size)
+            (format!("{width}x{height}-{name}"), language, Appearance { theme, unicode }, size)
         })
     })
 }
@@ -79,38 +79,38 @@ pub(super) struct Session {
 }
 
 impl Session {
-    pub fn new(look: Look, size: (u16, u16)) -> Self {
-        let model = Model::new(look, size, View::Wallboard);
+    pub fn new(appearance: Appearance, size: (u16, u16)) -> Self {
+        let model = Model::new(appearance, size, View::Wallboard);
         Self { model, now: Duration::ZERO, effects: Vec::new(), keys: 0 }
     }
 
     /// Creates a 120x30 session showing the sample data.
-    pub fn begun() -> Self {
-        let mut session = Self::new(Look { theme: Theme::Default, unicode: true }, (120, 30));
-        session.tell(sample::answer());
+    pub fn with_sample() -> Self {
+        let mut session = Self::new(Appearance { theme: Theme::Default, unicode: true }, (120, 30));
+        session.deliver_snapshot(sample::snapshot());
         session
     }
 
-    pub fn happens(&mut self, message: Message) {
+    pub fn deliver(&mut self, message: Message) {
         self.effects.extend(update(&mut self.model, self.now, message));
     }
 
     /// Wraps `answer` as the response to the latest row request. Unless `answer` says otherwise, it
     /// holds all rows.
-    pub fn told(&self, answer: api::FollowResponse) -> Message {
-        let api::FollowRequest { rows, tag, .. } = &self.model.looked_at;
+    pub fn snapshot_message(&self, response: api::FollowResponse) -> Message {
+        let api::FollowRequest { rows, tag, .. } = &self.model.last_subscription;
         let rows = match rows {
-            Some(Rows::Contacts(_)) => answer.contacts.len(),
-            _ => answer.agents.len(),
+            Some(Rows::Contacts(_)) => response.contacts.len(),
+            _ => response.agents.len(),
         };
-        let total = if answer.total == 0 { rows as u64 } else { answer.total };
-        let answer = Box::new(api::FollowResponse { tag: *tag, total, ..answer });
-        Message::Told { answer, at: self.now }
+        let total = if response.total == 0 { rows as u64 } else { response.total };
+        let response = Box::new(api::FollowResponse { tag: *tag, total, ..response });
+        Message::Snapshot { response, at: self.now }
     }
 
-    pub fn tell(&mut self, answer: api::FollowResponse) {
-        let told = self.told(answer);
-        self.happens(told);
+    pub fn deliver_snapshot(&mut self, answer: api::FollowResponse) {
+        let message = self.snapshot_message(answer);
+        self.deliver(message);
     }
 
     /// Presses keys: characters, and named keys in `<…>`.
@@ -136,19 +136,19 @@ impl Session {
                 }
             };
             self.keys += 1;
-            self.happens(Message::Key(key));
+            self.deliver(Message::Key(key));
         }
     }
 
     pub fn wait(&mut self, duration: Duration) {
         self.now += duration;
-        self.happens(Message::Tick);
+        self.deliver(Message::Tick);
     }
 
     pub fn buffer(&self) -> Buffer {
         let (width, height) = self.model.size;
         let mut buffer = Buffer::empty(Rect::new(0, 0, width, height));
-        view::draw(&mut Canvas::new(&mut buffer, self.model.look), &self.model);
+        view::draw(&mut Canvas::new(&mut buffer, self.model.appearance), &self.model);
         buffer
     }
 

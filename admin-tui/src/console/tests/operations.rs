@@ -6,7 +6,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use stored::site_state::{Drained, State};
 
-use super::screens::LOOK;
+use super::screens::APPEARANCE;
 use super::{Session, failover, sample};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -14,11 +14,16 @@ const HOUR_MS: u64 = 3_600_000;
 /// Returns a response with a running drill, a joining node, a node allowed to join, and two agents
 /// temporarily assigned to other queues.
 pub(super) fn under_drill() -> api::FollowResponse {
-    let mut answer = sample::answer();
+    let mut answer = sample::snapshot();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     cluster.drill = Some(failover::drill());
-    let beside = cluster.nodes[4].clone();
-    cluster.nodes.push(api::NodeStatus { node: 6, voter: false, applied: Some(47_000), ..beside });
+    let template = cluster.nodes[4].clone();
+    cluster.nodes.push(api::NodeStatus {
+        node: 6,
+        voter: false,
+        applied: Some(47_000),
+        ..template
+    });
     cluster.tokens.push(stored::JoinToken {
         id: 2,
         site: "odesa".into(),
@@ -26,7 +31,7 @@ pub(super) fn under_drill() -> api::FollowResponse {
         expires_ms: sample::NOW_MS + 20 * HOUR_MS,
         ..stored::JoinToken::default()
     });
-    answer.agents = sample::few();
+    answer.agents = sample::one_per_state();
     answer.agents.truncate(2);
     for (agent, queue) in answer.agents.iter_mut().zip(["support", "vip"]) {
         agent.moved = Some(stored::TemporaryMove {
@@ -68,9 +73,9 @@ fn expired_cordon_shows_no_remaining_time() {
     }
     for language in Language::ALL {
         language.within(|| {
-            let mut session = Session::new(LOOK, (80, 24));
+            let mut session = Session::new(APPEARANCE, (80, 24));
             session.press("6");
-            session.tell(answer.clone());
+            session.deliver_snapshot(answer.clone());
             let text = session.text();
             assert_eq!(text.matches(tr!("console-drain-expired")).count(), count, "{text}");
         });
@@ -82,9 +87,9 @@ fn operations_fit_standard_terminal_in_every_language() {
     for language in Language::ALL {
         language.within(|| {
             for (answer, count) in [(under_drill(), 6), (evacuation(), 4)] {
-                let mut session = Session::new(LOOK, (80, 24));
+                let mut session = Session::new(APPEARANCE, (80, 24));
                 session.press("6");
-                session.tell(answer);
+                session.deliver_snapshot(answer);
                 let text = session.text();
                 // Skip the header, banner, breadcrumbs and column headings.
                 let rows: Vec<_> = text.lines().skip(4).take(count + 1).collect();

@@ -4,10 +4,10 @@ use std::sync::LazyLock;
 
 use language::Language;
 
-use crate::console::worker::{Nobody, carry_out};
+use crate::console::worker::{NullTerminal, run_line};
 use crate::failure::Failure;
 use crate::options::Options;
-use crate::testing::{ADMIN, Node};
+use crate::testing::{ADMIN, TestNode};
 
 /// Command lines as typed, each with the extra flags needed to run non-interactively. The node
 /// rejects the first.
@@ -15,32 +15,32 @@ const LINES: [(&str, &str); 2] =
     [("alarm acknowledge site-lost:lviv", ""), ("agent not-ready anna --reason training", "--yes")];
 
 /// The outcome of a command.
-pub(super) struct Ended {
+pub(super) struct FinishedCommand {
     pub line: Vec<String>,
     pub text: String,
     pub failure: Option<Failure>,
 }
 
 /// The outcomes of `LINES` per language, in the order of [`Language::ALL`].
-static ENDED: LazyLock<[Vec<Ended>; 3]> =
-    LazyLock::new(|| Language::ALL.map(|language| language.within(end_all)));
+static FINISHED_COMMANDS: LazyLock<[Vec<FinishedCommand>; 3]> =
+    LazyLock::new(|| Language::ALL.map(|language| language.within(run_all)));
 
-fn end_all() -> Vec<Ended> {
-    let node = Node::at_work();
+fn run_all() -> Vec<FinishedCommand> {
+    let node = TestNode::with_live_work();
     let options = Options::of(node.identity(ADMIN, &[node.address]));
-    let words = |line: &str| line.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
+    let split_args = |line: &str| line.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
     let end = |(line, more): (&str, &str)| {
-        let whole = words(&format!("{line} {more}"));
-        let (text, failure) = carry_out(&options, None, &whole, &mut Nobody);
+        let whole = split_args(&format!("{line} {more}"));
+        let (text, failure) = run_line(&options, None, &whole, &mut NullTerminal);
         // Drop the last line, because the data age varies.
         let text = text.trim_end().rsplit_once('\n').map_or("", |(table, _)| table);
-        Ended { line: words(line), text: text.to_owned(), failure }
+        FinishedCommand { line: split_args(line), text: text.to_owned(), failure }
     };
     LINES.map(end).into()
 }
 
 /// Returns the command outcomes in the current language.
-pub(super) fn ended() -> &'static [Ended] {
+pub(super) fn finished_commands() -> &'static [FinishedCommand] {
     let at = Language::ALL.iter().position(|language| *language == Language::current());
-    &ENDED[at.expect("a matching item")]
+    &FINISHED_COMMANDS[at.expect("a matching item")]
 }

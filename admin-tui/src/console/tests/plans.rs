@@ -4,13 +4,13 @@ use language::{Language, tr};
 use unicode_width::UnicodeWidthStr;
 
 use super::{Session, sample, terminals};
-use crate::console::model::{Answer, Question};
+use crate::console::model::{CommandPrompt, PromptAnswer};
 use crate::console::text_input::TextInput;
 use crate::console::update::Message;
-use crate::testing::Node;
+use crate::testing::TestNode;
 
 /// Returns the plan of a command, from a dry run against `node`.
-fn plan(node: &Node, line: &str) -> String {
+fn plan(node: &TestNode, line: &str) -> String {
     let args: Vec<_> = line.split(' ').chain(["--dry-run"]).collect();
     let plan = node.run(&args).ok().out;
     // Drop the last line, because the data age varies.
@@ -20,34 +20,34 @@ fn plan(node: &Node, line: &str) -> String {
 
 #[test]
 fn a_plan_at_every_size() {
-    let node = Node::start();
-    for (terminal, language, look, size) in terminals() {
+    let node = TestNode::start();
+    for (terminal, language, appearance, size) in terminals() {
         language.within(|| {
             let plan = plan(&node, "site drain kyiv");
             let queue = plan.lines().find(|line| line.starts_with("billing ")).expect("a queue");
             assert!(queue.width() < 80, "{queue}");
             // The second prompt is scrolled to the end.
-            for (name, answer, scrolled) in [
-                ("text", Answer::Text(TextInput::new("ky")), 0),
-                ("yes-or-no", Answer::YesOrNo, usize::MAX),
+            for (name, answer, scroll) in [
+                ("text", PromptAnswer::Text(TextInput::new("ky")), 0),
+                ("yes-or-no", PromptAnswer::YesOrNo, usize::MAX),
             ] {
-                let mut session = Session::new(look, size);
-                session.tell(sample::draining());
+                let mut session = Session::new(appearance, size);
+                session.deliver_snapshot(sample::draining());
                 session.elevate();
                 session.press("2jd");
-                let question = Question {
+                let prompt = CommandPrompt {
                     text: plan.clone(),
                     question: tr!(
                         "confirm-type-name",
                         name = "kyiv",
                         deed = tr!("site-confirm-drain")
                     ),
-                    scrolled,
-                    ..sample::question(1, answer)
+                    scroll,
+                    ..sample::drain_prompt(1, answer)
                 };
-                session.happens(Message::Asked(question));
+                session.deliver(Message::Prompt(prompt));
                 let text = session.text();
-                assert!(look.unicode || text.is_ascii(), "{text}");
+                assert!(appearance.unicode || text.is_ascii(), "{text}");
                 insta::assert_snapshot!(format!("plan-{name}-{terminal}"), text);
             }
         });
@@ -56,10 +56,10 @@ fn a_plan_at_every_size() {
 
 #[test]
 fn the_plan_of_a_move_fits_a_usual_terminal() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let serve = "agent move anna --serve billing=1,general=2,post=3 --reason mail --yes";
     node.run(&serve.split(' ').collect::<Vec<_>>()).ok();
-    node.show();
+    node.refresh_dashboard();
     for language in Language::ALL {
         let plan = language.within(|| plan(&node, "agent move anna olha petro --to general"));
         assert!(plan.lines().all(|line| line.width() < 80), "{plan}");

@@ -8,17 +8,17 @@ use proto::api::v1::get_curve_response::Point;
 use proto::stored::v1 as stored;
 use stored::presence::Presence as State;
 
-use crate::cli::Act;
-use crate::console::failover::Course;
-use crate::console::model::{Answer, Question};
-use crate::console::reasons::Reason;
-use crate::console::timeline::Past;
-use crate::output::{AgentCounts, Facts, time};
-use crate::reconcile::Field;
+use crate::cli::AuditRow;
+use crate::console::failover::FailoverProgress;
+use crate::console::model::{CommandPrompt, PromptAnswer};
+use crate::console::timeline::WindowHistory;
+use crate::console::wait_reasons::WaitReason;
+use crate::output::{AgentCounts, PropertyList, time};
+use crate::reconcile::FieldChange;
 
 /// Returns the confirmation prompt of a site drain.
-pub(super) fn question(task: u64, answer: Answer) -> Question {
-    Question {
+pub(super) fn drain_prompt(task: u64, answer: PromptAnswer) -> CommandPrompt {
+    CommandPrompt {
         task,
         text: "plan: drain dnipro\n  ok  the site is active\n  →   conversations are not disconnected, even after \
                the deadline, which is in 10m\n\nquorum  holds without this site: 4 of 5 voters \
@@ -26,19 +26,19 @@ pub(super) fn question(task: u64, answer: Answer) -> Question {
             .into(),
         question: "Type dnipro to drain the site:".into(),
         answer,
-        scrolled: 0,
-        since: None,
-        wants_latin: false,
+        scroll: 0,
+        shown_at: None,
+        non_latin_pressed: false,
     }
 }
 
 pub(super) const NOW_MS: u64 = 1_801_476_000_000;
 /// Time at which lviv became unreachable.
-const SILENT_MS: u64 = NOW_MS - 60_000;
+const UNREACHABLE_AT_MS: u64 = NOW_MS - 60_000;
 
 // -- Sites and nodes ------------------------------------------------------------------------------
 
-struct City {
+struct SampleSite {
     id: &'static str,
     name: &'static str,
     nodes: &'static [u64],
@@ -49,8 +49,8 @@ struct City {
     waiting: u32,
 }
 
-const CITIES: [City; 3] = [
-    City {
+const SITES: [SampleSite; 3] = [
+    SampleSite {
         id: "dnipro",
         name: "Дніпро",
         nodes: &[5],
@@ -58,7 +58,7 @@ const CITIES: [City; 3] = [
         busy: [14, 1, 2],
         waiting: 5,
     },
-    City {
+    SampleSite {
         id: "kyiv",
         name: "Київ",
         nodes: &[1, 2],
@@ -66,7 +66,7 @@ const CITIES: [City; 3] = [
         busy: [14, 2, 2],
         waiting: 6,
     },
-    City {
+    SampleSite {
         id: "lviv",
         name: "Львів",
         nodes: &[3, 4],
@@ -76,10 +76,10 @@ const CITIES: [City; 3] = [
     },
 ];
 
-fn site(city: &City, is_lost: bool) -> api::SiteStatus {
+fn site(site: &SampleSite, is_lost: bool) -> api::SiteStatus {
     use stored::site_state::{Active, Lost, State};
-    let City { id, name, nodes, agents: [free, busy, not_ready], waiting, .. } = *city;
-    let [talking, ringing, wrapping_up] = if is_lost { [0; 3] } else { city.busy };
+    let SampleSite { id, name, nodes, agents: [free, busy, not_ready], waiting, .. } = *site;
+    let [talking, ringing, wrapping_up] = if is_lost { [0; 3] } else { site.busy };
     let (state, agents) = match is_lost {
         true => {
             let unreachable = free + busy + not_ready;
@@ -118,7 +118,7 @@ fn carriers(lost: &str) -> api::Carriers {
 }
 
 fn node(node: u64, site: &str, is_lost: bool) -> api::NodeStatus {
-    let (applied, heard_ms) = if is_lost { (47_300, 60_000) } else { (48_120 - node, 300) };
+    let (applied, last_seen_ms) = if is_lost { (47_300, 60_000) } else { (48_120 - node, 300) };
     api::NodeStatus {
         node,
         site: site.into(),
@@ -126,7 +126,7 @@ fn node(node: u64, site: &str, is_lost: bool) -> api::NodeStatus {
         voter: true,
         leads: node == 1,
         applied: Some(applied),
-        heard_ms: Some(heard_ms),
+        heard_ms: Some(last_seen_ms),
         round_trip_us: Some(350 * node),
         clock_offset_ms: Some(2),
         role: stored::NodeRole::Voter.into(),
@@ -141,16 +141,16 @@ fn node(node: u64, site: &str, is_lost: bool) -> api::NodeStatus {
 }
 
 /// Returns the inter-site links. A lost site reports no links and is unreachable from the others.
-fn lines(lost: Option<&str>) -> Vec<api::LineStatus> {
-    let ends = CITIES.iter().flat_map(|from| CITIES.iter().map(move |to| (from, to)));
-    let told = ends.filter(|(from, to)| from.id != to.id && lost != Some(from.id));
-    let line = |(from, to): (&City, &City)| api::LineStatus {
+fn links(lost: Option<&str>) -> Vec<api::LineStatus> {
+    let ends = SITES.iter().flat_map(|from| SITES.iter().map(move |to| (from, to)));
+    let reported = ends.filter(|(from, to)| from.id != to.id && lost != Some(from.id));
+    let line = |(from, to): (&SampleSite, &SampleSite)| api::LineStatus {
         from: from.id.into(),
         to: to.id.into(),
         round_trip_us: (lost != Some(to.id)).then_some(350 * from.nodes[0] * to.nodes[0]),
         age_ms: 800,
     };
-    told.map(line).collect()
+    reported.map(line).collect()
 }
 
 /// Returns the cluster status, with site `lost` down if given.
@@ -162,16 +162,18 @@ fn cluster(lost: Option<&str>) -> api::ClusterStatus {
         since_ms,
         ..stored::Alarm::default()
     };
-    let behind = "queue billing is below its service level target of 80 % within 20 s".into();
-    let mut alarms = vec![alarm("queue-behind:billing".into(), behind, false, NOW_MS - 240_000)];
+    let target_missed =
+        "queue billing is below its service level target of 80 % within 20 s".into();
+    let mut alarms =
+        vec![alarm("queue-behind:billing".into(), target_missed, false, NOW_MS - 240_000)];
     alarms.extend(lost.map(|site| stored::Alarm {
         acknowledged_by: Some("petro".into()),
         acknowledged_since_ms: Some(NOW_MS - 50_000),
         note: Some("the carrier looks for the break".into()),
-        ..alarm(format!("site-lost:{site}"), loss_of(site), true, SILENT_MS + 2_600)
+        ..alarm(format!("site-lost:{site}"), loss_alarm_text(site), true, UNREACHABLE_AT_MS + 2_600)
     }));
-    let is_lost = |city: &City| lost == Some(city.id);
-    let nodes = CITIES.iter().flat_map(|city| {
+    let is_lost = |city: &SampleSite| lost == Some(city.id);
+    let nodes = SITES.iter().flat_map(|city| {
         let is_lost = is_lost(city);
         city.nodes.iter().map(move |number| node(*number, city.id, is_lost))
     });
@@ -179,16 +181,16 @@ fn cluster(lost: Option<&str>) -> api::ClusterStatus {
     nodes.sort_by_key(|node| node.node);
     api::ClusterStatus {
         name: "Three sites".into(),
-        sites: CITIES.iter().map(|city| site(city, is_lost(city))).collect(),
+        sites: SITES.iter().map(|city| site(city, is_lost(city))).collect(),
         nodes,
-        lines: lines(lost),
+        lines: links(lost),
         alarms,
         ..api::ClusterStatus::default()
     }
 }
 
 /// Returns the text of the site-loss alarm.
-fn loss_of(site: &str) -> String {
+fn loss_alarm_text(site: &str) -> String {
     acd::alarm::site_lost(site)
 }
 
@@ -267,8 +269,8 @@ fn queues(sites: &[api::SiteStatus], has_lost: bool) -> Vec<api::QueueStatus> {
 }
 
 /// Returns an agent that has been in state `doing` for `seconds`.
-fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::AgentStatus {
-    let stage = match doing {
+fn agent(id: &str, name: &str, site: &str, activity: &str, seconds: u64) -> api::AgentStatus {
+    let stage = match activity {
         "talking" => Some("connected"),
         "ringing" => Some("offered"),
         "wrap-up" => Some("wrap-up"),
@@ -279,7 +281,7 @@ fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::Ag
         stage: stage.into(),
         queue: "billing".into(),
     });
-    let long_after = match doing {
+    let long_after = match activity {
         "talking" => Some(600),
         "ringing" => Some(15),
         "wrap-up" => Some(90),
@@ -287,7 +289,7 @@ fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::Ag
         _ => None,
     };
     let lunch = stored::not_ready_reason::Reason::Said("lunch".into());
-    let state = match doing {
+    let state = match activity {
         "not-ready" => State::NotReady(stored::NotReadyReason { reason: Some(lunch) }),
         "unreachable" => State::Unreachable(stored::presence::Unreachable::default()),
         _ => State::Ready(stored::presence::Ready {}),
@@ -307,7 +309,7 @@ fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::Ag
         presence: Some(stored::Presence { presence: Some(state) }),
         activity_since_ms: NOW_MS - seconds * 1_000,
         work: work.into_iter().collect(),
-        doing: doing.into(),
+        doing: activity.into(),
         doing_since_ms: NOW_MS - seconds * 1_000,
         long_from_ms: long_after.map(|after: u64| NOW_MS - seconds * 1_000 + after * 1_000),
         ..api::AgentStatus::default()
@@ -315,7 +317,7 @@ fn agent(id: &str, name: &str, site: &str, doing: &str, seconds: u64) -> api::Ag
 }
 
 /// Returns one agent per state, plus a second talking agent.
-pub(super) fn few() -> Vec<api::AgentStatus> {
+pub(super) fn one_per_state() -> Vec<api::AgentStatus> {
     vec![
         agent("anna", "Анна Шевченко", "kyiv", "talking", 760),
         agent("ben", "\u{1b}[31mBen\u{202e}", "dnipro", "talking", 134),
@@ -329,7 +331,7 @@ pub(super) fn few() -> Vec<api::AgentStatus> {
 
 /// Returns all logged-in agents in the node's order: by state, then longest in that state first.
 fn agents() -> Vec<api::AgentStatus> {
-    const FIRST: [(&str, &str); 8] = [
+    const FIRST_NAMES: [(&str, &str); 8] = [
         ("oksana", "Оксана"),
         ("taras", "Тарас"),
         ("iryna", "Ірина"),
@@ -339,7 +341,7 @@ fn agents() -> Vec<api::AgentStatus> {
         ("sofia", "Софія"),
         ("roman", "Роман"),
     ];
-    const LAST: [(&str, &str); 7] = [
+    const LAST_NAMES: [(&str, &str); 7] = [
         ("b", "Бойко"),
         ("h", "Гнатюк"),
         ("k", "Кравець"),
@@ -358,26 +360,27 @@ fn agents() -> Vec<api::AgentStatus> {
         ("not-ready", 2, 600, 300),
         ("unreachable", 19, 60, 0),
     ];
-    let names = LAST.iter().flat_map(|last| FIRST.iter().map(move |first| (first, last)));
+    let names =
+        LAST_NAMES.iter().flat_map(|last| FIRST_NAMES.iter().map(move |first| (first, last)));
     let mut names = names
         .map(|((id, first), (letter, last))| (format!("{id}-{letter}"), format!("{first} {last}")));
     let mut all = Vec::new();
-    for (doing, count, seconds, less) in others {
-        all.extend(few().into_iter().filter(|agent| agent.doing == doing));
+    for (activity, count, seconds, less) in others {
+        all.extend(one_per_state().into_iter().filter(|agent| agent.doing == activity));
         all.extend(names.by_ref().take(count).zip(0_u64..).map(|((id, name), at)| {
-            let site = match doing {
+            let site = match activity {
                 "unreachable" => "lviv",
                 _ if at.is_multiple_of(2) => "kyiv",
                 _ => "dnipro",
             };
-            agent(&id, &name, site, doing, seconds - at * less)
+            agent(&id, &name, site, activity, seconds - at * less)
         }));
     }
     all
 }
 
 /// Returns the reasons why agents are ineligible for a billing contact.
-fn excluded() -> Vec<Exclusion> {
+fn exclusions() -> Vec<Exclusion> {
     let excluded = |rule: &str, about: &str, agents| Exclusion {
         rule: rule.into(),
         about: about.into(),
@@ -393,8 +396,8 @@ fn excluded() -> Vec<Exclusion> {
 }
 
 /// Returns the reason why contacts are waiting in the worst queue.
-pub(super) fn reason() -> Reason {
-    Reason { queue: "billing".into(), stage: "queued".into(), excluded: excluded() }
+pub(super) fn wait_reason() -> WaitReason {
+    WaitReason { queue: "billing".into(), stage: "queued".into(), excluded: exclusions() }
 }
 
 /// Returns the contact at queue position `place` in billing.
@@ -415,13 +418,13 @@ fn contact(place: u64) -> api::WaitingContact {
         arrived_ms: NOW_MS - 90_000 + place * 5_000,
         ..api::ContactStatus::default()
     };
-    api::WaitingContact { contact: Some(contact), excluded: excluded(), place }
+    api::WaitingContact { contact: Some(contact), excluded: exclusions(), place }
 }
 
 // -- Responses ------------------------------------------------------------------------------------
 
 /// Returns a response without agent or contact rows, with site `lost` down if given.
-fn told(lost: Option<&str>) -> api::FollowResponse {
+fn base_snapshot(lost: Option<&str>) -> api::FollowResponse {
     let cluster = cluster(lost);
     api::FollowResponse {
         freshness: Some(api::Freshness {
@@ -449,15 +452,15 @@ fn told(lost: Option<&str>) -> api::FollowResponse {
 }
 
 /// Returns a response with rows of every kind, one minute after lviv was lost.
-pub(super) fn answer() -> api::FollowResponse {
+pub(super) fn snapshot() -> api::FollowResponse {
     let contacts = (1..=10).map(contact).collect();
-    api::FollowResponse { agents: agents(), contacts, ..told(Some("lviv")) }
+    api::FollowResponse { agents: agents(), contacts, ..base_snapshot(Some("lviv")) }
 }
 
 /// Returns a response in which lviv is draining and no site is lost.
 pub(super) fn draining() -> api::FollowResponse {
     use stored::site_state::{Draining, State};
-    let mut answer = told(None);
+    let mut answer = base_snapshot(None);
     if let Some(lviv) = answer.cluster.as_mut().and_then(|cluster| cluster.sites.last_mut()) {
         lviv.state = Some(stored::SiteState { state: Some(State::Draining(Draining {})) });
         lviv.drain = Some(stored::Drain {
@@ -471,7 +474,7 @@ pub(super) fn draining() -> api::FollowResponse {
 
 /// Returns a response in which drill 3 isolates lviv.
 pub(super) fn drilled() -> api::FollowResponse {
-    let mut answer = answer();
+    let mut answer = snapshot();
     let scenario = stored::drill_plan::Scenario::SiteLoss(stored::SiteLoss { site: "lviv".into() });
     let plan = stored::DrillPlan { scenario: Some(scenario), ..Default::default() };
     let drill =
@@ -484,32 +487,32 @@ pub(super) fn drilled() -> api::FollowResponse {
 pub(super) fn page() -> String {
     let agents = api::AgentCounts { busy: 17, not_ready: 1, offline: 3, ..Default::default() };
     let agents = AgentCounts::of(Some(agents));
-    let mut facts = Facts::default();
+    let mut facts = PropertyList::default();
     facts
         .fact("site", "dnipro")
         .fact("name", "Дніпро")
         .fact("state", fixed("active"))
         .fact("nodes", "5")
-        .fact("agents", agents.words())
+        .fact("agents", agents.describe())
         .fact("engaged", tr!("site-engaged-count", count = 17))
         .fact("waiting", tr!("site-waiting-count", count = 5));
     facts.text()
 }
 
 /// Returns the timeline of the loss of lviv, during which another site held leadership.
-pub(super) fn loss() -> Course {
-    Course {
+pub(super) fn loss_progress() -> FailoverProgress {
+    FailoverProgress {
         site: "lviv".into(),
-        began_ms: SILENT_MS,
-        suspect_ms: Some(SILENT_MS),
-        lost_ms: Some(SILENT_MS + 2_600),
-        offer_ms: Some(SILENT_MS + 40),
-        ..Course::default()
+        began_ms: UNREACHABLE_AT_MS,
+        suspect_ms: Some(UNREACHABLE_AT_MS),
+        lost_ms: Some(UNREACHABLE_AT_MS + 2_600),
+        offer_ms: Some(UNREACHABLE_AT_MS + 40),
+        ..FailoverProgress::default()
     }
 }
 
 /// Returns recent service levels, in which one queue deteriorates and another is idle for a while.
-pub(super) fn hours() -> Vec<api::ReportRow> {
+pub(super) fn service_levels() -> Vec<api::ReportRow> {
     const QUARTER_MS: u64 = 900_000;
     let row = |queue: &str, back: u64, in_target: u32| api::ReportRow {
         from_ms: NOW_MS / QUARTER_MS * QUARTER_MS - back * QUARTER_MS,
@@ -528,7 +531,7 @@ pub(super) fn hours() -> Vec<api::ReportRow> {
 }
 
 /// Returns recent events, newest first: a brief loss of dnipro and the ongoing loss of lviv.
-pub(super) fn happened() -> Vec<api::PastEvent> {
+pub(super) fn recent_events() -> Vec<api::PastEvent> {
     use stored::event::{AlarmRaised, Event, SiteChanged, TermStarted};
     use stored::site_state::{Active, Lost, State, Suspect};
     let ago = |seconds: u64, event| api::PastEvent {
@@ -541,7 +544,7 @@ pub(super) fn happened() -> Vec<api::PastEvent> {
         Event::Site(SiteChanged { site: site.into(), state })
     };
     let raised = |site: &str| {
-        let (alarm, text) = (format!("site-lost:{site}"), loss_of(site));
+        let (alarm, text) = (format!("site-lost:{site}"), loss_alarm_text(site));
         Event::AlarmRaised(AlarmRaised { alarm, text, critical: true })
     };
     vec![
@@ -557,10 +560,10 @@ pub(super) fn happened() -> Vec<api::PastEvent> {
 }
 
 /// Returns the state twenty minutes ago, when dnipro was lost and more contacts were waiting.
-pub(super) fn past() -> Past {
+pub(super) fn history() -> WindowHistory {
     const AT_MS: u64 = NOW_MS - 1_200_000;
     use stored::event::{AlarmRaised, Event, SiteChanged, TermStarted};
-    let api::FollowResponse { freshness, cluster, mut queues, .. } = told(Some("dnipro"));
+    let api::FollowResponse { freshness, cluster, mut queues, .. } = base_snapshot(Some("dnipro"));
     let (mut freshness, mut cluster) = (freshness.unwrap_or_default(), cluster.unwrap_or_default());
     freshness.now_ms = AT_MS;
     queues[0].waiting = 31;
@@ -583,12 +586,15 @@ pub(super) fn past() -> Past {
         index,
         event: Some(stored::Event { event: Some(event) }),
     };
-    let raised =
-        AlarmRaised { alarm: "site-lost:dnipro".into(), text: loss_of("dnipro"), critical: true };
+    let raised = AlarmRaised {
+        alarm: "site-lost:dnipro".into(),
+        text: loss_alarm_text("dnipro"),
+        critical: true,
+    };
     let lost = stored::SiteState {
         state: Some(stored::site_state::State::Lost(stored::site_state::Lost {})),
     };
-    Past {
+    WindowHistory {
         screen: Some(screen),
         points: (0..60).rev().map(point).collect(),
         events: vec![
@@ -602,8 +608,8 @@ pub(super) fn past() -> Past {
 }
 
 /// Returns an audit entry for closing a queue.
-pub(super) fn act() -> Act {
-    Act {
+pub(super) fn audit_entry() -> AuditRow {
+    AuditRow {
         at_ms: NOW_MS - 600_000,
         index: 47_400,
         ordinal: 0,
@@ -616,7 +622,7 @@ pub(super) fn act() -> Act {
         request: Some("ab12cd34".into()),
         inverse: None,
         undo: Some("quorumcall queue reopen vip".into()),
-        changes: vec![Field {
+        changes: vec![FieldChange {
             field: "closed_until".into(),
             before: None,
             after: Some(time(NOW_MS + 3_600_000)),

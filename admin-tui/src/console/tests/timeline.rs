@@ -6,53 +6,53 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::{Session, sample, terminals};
-use crate::console::pointer::Pointed;
-use crate::console::timeline::{Past, Window};
+use crate::console::mouse::MouseAction;
+use crate::console::timeline::{Window, WindowHistory};
 use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 use crate::failure::{ErrorCode, Failure};
 
 impl Session {
     /// Returns the number and window of the latest history request.
-    fn asked(&self) -> (u64, Window) {
-        let asked = self.effects.iter().rev().find_map(|effect| match effect {
+    fn last_history_request(&self) -> (u64, Window) {
+        let request = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::ReadHistory { number, window, .. } => Some((*number, *window)),
             _ => None,
         });
-        asked.expect("a history query")
+        request.expect("a history query")
     }
 
     /// Answers the latest history request and returns its window.
-    fn remember(&mut self) -> Window {
-        let (number, window) = self.asked();
-        self.happens(Message::Past { number, past: Ok(Box::new(sample::past())) });
+    fn respond_with_history(&mut self) -> Window {
+        let (number, window) = self.last_history_request();
+        self.deliver(Message::History { number, history: Ok(Box::new(sample::history())) });
         window
     }
 }
 
 #[test]
 fn the_past_at_every_size() {
-    for (terminal, language, look, size) in terminals() {
+    for (terminal, language, appearance, size) in terminals() {
         let text = language.within(|| {
-            let mut session = Session::new(look, size);
-            session.tell(sample::answer());
+            let mut session = Session::new(appearance, size);
+            session.deliver_snapshot(sample::snapshot());
             session.press("thhhhh");
-            session.remember();
-            session.remember();
+            session.respond_with_history();
+            session.respond_with_history();
             session.text()
         });
-        assert!(look.unicode || text.is_ascii(), "{text}");
+        assert!(appearance.unicode || text.is_ascii(), "{text}");
         insta::assert_snapshot!(format!("timeline-{terminal}"), text);
     }
 }
 
 #[test]
 fn past_is_clearly_labelled_and_one_key_returns() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("t");
-    assert_eq!(session.remember().at_ms, sample::NOW_MS);
+    assert_eq!(session.respond_with_history().at_ms, sample::NOW_MS);
     session.press("h");
-    let before = session.remember().at_ms;
+    let before = session.respond_with_history().at_ms;
     assert!(before < sample::NOW_MS);
     assert!(session.shows("HISTORY: ") && session.shows("n: back to live"), "{}", session.text());
     assert_eq!(session.text().matches("dnipro is lost").count(), 1, "{}", session.text());
@@ -68,14 +68,14 @@ fn past_is_clearly_labelled_and_one_key_returns() {
 fn timeline_shows_agents_by_state() {
     // Bars accompany the numbers if there is room.
     for (size, bar) in [((80, 24), ""), ((130, 40), " █")] {
-        let mut session = Session::begun();
-        session.happens(Message::Resized(size.0, size.1));
+        let mut session = Session::with_sample();
+        session.deliver(Message::Resized(size.0, size.1));
         session.press("t");
-        session.remember();
+        session.respond_with_history();
         let text = session.text();
         let bars = text.lines().find(|line| line.starts_with('4')).expect("bars");
-        for words in ["28 talking", "4 ringing", "4 wrap-up", "3 not ready", "18 unreachable"] {
-            assert!(bars.contains(&format!("{words}{bar}")), "{text}");
+        for expected in ["28 talking", "4 ringing", "4 wrap-up", "3 not ready", "18 unreachable"] {
+            assert!(bars.contains(&format!("{expected}{bar}")), "{text}");
         }
     }
 }
@@ -83,25 +83,26 @@ fn timeline_shows_agents_by_state() {
 #[test]
 fn timeline_shows_which_sites_absorbed_lost_site_load() {
     for size in [(80, 24), (130, 40), (200, 50)] {
-        let mut session = Session::begun();
-        session.happens(Message::Resized(size.0, size.1));
+        let mut session = Session::with_sample();
+        session.deliver(Message::Resized(size.0, size.1));
         session.press("t");
-        session.remember();
-        let words = "contacts via dnipro: 14 handled at dnipro, 3 at kyiv, 2 at lviv, 12 waiting";
-        assert!(session.shows(words), "{}", session.text());
+        session.respond_with_history();
+        let expected =
+            "contacts via dnipro: 14 handled at dnipro, 3 at kyiv, 2 at lviv, 12 waiting";
+        assert!(session.shows(expected), "{}", session.text());
     }
 }
 
 #[test]
 fn queue_time_series_end_at_selected_moment() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("t");
-    session.remember();
-    let asked = session.effects.iter().rev().find_map(|effect| match effect {
+    session.respond_with_history();
+    let request = session.effects.iter().rev().find_map(|effect| match effect {
         Effect::ReadServiceLevels { from_ms, to_ms: Some(to_ms) } => Some((*from_ms, *to_ms)),
         _ => None,
     });
-    let (from_ms, to_ms) = asked.expect("a query for the preceding hours");
+    let (from_ms, to_ms) = request.expect("a query for the preceding hours");
     assert_eq!((sample::NOW_MS - to_ms, to_ms - from_ms), (1_200_000, 8 * 3_600_000));
     let cells = |session: &Session| {
         let text = session.text();
@@ -109,15 +110,15 @@ fn queue_time_series_end_at_selected_moment() {
         line.expect("a row").chars().filter(|c| ('▁'..='█').contains(c)).count()
     };
     assert_eq!(cells(&session), 2, "only the dashboard snapshot's own data is shown");
-    session.happens(Message::Hours { to_ms: Some(to_ms), rows: Some(sample::hours()) });
+    session.deliver(Message::Hours { to_ms: Some(to_ms), rows: Some(sample::service_levels()) });
     assert!(cells(&session) > 10, "{}", session.text());
 }
 
 #[test]
 fn event_row_opens_its_subject() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("t");
-    session.remember();
+    session.respond_with_history();
     session.press("<enter>");
     let page = View::Page(vec![["site", "show", "dnipro"].map(str::to_owned).to_vec()]);
     assert_eq!(session.model.view(), &page);
@@ -125,26 +126,26 @@ fn event_row_opens_its_subject() {
     assert_eq!(session.model.view(), &View::Timeline);
     // Jump to the row's time, then switch to contact events.
     session.press(" ");
-    let there = session.remember();
-    assert_eq!(there.at_ms, sample::NOW_MS - 1_202_000);
+    let past_window = session.respond_with_history();
+    assert_eq!(past_window.at_ms, sample::NOW_MS - 1_202_000);
     session.press("c");
-    assert!(session.remember().contacts);
+    assert!(session.respond_with_history().contacts);
 }
 
 #[test]
 fn contact_event_opens_full_contact_history() {
     use stored::contact_event::Event;
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("t");
-    session.remember();
+    session.respond_with_history();
     session.press("c");
-    let (number, _) = session.asked();
+    let (number, _) = session.last_history_request();
     let event = Some(Event::StrandedUntilMs(sample::NOW_MS));
     let event = stored::ContactEvent { contact: "call-7".into(), event };
     let event = stored::Event { event: Some(stored::event::Event::Contact(event)) };
     let event = api::PastEvent { at_ms: sample::NOW_MS, index: 48_000, event: Some(event) };
-    let past = Past { events: vec![event], ..sample::past() };
-    session.happens(Message::Past { number, past: Ok(Box::new(past)) });
+    let past = WindowHistory { events: vec![event], ..sample::history() };
+    session.deliver(Message::History { number, history: Ok(Box::new(past)) });
     session.press("<enter>");
     let line = ["contact", "show", "--", "call-7"].map(str::to_owned);
     assert_eq!(session.model.view(), &View::Page(vec![line.to_vec()]));
@@ -152,9 +153,9 @@ fn contact_event_opens_full_contact_history() {
 
 #[test]
 fn timeline_lists_alarm_acknowledgement_with_note() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("t");
-    let (number, _) = session.asked();
+    let (number, _) = session.last_history_request();
     let alarm = stored::duty_command::AcknowledgeAlarm { alarm: "site-lost:dnipro".into() };
     let command = Some(stored::duty_command::Command::AcknowledgeAlarm(alarm));
     let command = Some(stored::any_command::Command::Duty(stored::DutyCommand { command }));
@@ -166,8 +167,8 @@ fn timeline_lists_alarm_acknowledgement_with_note() {
     };
     let event = Some(stored::Event { event: Some(stored::event::Event::Audit(record)) });
     let event = api::PastEvent { at_ms: sample::NOW_MS, index: 48_000, event };
-    let past = Past { events: vec![event], ..sample::past() };
-    session.happens(Message::Past { number, past: Ok(Box::new(past)) });
+    let past = WindowHistory { events: vec![event], ..sample::history() };
+    session.deliver(Message::History { number, history: Ok(Box::new(past)) });
     let text = session.text();
     let row = text.lines().find(|line| line.contains("petro")).expect("a row");
     assert!(row.ends_with(" site-lost:dnipro: the carrier looks for the break"), "{text}");
@@ -175,21 +176,21 @@ fn timeline_lists_alarm_acknowledgement_with_note() {
 
 #[test]
 fn clicking_chart_jumps_to_that_moment() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("t");
-    let window = session.remember();
+    let window = session.respond_with_history();
     session.now += Duration::from_secs(1);
     // The first cell is to the right of the series labels.
-    session.happens(Message::Pointed(Pointed::Click(9, 3)));
-    let clicked = session.remember();
+    session.deliver(Message::Mouse(MouseAction::Click(9, 3)));
+    let clicked = session.respond_with_history();
     assert!(clicked.at_ms - window.from_ms < 300_000, "{clicked:?}");
 }
 
 #[test]
 fn missing_history_support_is_reported() {
-    let mut session = Session::begun();
+    let mut session = Session::with_sample();
     session.press("t");
-    let (number, _) = session.asked();
+    let (number, _) = session.last_history_request();
     let failure = Failure {
         code: ErrorCode::Unavailable,
         what: "the cluster is not responding".into(),
@@ -197,6 +198,6 @@ fn missing_history_support_is_reported() {
         remedy: "upgrade it".into(),
         request: None,
     };
-    session.happens(Message::Past { number, past: Err(failure) });
+    session.deliver(Message::History { number, history: Err(failure) });
     assert!(session.shows("does not support history"), "{}", session.text());
 }

@@ -2,10 +2,10 @@
 
 use language::tr;
 
-use super::shape::{Columns, MORE, fitting, lasting};
+use super::local_list::{Columns, EXTRA_WIDTH, elapsed_text, localised_columns};
 use crate::cli::AgentRow;
-use crate::console::board::Board;
-use crate::console::list::{Column, Listing, Place, cell, number, styled_cell, text, wide};
+use crate::console::dashboard::Dashboard;
+use crate::console::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::subscription::AGENT_COLUMNS;
 use crate::console::theme::Tone;
@@ -13,7 +13,7 @@ use crate::labels::NotReady;
 use crate::output::{AgentMetrics, duration};
 
 /// The columns. Sorting is done by the node; see [`crate::console::subscription`].
-const COLUMNS: Columns = [&columns(0), &columns(MORE)];
+const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
 const fn columns(more: u16) -> [Column; 10] {
     [
@@ -43,28 +43,33 @@ fn tone(agent: &AgentRow, is_long: bool) -> Tone {
     }
 }
 
-fn let_ring(metrics: &AgentMetrics) -> String {
+fn missed_text(metrics: &AgentMetrics) -> String {
     metrics.today().rona.to_string()
 }
 
-pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> Listing<'a> {
-    let (now_ms, holds_until_ms) = (board.now_ms(model.now), board.holds_until_ms(model.now));
-    let look = model.look;
+pub(super) fn listing<'a>(
+    model: &'a Model,
+    dashboard: &'a Dashboard,
+    place: &ListState,
+) -> Listing<'a> {
+    let (now_ms, holds_until_ms) =
+        (dashboard.now_ms(model.now), dashboard.extrapolation_limit_ms(model.now));
+    let appearance = model.appearance;
     Listing {
-        columns: fitting(COLUMNS),
-        ids: board.agents.iter().map(|agent| agent.id.clone()).collect(),
-        skipped: board.skipped,
-        total: board.total,
+        columns: localised_columns(COLUMNS),
+        ids: dashboard.agents.iter().map(|agent| agent.id.clone()).collect(),
+        skipped: dashboard.skipped,
+        total: dashboard.total,
         row: Box::new(move |at| {
-            let agent = &board.agents[at];
+            let agent = &dashboard.agents[at];
             let site = agent.site.as_ref().unwrap_or(&agent.home_site);
             let until = agent.moved.as_ref().map(|moved| moved.until_ms.saturating_sub(now_ms));
-            let lasts = holds_until_ms.saturating_sub(agent.doing_since_ms);
+            let duration_ms = holds_until_ms.saturating_sub(agent.doing_since_ms);
             let is_long = agent.long_from_ms.is_some_and(|from| holds_until_ms >= from);
             let tone = tone(agent, is_long);
             // Pad with a space to keep the labels aligned.
             let symbol = match tone {
-                Tone::Warning | Tone::Critical => look.symbol(tone),
+                Tone::Warning | Tone::Critical => appearance.symbol(tone),
                 _ => " ",
             };
             vec![
@@ -73,12 +78,12 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                 cell(site),
                 styled_cell(format!("{symbol} {}", agent.state_text()), tone),
                 styled_cell(
-                    lasting(model, lasts),
+                    elapsed_text(model, duration_ms),
                     if is_long { Tone::Warning } else { Tone::Plain },
                 ),
                 styled_cell(if is_long { tr!("console-filter-long") } else { "" }, Tone::Warning),
                 cell(agent.work.len().to_string()),
-                cell(agent.metrics.as_ref().map_or_else(String::new, let_ring)),
+                cell(agent.metrics.as_ref().map_or_else(String::new, missed_text)),
                 cell(agent.queues_text()),
                 cell(
                     until
@@ -87,8 +92,8 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                 ),
             ]
         }),
-        nothing: "no agents match",
-        order: (place.order, place.descending),
-        orders: AGENT_COLUMNS,
+        empty_text: "no agents match",
+        order: (place.sort_column, place.descending),
+        sortable_columns: AGENT_COLUMNS,
     }
 }

@@ -4,16 +4,16 @@ use api::explain_contact_response::Exclusion;
 use language::{fixed, tr};
 use proto::api::v1 as api;
 
-use super::shape::{Columns, MORE, NO_MATCH, fitting};
+use super::local_list::{Columns, EXTRA_WIDTH, NO_MATCH, localised_columns};
 use crate::cli::SiteRow;
-use crate::console::board::Board;
-use crate::console::list::{Column, Listing, Place, cell, number, text, wide};
+use crate::console::dashboard::Dashboard;
+use crate::console::list::{Column, ListState, Listing, cell, number, text, wide};
 use crate::console::model::Model;
 use crate::console::subscription::CONTACT_COLUMNS;
 use crate::labels;
 use crate::output::duration;
 
-const COLUMNS: Columns = [&columns(0), &columns(MORE)];
+const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
 const fn columns(more: u16) -> [Column; 8] {
     [
@@ -71,7 +71,7 @@ fn excluded_site<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
 ///
 /// Returns `None` if no agent is available, or if there are several candidate reasons, since the
 /// node does not say which agents each applies to.
-fn of_free(excluded: &[Exclusion], free: u32) -> Option<&Exclusion> {
+fn available_exclusion(excluded: &[Exclusion], free: u32) -> Option<&Exclusion> {
     let mut others =
         excluded.iter().filter(|other| !UNAVAILABILITY_RULES.contains(&other.rule.as_str()));
     match (others.next(), others.next()) {
@@ -97,12 +97,13 @@ pub(super) fn why(
     if excluded.is_empty() {
         return tr!("console-wait-reason-hint").into();
     }
-    let told = RULES_BY_RELEVANCE
+    let described = RULES_BY_RELEVANCE
         .iter()
         .flat_map(|rule| excluded.iter().filter(move |excluded| excluded.rule == *rule));
-    let of_free = of_free(excluded, free);
-    let told = of_free.into_iter().chain(told.filter(|excluded| Some(*excluded) != of_free));
-    let in_words = |(at, excluded): (usize, &Exclusion)| {
+    let of_free = available_exclusion(excluded, free);
+    let described =
+        of_free.into_iter().chain(described.filter(|excluded| Some(*excluded) != of_free));
+    let describe = |(at, excluded): (usize, &Exclusion)| {
         let Exclusion { rule, about, agents } = excluded;
         let about: &str = match about.as_str() {
             "" => excluded_site(rule, sites).unwrap_or_default(),
@@ -117,10 +118,10 @@ pub(super) fn why(
             _ => tr!("console-wait-reason-count", agents, why),
         }
     };
-    let told: Vec<_> = told.take(reasons).enumerate().map(in_words).collect();
-    match told.is_empty() {
-        true => nobody(),
-        false => told.join(", "),
+    let described: Vec<_> = described.take(reasons).enumerate().map(describe).collect();
+    match described.is_empty() {
+        true => no_agents_text(),
+        false => described.join(", "),
     }
 }
 
@@ -134,7 +135,7 @@ pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
             |agents: u32| format_excluded_count(agents, &why).replacen(&agents.to_string(), "", 1);
         (rule, [1, 2, 5].map(form).join(" "))
     };
-    let others = [("stranded", stranded_text()), ("nobody", nobody())];
+    let others = [("stranded", stranded_text()), ("nobody", no_agents_text())];
     RULES_BY_RELEVANCE.map(rule).into_iter().chain(others).collect()
 }
 
@@ -146,21 +147,25 @@ fn stranded_text() -> String {
     tr!("console-wait-reason-stranded").into()
 }
 
-fn nobody() -> String {
+fn no_agents_text() -> String {
     tr!("console-wait-reason-no-agents").into()
 }
 
-pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> Listing<'a> {
-    let now_ms = board.holds_until_ms(model.now);
+pub(super) fn listing<'a>(
+    model: &'a Model,
+    dashboard: &'a Dashboard,
+    place: &ListState,
+) -> Listing<'a> {
+    let now_ms = dashboard.extrapolation_limit_ms(model.now);
     let id =
         |row: &api::WaitingContact| row.contact.as_ref().map_or_else(String::new, |c| c.id.clone());
     Listing {
-        columns: fitting(COLUMNS),
-        ids: board.contacts.iter().map(id).collect(),
-        skipped: board.skipped,
-        total: board.total,
+        columns: localised_columns(COLUMNS),
+        ids: dashboard.contacts.iter().map(id).collect(),
+        skipped: dashboard.skipped,
+        total: dashboard.total,
         row: Box::new(move |at| {
-            let row = &board.contacts[at];
+            let row = &dashboard.contacts[at];
             let Some(contact) = &row.contact else { return Vec::new() };
             vec![
                 cell(row.place.to_string()),
@@ -172,12 +177,12 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                 cell(&contact.site),
                 // The column is narrow, so lead with the main reasons rather than with available
                 // agents.
-                cell(why(&contact.stage, &row.excluded, &board.sites, 0, REASONS_MAX)),
+                cell(why(&contact.stage, &row.excluded, &dashboard.sites, 0, REASONS_MAX)),
             ]
         }),
-        nothing: if place.filter.is_empty() { "queue is empty" } else { NO_MATCH },
-        order: (place.order, place.descending),
-        orders: CONTACT_COLUMNS,
+        empty_text: if place.filter.is_empty() { "queue is empty" } else { NO_MATCH },
+        order: (place.sort_column, place.descending),
+        sortable_columns: CONTACT_COLUMNS,
     }
 }
 
@@ -185,11 +190,11 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
 mod tests {
     use super::*;
 
-    fn told(stage: &str, excluded: &[(&str, &str, u32)]) -> String {
-        told_beside_free(0, stage, excluded)
+    fn reason_text(stage: &str, excluded: &[(&str, &str, u32)]) -> String {
+        reason_with_available(0, stage, excluded)
     }
 
-    fn told_beside_free(free: u32, stage: &str, excluded: &[(&str, &str, u32)]) -> String {
+    fn reason_with_available(free: u32, stage: &str, excluded: &[(&str, &str, u32)]) -> String {
         let excluded = excluded.iter().map(|(rule, about, agents)| Exclusion {
             rule: (*rule).into(),
             about: (*about).into(),
@@ -207,21 +212,21 @@ mod tests {
             ("unreachable", "", 20),
         ];
         let why = "20 agents unreachable, 25 busy, 4 lacking english";
-        assert_eq!(told("queued", &excluded), why);
-        assert_eq!(told("queued", &[("busy", "", 1)]), "1 agent busy");
+        assert_eq!(reason_text("queued", &excluded), why);
+        assert_eq!(reason_text("queued", &[("busy", "", 1)]), "1 agent busy");
     }
 
     #[test]
     fn reason_excluding_available_agents_comes_first_if_known() {
         let mut excluded =
             vec![("offline", "", 9), ("skill-missing", "english", 4), ("busy", "", 25)];
-        let told = |free, excluded: &[_]| told_beside_free(free, "queued", excluded);
-        assert_eq!(told(2, &excluded), "2 idle lacking english, 25 busy");
-        assert_eq!(told(0, &excluded), "25 agents busy, 4 lacking english");
+        let described = |free, excluded: &[_]| reason_with_available(free, "queued", excluded);
+        assert_eq!(described(2, &excluded), "2 idle lacking english, 25 busy");
+        assert_eq!(described(0, &excluded), "25 agents busy, 4 lacking english");
         // With two candidate reasons, it is unknown which applies to the available agents.
         excluded.push(("skill-missing", "gold", 6));
-        assert_eq!(told(2, &excluded), "25 agents busy, 4 lacking english, 6 lacking gold");
-        assert_eq!(told(1, &[("none", "", 1), ("busy", "", 3)]), "3 agents busy");
+        assert_eq!(described(2, &excluded), "25 agents busy, 4 lacking english, 6 lacking gold");
+        assert_eq!(described(1, &[("none", "", 1), ("busy", "", 3)]), "3 agents busy");
     }
 
     #[test]
@@ -232,9 +237,12 @@ mod tests {
             ("skill-missing", "english", 4),
             ("busy", "", 12),
         ];
-        assert_eq!(told("queued", &excluded), "12 agents busy, 4 lacking english, 2 not ready");
-        let nobody = "no logged-in agent serves this queue";
-        assert_eq!(told("queued", &[("offline", "", 9)]), nobody);
-        assert!(told("stranded", &[]).contains("position held"));
+        assert_eq!(
+            reason_text("queued", &excluded),
+            "12 agents busy, 4 lacking english, 2 not ready"
+        );
+        let no_agents = "no logged-in agent serves this queue";
+        assert_eq!(reason_text("queued", &[("offline", "", 9)]), no_agents);
+        assert!(reason_text("stranded", &[]).contains("position held"));
     }
 }

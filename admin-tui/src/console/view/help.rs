@@ -4,13 +4,13 @@
 use language::{fixed, tr};
 
 use super::{name, wallboard};
-use crate::console::actions::{Action, On, bindings_for};
-use crate::console::bindings::ACTIONS;
+use crate::console::actions::{KeyBinding, On, bindings_for};
+use crate::console::bindings::BINDINGS;
 use crate::console::canvas::StyledLine;
 use crate::console::key::KeyPress;
 use crate::console::model::Model;
+use crate::console::partial_command::commands;
 use crate::console::theme::Tone;
-use crate::console::typed::commands;
 use crate::console::views::View;
 
 /// Returns general notes that apply to all keys and commands.
@@ -20,9 +20,11 @@ fn general_notes() -> [&'static str; 3] {
 
 /// Returns the view from which help was opened, and its selected row.
 fn origin_view(model: &Model) -> (View, Option<String>) {
-    let view = model.behind().cloned().unwrap_or(View::Wallboard);
+    let view = model.previous_view().cloned().unwrap_or(View::Wallboard);
     let row = match &view {
-        View::Wallboard => model.spot.clone().or_else(|| wallboard::chosen(model)),
+        View::Wallboard => {
+            model.wallboard_cursor.clone().or_else(|| wallboard::selected_row(model))
+        }
         // Rows in these views are moments and phases, not objects.
         View::Timeline | View::Failover(_) => None,
         list => model.list_state_for(list).selected.map(|id| (list.clone(), id)),
@@ -31,36 +33,38 @@ fn origin_view(model: &Model) -> (View, Option<String>) {
     (view, row.filter(|name| !name.is_empty()))
 }
 
-fn told(
-    action: &Action,
+fn binding_line(
+    action: &KeyBinding,
     keys: impl Iterator<Item = KeyPress>,
     row: Option<&str>,
 ) -> StyledLine<'static> {
     let keys: Vec<_> = keys.map(KeyPress::name).collect();
-    let (name, says) = (action.name(), action.says(row));
-    (format!("  {:<14} {name:<13} {says}", keys.join(" ")).into(), Tone::Plain)
+    let (name, help) = (action.name(), action.help_text(row));
+    (format!("  {:<14} {name:<13} {help}", keys.join(" ")).into(), Tone::Plain)
 }
 
 pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     let (view, row) = origin_view(model);
-    let is_there = |action: &&Action| action.is_there(model);
-    let (everywhere, here): (Vec<_>, Vec<_>) =
-        bindings_for(&view).filter(is_there).partition(|action| action.on == On::Anywhere);
+    let is_available = |action: &&KeyBinding| action.is_available(model);
+    let (everywhere, view_specific): (Vec<_>, Vec<_>) =
+        bindings_for(&view).filter(is_available).partition(|action| action.on == On::Anywhere);
     let title = match &row {
-        Some(row) => format!("{} {} {row}", view.title(), model.look.symbols().crumb),
+        Some(row) => format!("{} {} {row}", view.title(), model.appearance.symbols().breadcrumb),
         None => view.title(),
     };
     let heading = |title: &str| -> StyledLine<'static> { (title.to_owned().into(), Tone::Title) };
     let mut all = vec![heading(&title)];
-    all.extend(here.into_iter().map(|it| told(it, it.keys_on(&view), row.as_deref())));
+    all.extend(
+        view_specific.into_iter().map(|it| binding_line(it, it.keys_in(&view), row.as_deref())),
+    );
     all.push(heading(tr!("console-help-global")));
-    all.extend(everywhere.into_iter().map(|it| told(it, it.keys_on(&view), None)));
+    all.extend(everywhere.into_iter().map(|it| binding_line(it, it.keys_in(&view), None)));
     all.extend(general_notes().map(|line| (line.into(), Tone::Plain)));
     let mut last = String::new();
-    for action in ACTIONS.iter().filter(is_there).filter(|action| !action.is_on(&view)) {
+    for action in BINDINGS.iter().filter(is_available).filter(|action| !action.applies_to(&view)) {
         let title = match action.on {
-            On::Anywhere | On::Demonstration => tr!("console-help-global").to_owned(),
-            On::Lists | On::Sorted => tr!("console-help-in-lists").to_owned(),
+            On::Anywhere | On::Demo => tr!("console-help-global").to_owned(),
+            On::Lists | On::SortableLists => tr!("console-help-in-lists").to_owned(),
             On::View(view) => tr!("console-help-in-view", view = fixed(view)),
             On::Loss | On::Drill | On::Drain => {
                 tr!("console-help-in-view", view = fixed("failover"))
@@ -71,10 +75,10 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
             all.push(heading(&title));
             last = title;
         }
-        all.push(told(action, action.keys.iter().copied(), None));
+        all.push(binding_line(action, action.keys.iter().copied(), None));
     }
     all.push(heading(tr!("console-help-command-list")));
-    let told = |(name, about)| (format!("  {name:<28} {about}").into(), Tone::Plain);
-    all.extend(commands().into_iter().map(told));
+    let to_line = |(name, about)| (format!("  {name:<28} {about}").into(), Tone::Plain);
+    all.extend(commands().into_iter().map(to_line));
     all
 }

@@ -6,7 +6,7 @@ use ratatui::layout::Rect;
 pub(super) const WIDTH_MIN: u16 = 40;
 pub(super) const HEIGHT_MIN: u16 = 10;
 /// Minimum height at which the breadcrumbs get their own line.
-pub(super) const HEIGHT_ROOMY: u16 = 16;
+pub(super) const BREADCRUMB_HEIGHT_MIN: u16 = 16;
 
 /// Returns whether the terminal is too small to use, in which case keys must be ignored.
 pub(crate) fn is_too_small((width, height): (u16, u16)) -> bool {
@@ -15,7 +15,7 @@ pub(crate) fn is_too_small((width, height): (u16, u16)) -> bool {
 
 /// Returns the number of lines above the view.
 pub(super) fn top(height: u16) -> u16 {
-    if height < HEIGHT_ROOMY { 2 } else { 3 }
+    if height < BREADCRUMB_HEIGHT_MIN { 2 } else { 3 }
 }
 
 /// Returns the screen area of the view.

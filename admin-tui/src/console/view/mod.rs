@@ -6,69 +6,69 @@ mod audit;
 mod contacts;
 mod dialog;
 mod failover;
-mod found;
 mod frame;
 mod help;
 mod layout;
+mod local_list;
 mod nodes;
 mod operations;
 mod page;
 mod queues;
-mod shape;
+mod search_results;
 mod sites;
 mod timeline;
-mod wall;
+mod wall_display;
 mod wallboard;
 
 use ratatui::layout::Rect;
 
 pub(super) use self::contacts::reasons;
-use crate::cli::typed;
+use crate::cli::shell_join;
 use crate::console::failover::Loss;
-use crate::console::finding::Finding;
-use crate::console::list::{Listing, Place};
+use crate::console::list::{ListState, Listing};
 use crate::console::model::Model;
+use crate::console::search::SearchResults;
 use crate::console::views::{View, WallboardRow};
 
 pub(crate) use dialog::scroll_max;
-pub(crate) use failover::{phases_text, present, report};
+pub(crate) use failover::{current_outage, phases_text, report_view};
 pub(crate) use frame::draw;
 use layout::body;
 pub(crate) use layout::{body_height, is_too_small};
 pub(crate) use page::{page_lines, page_text};
 pub(crate) use queues::{has_waiting, worst as worst_queue};
-pub(crate) use timeline::{cell_at, cells, moment};
+pub(crate) use timeline::{cell_at, chart_width, moment};
 pub(crate) use wallboard::{
-    chosen, has_agents, has_events, has_lists, list_at, selected_alarm, spots,
+    has_agents, has_events, has_lists, list_at, selectable_rows, selected_alarm, selected_row,
 };
 
 /// Returns a view's list, or `None` if the view is not a list or no snapshot has arrived.
-pub(crate) fn listing<'a>(model: &'a Model, view: &View, place: &Place) -> Option<Listing<'a>> {
-    let board = model.board()?;
-    let is_told = matches!(view, View::Agents | View::Contacts(_) | View::Operations);
-    if is_told && !model.has_rows(board) {
+pub(crate) fn listing<'a>(model: &'a Model, view: &View, place: &ListState) -> Option<Listing<'a>> {
+    let dashboard = model.dashboard()?;
+    let needs_rows = matches!(view, View::Agents | View::Contacts(_) | View::Operations);
+    if needs_rows && !model.has_rows(dashboard) {
         return Some(Listing::empty(place));
     }
     Some(match view {
-        View::Sites => sites::listing(model, board, place),
-        View::Queues => queues::listing(model, board, place, model.size.0),
-        View::Contacts(_) => contacts::listing(model, board, place),
-        View::Agents => agents::listing(model, board, place),
-        View::Nodes => nodes::listing(board, place),
+        View::Sites => sites::listing(model, dashboard, place),
+        View::Queues => queues::listing(model, dashboard, place, model.size.0),
+        View::Contacts(_) => contacts::listing(model, dashboard, place),
+        View::Agents => agents::listing(model, dashboard, place),
+        View::Nodes => nodes::listing(dashboard, place),
         View::Operations => operations::listing(model, place),
-        View::Alarms => alarms::listing(model, board, place),
-        View::Audit => match &model.trail {
-            Some(acts) => audit::listing(acts, place),
+        View::Alarms => alarms::listing(model, dashboard, place),
+        View::Audit => match &model.audit_log {
+            Some(entries) => audit::listing(entries, place),
             None => Listing::empty(place),
         },
         View::Timeline => timeline::listing(model, place),
-        View::Found(line) => match model.finding.as_ref().filter(|it| it.line == *line) {
-            Some(Finding { found: Some(found), .. }) => found::listing(found, place),
-            Some(_) => Listing { nothing: "no data from nodes", ..Listing::empty(place) },
+        View::Found(line) => match model.search.as_ref().filter(|it| it.line == *line) {
+            Some(SearchResults { found: Some(found), .. }) => search_results::listing(found, place),
+            Some(_) => Listing { empty_text: "no data from nodes", ..Listing::empty(place) },
             None => Listing::empty(place),
         },
-        View::Failover(_) => failover::listing(model, board, place),
-        View::Wallboard | View::Wall => return None,
+        View::Failover(_) => failover::listing(model, dashboard, place),
+        View::Wallboard | View::WallDisplay => return None,
         View::Help | View::Page(_) | View::Outcome(_) => return None,
     })
 }
@@ -76,7 +76,7 @@ pub(crate) fn listing<'a>(model: &'a Model, view: &View, place: &Place) -> Optio
 impl Model {
     /// Returns the selected row, if it is visible.
     pub(crate) fn selected(&self) -> Option<String> {
-        let place = self.place();
+        let place = self.list_state();
         let listing = listing(self, self.view(), &place)?;
         place.selected.clone().filter(|_| place.is_selection_loaded(&listing))
     }
@@ -93,7 +93,7 @@ pub(crate) fn list_area(model: &Model) -> Rect {
 }
 
 /// Returns the view opened by row `id` of `view`.
-pub(crate) fn closer(model: &Model, view: &View, id: &str) -> Option<View> {
+pub(crate) fn detail_view(model: &Model, view: &View, id: &str) -> Option<View> {
     let page =
         |words: &[&str]| View::Page(vec![words.iter().map(|word| (*word).to_owned()).collect()]);
     Some(match view {
@@ -106,22 +106,22 @@ pub(crate) fn closer(model: &Model, view: &View, id: &str) -> Option<View> {
             let operation = model.operations.iter().find(|operation| operation.id() == id)?;
             match operation.drill() {
                 Some(drill) => View::Failover(Loss::Drill(drill)),
-                None => View::Page(vec![operation.shown_by.clone()?]),
+                None => View::Page(vec![operation.details_command.clone()?]),
             }
         }
-        View::Alarms => match failover::of_alarm(model.board()?, id) {
+        View::Alarms => match failover::loss_of_alarm(model.dashboard()?, id) {
             Some(loss) => View::Failover(loss),
             None => View::of_alarm(id)?,
         },
         View::Audit => {
-            let act = model.trail.iter().flatten().find(|act| audit::id(act) == id)?;
-            page(&["audit", "list", "--request", audit::request(act)?])
+            let entry = model.audit_log.iter().flatten().find(|entry| audit::id(entry) == id)?;
+            page(&["audit", "list", "--request", audit::request_id(entry)?])
         }
         View::Timeline => timeline::object(model, id)?,
-        View::Found(_) => found::object(model, id)?,
+        View::Found(_) => search_results::object(model, id)?,
         View::Failover(_) => failover::object(model, id)?,
         View::Wallboard => wallboard::object(model, id)?,
-        View::Wall | View::Help | View::Page(_) | View::Outcome(_) => return None,
+        View::WallDisplay | View::Help | View::Page(_) | View::Outcome(_) => return None,
     })
 }
 
@@ -130,15 +130,15 @@ fn name(model: &Model, view: &View, id: &str) -> Option<String> {
     match view {
         View::Operations => {
             let operation = model.operations.iter().find(|operation| operation.id() == id)?;
-            Some(operation.what.clone())
+            Some(operation.description.clone())
         }
         // An audit entry can be looked up by its request id.
         View::Audit => {
-            let act = model.trail.iter().flatten().find(|act| audit::id(act) == id)?;
-            Some(audit::request(act).unwrap_or(&act.subject).to_owned())
+            let entry = model.audit_log.iter().flatten().find(|entry| audit::id(entry) == id)?;
+            Some(audit::request_id(entry).unwrap_or(&entry.subject).to_owned())
         }
         View::Timeline => timeline::name(model, id).filter(|name| !name.is_empty()),
-        View::Found(_) => found::name(model, id),
+        View::Found(_) => search_results::name(model, id),
         View::Wallboard => wallboard::name(model, id).filter(|name| !name.is_empty()),
         View::Failover(_) => failover::name(model, id),
         _ => None,
@@ -149,11 +149,11 @@ fn name(model: &Model, view: &View, id: &str) -> Option<String> {
 pub(crate) fn fields(model: &Model, (list, id): &WallboardRow) -> Vec<String> {
     let mut fields = vec![name(model, list, id).unwrap_or_else(|| id.clone())];
     // Wallboard panels show the unfiltered rows of their views.
-    let place = if list == model.view() { model.place() } else { Place::default() };
+    let place = if list == model.view() { model.list_state() } else { ListState::default() };
     let Some(listing) = listing(model, list, &place) else { return fields };
     let at = listing.ids.iter().position(|other| other == id);
     for cell in at.map(listing.row).into_iter().flatten() {
-        let text = model.look.without_symbol(&cell.text, cell.tone);
+        let text = model.appearance.without_symbol(&cell.text, cell.tone);
         let says_something = text.contains(char::is_alphanumeric);
         if says_something && !fields.iter().any(|field| field == text) {
             fields.push(text.to_owned());
@@ -163,18 +163,18 @@ pub(crate) fn fields(model: &Model, (list, id): &WallboardRow) -> Vec<String> {
 }
 
 /// Returns the command that undoes a row.
-pub(crate) fn undo(model: &Model, id: &str) -> Option<String> {
+pub(crate) fn row_undo_command(model: &Model, id: &str) -> Option<String> {
     match model.view() {
         View::Operations => {
             let operation = model.operations.iter().find(|operation| operation.id() == id)?;
-            operation.undo.as_deref().map(typed)
+            operation.undo.as_deref().map(shell_join)
         }
         View::Audit => {
-            let act = model.trail.iter().flatten().find(|act| audit::id(act) == id)?;
-            let line = audit::undo(act)?;
+            let entry = model.audit_log.iter().flatten().find(|entry| audit::id(entry) == id)?;
+            let line = audit::undo_command(entry)?;
             Some(line.strip_prefix("quorumcall ").unwrap_or(&line).to_owned())
         }
-        View::Failover(_) => failover::undo(model),
+        View::Failover(_) => failover::cancel_command(model),
         _ => None,
     }
 }

@@ -3,10 +3,10 @@
 use acd::alarm::{CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN};
 use language::{fixed, tr};
 
-use super::shape::{Key, MORE, Shape};
+use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
 use crate::cli::NodeRow;
-use crate::console::board::Board;
-use crate::console::list::{Column, Listing, Place, cell, number, styled_cell, text, wide};
+use crate::console::dashboard::Dashboard;
+use crate::console::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
 use crate::console::theme::Tone;
 use crate::output::duration;
 
@@ -28,30 +28,30 @@ const fn columns(more: u16) -> [Column; 13] {
     ]
 }
 
-const SHAPE: Shape<NodeRow> = Shape {
-    columns: [&columns(0), &columns(MORE)],
-    nothing: "the cluster has no members yet",
+const SPEC: ListSpec<NodeRow> = ListSpec {
+    columns: [&columns(0), &columns(EXTRA_WIDTH)],
+    empty_text: "the cluster has no members yet",
     id: |node| node.id.to_string(),
-    words: |node| {
+    search_text: |node| {
         let (role, state) = (fixed(node.role), fixed(node.state));
         let english = format!("{} {} {} {}", node.site, node.role, node.state, node.address);
         format!("{} {english} {role} {state}", node.id)
     },
-    orders: &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12],
-    key: |node, column| match column {
-        1 => Key::Text(node.site.clone()),
-        2 => Key::Text(node.role.into()),
-        3 => Key::Text(node.state.into()),
-        4 => Key::Number(node.applied.unwrap_or(0)),
-        5 => Key::Number(node.lag.unwrap_or(u64::MAX)),
-        6 => Key::Number(node.heard_ms.unwrap_or(0)),
-        7 => Key::Number(node.round_trip_us.unwrap_or(0)),
-        8 => Key::Number(node.clock_error_ms.map_or(0, i64::unsigned_abs)),
-        9 => Key::Number(node.disk_free_bytes.unwrap_or(0)),
-        10 => Key::Number(node.certificate_until_ms.unwrap_or(0)),
-        11 => Key::Text(node.program.clone().unwrap_or_default()),
-        12 => Key::Text(node.address.clone()),
-        _ => Key::Number(node.id),
+    sortable_columns: &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12],
+    sort_key: |node, column| match column {
+        1 => SortKey::Text(node.site.clone()),
+        2 => SortKey::Text(node.role.into()),
+        3 => SortKey::Text(node.state.into()),
+        4 => SortKey::Number(node.applied.unwrap_or(0)),
+        5 => SortKey::Number(node.lag.unwrap_or(u64::MAX)),
+        6 => SortKey::Number(node.heard_ms.unwrap_or(0)),
+        7 => SortKey::Number(node.round_trip_us.unwrap_or(0)),
+        8 => SortKey::Number(node.clock_error_ms.map_or(0, i64::unsigned_abs)),
+        9 => SortKey::Number(node.disk_free_bytes.unwrap_or(0)),
+        10 => SortKey::Number(node.certificate_until_ms.unwrap_or(0)),
+        11 => SortKey::Text(node.program.clone().unwrap_or_default()),
+        12 => SortKey::Text(node.address.clone()),
+        _ => SortKey::Number(node.id),
     },
 };
 
@@ -61,9 +61,9 @@ pub(super) fn round_trip(us: u64) -> String {
     tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
 }
 
-pub(super) fn listing<'a>(board: &'a Board, place: &Place) -> Listing<'a> {
-    let now_ms = board.freshness.now_ms;
-    SHAPE.list(&board.nodes, place, move |node| {
+pub(super) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listing<'a> {
+    let now_ms = dashboard.freshness.now_ms;
+    SPEC.list(&dashboard.nodes, place, move |node| {
         let state = match node.state {
             "leading" | "following" => Tone::Good,
             "joining" | "unknown" => Tone::Warning,

@@ -1,7 +1,7 @@
 //! The list of operations in progress.
 
-use super::shape::{Key, MORE, Shape};
-use crate::console::list::{Column, Listing, Place, cell, styled_cell, text, wide};
+use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
+use crate::console::list::{Column, ListState, Listing, cell, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::operations::Operation;
 
@@ -15,30 +15,30 @@ const fn columns(more: u16) -> [Column; 4] {
     ]
 }
 
-const SHAPE: Shape<Operation> = Shape {
-    columns: [&columns(0), &columns(MORE)],
-    nothing: "no operations in progress (drains, drills, closed queues, moves or joining nodes)",
+const SPEC: ListSpec<Operation> = ListSpec {
+    columns: [&columns(0), &columns(EXTRA_WIDTH)],
+    empty_text: "no operations in progress (drains, drills, closed queues, moves or joining nodes)",
     id: Operation::id,
-    words: |operation| {
-        let Operation { kind, what, progress, .. } = operation;
+    search_text: |operation| {
+        let Operation { kind, description: what, progress, .. } = operation;
         format!("{kind} {} {what} {progress}", operation.kind_text())
     },
-    orders: &[1, 2, 3],
-    key: |operation, column| match column {
-        1 => Key::Text(operation.what.clone()),
-        2 => Key::Text(operation.progress.clone()),
-        3 => Key::Number(operation.ends_ms.unwrap_or(u64::MAX)),
-        _ => Key::Text(operation.kind.into()),
+    sortable_columns: &[1, 2, 3],
+    sort_key: |operation, column| match column {
+        1 => SortKey::Text(operation.description.clone()),
+        2 => SortKey::Text(operation.progress.clone()),
+        3 => SortKey::Number(operation.ends_ms.unwrap_or(u64::MAX)),
+        _ => SortKey::Text(operation.kind.into()),
     },
 };
 
-pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
-    SHAPE.list(&model.operations, place, |operation| {
+pub(super) fn listing<'a>(model: &'a Model, place: &ListState) -> Listing<'a> {
+    SPEC.list(&model.operations, place, |operation| {
         vec![
             styled_cell(operation.kind_text(), operation.tone),
-            cell(&operation.what),
+            cell(&operation.description),
             cell(&operation.progress),
-            cell(&operation.ends),
+            cell(&operation.end_text),
         ]
     })
 }

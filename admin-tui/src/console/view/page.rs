@@ -6,7 +6,7 @@ use language::{SearchTerm, fixed, tr};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::help;
-use super::shape::NO_MATCH;
+use super::local_list::NO_MATCH;
 use crate::cli::shell_line;
 use crate::console::canvas::{Canvas, StyledLine};
 use crate::console::model::{Model, Outcome, Task};
@@ -18,7 +18,7 @@ use crate::output::plain;
 fn lines(model: &Model) -> Vec<StyledLine<'_>> {
     let width = usize::from(model.size.0);
     let mut all = text(model);
-    let place = model.place();
+    let place = model.list_state();
     if !place.filter.is_empty() {
         let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
         all.retain(|(line, _)| {
@@ -76,8 +76,9 @@ fn text(model: &Model) -> Vec<StyledLine<'_>> {
         View::Help => help::lines(model),
         View::Outcome(number) => {
             let outcome = model.outcomes.iter().find(|outcome| outcome.number == *number);
-            let running = || model.tasks().iter().find(|task| task.number == *number).map(of_task);
-            outcome.map(of_outcome).or_else(running).unwrap_or_default()
+            let running =
+                || model.tasks().iter().find(|task| task.number == *number).map(task_lines);
+            outcome.map(outcome_lines).or_else(running).unwrap_or_default()
         }
         _ if model.page.lines.is_empty() => vec![(tr!("console-loading").into(), Tone::Dim)],
         _ => model.page.lines.iter().map(|line| (line.into(), tone(line))).collect(),
@@ -115,20 +116,20 @@ fn tone(line: &str) -> Tone {
     if is_warning || is_error { Tone::Warning } else { Tone::Plain }
 }
 
-fn of_outcome(outcome: &Outcome) -> Vec<StyledLine<'_>> {
+fn outcome_lines(outcome: &Outcome) -> Vec<StyledLine<'_>> {
     let mut all = vec![(format!("$ {}", shell_line(&outcome.line)).into(), Tone::Title)];
     all.extend(outcome.text.lines().map(|line| (line.into(), tone(line))));
     if let Some(failure) = &outcome.failure {
-        let told = failure.to_string();
-        all.extend(told.lines().map(|line| (line.to_owned().into(), Tone::Warning)));
+        let message = failure.to_string();
+        all.extend(message.lines().map(|line| (line.to_owned().into(), Tone::Warning)));
     }
     all
 }
 
 /// Returns a running command and its output so far.
-fn of_task(task: &Task) -> Vec<StyledLine<'_>> {
+fn task_lines(task: &Task) -> Vec<StyledLine<'_>> {
     let mut all = vec![(format!("$ {}", shell_line(&task.line)).into(), Tone::Title)];
-    all.extend(task.said.iter().map(|line| (line.into(), tone(line))));
+    all.extend(task.messages.iter().map(|line| (line.into(), tone(line))));
     all.push((tr!("console-command-running").into(), Tone::Dim));
     all
 }
@@ -136,7 +137,7 @@ fn of_task(task: &Task) -> Vec<StyledLine<'_>> {
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     let lines = lines(model);
     let (width, height) = (canvas.area.width, usize::from(canvas.area.height));
-    let from = model.page.scrolled.min(lines.len().saturating_sub(1));
+    let from = model.page.scroll.min(lines.len().saturating_sub(1));
     let left = lines.get(from..).unwrap_or_default();
     // Reserve the last line for the overflow hint.
     let shown = if left.len() > height { height.saturating_sub(1) } else { left.len() };

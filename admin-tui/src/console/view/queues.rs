@@ -3,14 +3,19 @@
 use acd::metrics::Ratio;
 use language::{fixed, tr};
 
-use super::shape::{Columns, Key, MORE, Shape, WORST_FIRST, fitting, lasting, share};
+use super::local_list::{
+    Columns, EXTRA_WIDTH, ListSpec, SortKey, WORST_FIRST, elapsed_text, localised_columns,
+    ratio_text,
+};
 use crate::cli::QueueRow;
-use crate::console::board::Board;
-use crate::console::figures::{level_tone, wait_tone};
-use crate::console::graph::curve;
-use crate::console::hours::{Hours, INTERVAL_COUNT};
-use crate::console::list::{self, Column, Listing, Place, cell, number, styled_cell, text, wide};
+use crate::console::dashboard::Dashboard;
+use crate::console::graph::sparkline;
+use crate::console::kpi::{level_tone, wait_tone};
+use crate::console::list::{
+    self, Column, ListState, Listing, cell, number, styled_cell, text, wide,
+};
 use crate::console::model::Model;
+use crate::console::service_levels::{INTERVAL_COUNT, ServiceLevelHistory};
 use crate::console::theme::Tone;
 use crate::output::{duration, percent};
 
@@ -23,14 +28,14 @@ const SPARKLINE_LAYOUTS: [(u16, Columns); 3] = [
         INTERVAL_COUNT,
         [
             &columns(0, "LAST 8 HOURS", INTERVAL_COUNT),
-            &columns(MORE, "LAST 8 HOURS", INTERVAL_COUNT),
+            &columns(EXTRA_WIDTH, "LAST 8 HOURS", INTERVAL_COUNT),
         ],
     ),
-    (16, [&columns(0, "LAST 4 HOURS", 16), &columns(MORE, "LAST 4 HOURS", 16)]),
-    (12, [&columns(0, "LAST 3 HOURS", 12), &columns(MORE, "LAST 3 HOURS", 12)]),
+    (16, [&columns(0, "LAST 4 HOURS", 16), &columns(EXTRA_WIDTH, "LAST 4 HOURS", 16)]),
+    (12, [&columns(0, "LAST 3 HOURS", 12), &columns(EXTRA_WIDTH, "LAST 3 HOURS", 12)]),
 ];
 
-const fn columns(more: u16, curve: &'static str, quarters: u16) -> [Column; 18] {
+const fn columns(more: u16, sparkline_heading: &'static str, quarters: u16) -> [Column; 18] {
     [
         text("QUEUE", 12, 0),
         wide("NAME", 7, 7),
@@ -39,7 +44,7 @@ const fn columns(more: u16, curve: &'static str, quarters: u16) -> [Column; 18] 
         number("MAX WAIT", 7 + more, 0),
         number("SL NOW", 9, 1),
         number("TARGET", 6 + more / 2, 1),
-        text(curve, quarters, 2),
+        text(sparkline_heading, quarters, 2),
         number("TODAY", 7, 4),
         number("ASA", 6 + more, 5),
         number("ABANDONED", 9, 7),
@@ -54,59 +59,61 @@ const fn columns(more: u16, curve: &'static str, quarters: u16) -> [Column; 18] 
 }
 
 /// Returns the widest sparkline that displaces no other column at `width`, with its column set.
-fn columns_in(width: u16) -> (u16, &'static [Column]) {
+fn columns_for_width(width: u16) -> (u16, &'static [Column]) {
     let [long, middle, short] =
-        SPARKLINE_LAYOUTS.map(|(quarters, columns)| (quarters, fitting(columns)));
-    let most = list::columns_in(width, short.1);
-    match [long, middle].map(|(_, columns)| list::columns_in(width, columns) == most) {
+        SPARKLINE_LAYOUTS.map(|(quarters, columns)| (quarters, localised_columns(columns)));
+    let most = list::fitting_columns(width, short.1);
+    match [long, middle].map(|(_, columns)| list::fitting_columns(width, columns) == most) {
         [true, _] => long,
         [_, true] => middle,
         _ => short,
     }
 }
 
-const SHAPE: Shape<QueueRow> = Shape {
+const SPEC: ListSpec<QueueRow> = ListSpec {
     columns: SPARKLINE_LAYOUTS[0].1,
-    nothing: "no queues yet: create them with `quorumcall apply -f centre.toml`",
+    empty_text: "no queues yet: create them with `quorumcall apply -f centre.toml`",
     id: |queue| queue.id.clone(),
-    words: |queue| {
+    search_text: |queue| {
         let state = queue.open_text();
         format!("{} {} {state} {}", queue.id, queue.name, fixed(state))
     },
-    orders: &[1, 2, 3, 4, SERVICE_LEVEL_COLUMN, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17],
-    key: |queue, column| match column {
-        1 => Key::Text(queue.name.clone()),
-        2 => Key::Text(queue.open_text().into()),
-        3 => Key::Number(queue.total_waiting().into()),
-        4 => Key::Number(queue.oldest_wait_ms.unwrap_or(0)),
-        SERVICE_LEVEL_COLUMN => Key::Number(judged(queue).per_mille().unwrap_or(1_001)),
-        6 => Key::Number(queue.target.percent.into()),
-        8 => {
-            Key::Number(queue.metrics.today().service_level().negative.per_mille().unwrap_or(1_001))
+    sortable_columns: &[1, 2, 3, 4, SERVICE_LEVEL_COLUMN, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17],
+    sort_key: |queue, column| match column {
+        1 => SortKey::Text(queue.name.clone()),
+        2 => SortKey::Text(queue.open_text().into()),
+        3 => SortKey::Number(queue.total_waiting().into()),
+        4 => SortKey::Number(queue.oldest_wait_ms.unwrap_or(0)),
+        SERVICE_LEVEL_COLUMN => {
+            SortKey::Number(current_service_level(queue).per_mille().unwrap_or(1_001))
         }
-        9 => Key::Number(queue.metrics.today().asa_ms().scaled(1).unwrap_or(0)),
-        10 => Key::Number(queue.metrics.today().abandon_rate().per_mille().unwrap_or(0)),
-        11 => Key::Number(queue_expected_wait(queue).unwrap_or(0)),
-        12 => Key::Number(queue.agents.free.into()),
-        13 => Key::Number(queue.agents.busy.into()),
-        14 => Key::Number(queue.agents.not_ready.into()),
-        15 => Key::Number(queue.agents.unreachable.into()),
-        16 => Key::Number(queue.agents.offline.into()),
-        17 => Key::Number(queue.opens().unwrap_or(u64::MAX)),
+        6 => SortKey::Number(queue.target.percent.into()),
+        8 => SortKey::Number(
+            queue.metrics.today().service_level().negative.per_mille().unwrap_or(1_001),
+        ),
+        9 => SortKey::Number(queue.metrics.today().asa_ms().scaled(1).unwrap_or(0)),
+        10 => SortKey::Number(queue.metrics.today().abandon_rate().per_mille().unwrap_or(0)),
+        11 => SortKey::Number(queue_expected_wait(queue).unwrap_or(0)),
+        12 => SortKey::Number(queue.agents.free.into()),
+        13 => SortKey::Number(queue.agents.busy.into()),
+        14 => SortKey::Number(queue.agents.not_ready.into()),
+        15 => SortKey::Number(queue.agents.unreachable.into()),
+        16 => SortKey::Number(queue.agents.offline.into()),
+        17 => SortKey::Number(queue.reopens_at().unwrap_or(u64::MAX)),
         // The rows are already in this order.
-        WORST_FIRST => Key::Number(0),
-        _ => Key::Text(queue.id.clone()),
+        WORST_FIRST => SortKey::Number(0),
+        _ => SortKey::Text(queue.id.clone()),
     },
 };
 
 /// Returns the current service level, as used by the leader's alarms and the supervisor web app.
-pub(super) fn judged(queue: &QueueRow) -> Ratio {
-    queue.metrics.now().service_level().negative
+pub(super) fn current_service_level(queue: &QueueRow) -> Ratio {
+    queue.metrics.current().service_level().negative
 }
 
 /// Returns whether the queue is open or when it reopens, as text such as `in 80m`.
 pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
-    let Some(until_ms) = queue.opens() else {
+    let Some(until_ms) = queue.reopens_at() else {
         return if queue.open { tr!("state-open") } else { tr!("state-closed") }.into();
     };
     let minutes = until_ms.saturating_sub(now_ms).div_ceil(60_000);
@@ -124,22 +131,25 @@ pub(crate) fn has_waiting(queue: &QueueRow) -> bool {
 }
 
 /// Returns all queues, most troubled first, then by id.
-pub(super) fn worst_first<'a>(model: &Model, board: &'a Board) -> Vec<&'a QueueRow> {
-    let mut queues: Vec<_> = board.queues.iter().collect();
-    queues.sort_by_key(|queue| model.troubles.of(board, queue));
+pub(super) fn worst_first<'a>(model: &Model, dashboard: &'a Dashboard) -> Vec<&'a QueueRow> {
+    let mut queues: Vec<_> = dashboard.queues.iter().collect();
+    queues.sort_by_key(|queue| model.queue_problems.of(dashboard, queue));
     queues
 }
 
 /// Returns the worst queue with waiting contacts, or else the worst queue. Returns `None` if there
 /// are no queues.
-pub(crate) fn worst<'a>(model: &Model, board: &'a Board) -> Option<&'a QueueRow> {
-    let queues = worst_first(model, board);
+pub(crate) fn worst<'a>(model: &Model, dashboard: &'a Dashboard) -> Option<&'a QueueRow> {
+    let queues = worst_first(model, dashboard);
     queues.iter().find(|queue| has_waiting(queue)).or(queues.first()).copied()
 }
 
 /// Returns the service levels leading up to `board`.
-pub(super) fn hours<'a>(model: &'a Model, board: &Board) -> &'a Hours {
-    if board.is_past { &model.timeline.hours } else { &model.hours }
+pub(super) fn service_level_history<'a>(
+    model: &'a Model,
+    dashboard: &Dashboard,
+) -> &'a ServiceLevelHistory {
+    if dashboard.is_historical { &model.timeline.service_levels } else { &model.service_levels }
 }
 
 /// Returns the expected wait of a new contact, preferring the queue-length estimator.
@@ -160,25 +170,25 @@ pub(super) fn target(queue: &QueueRow) -> String {
 /// Returns the queue list for a width of `width` cells.
 pub(super) fn listing<'a>(
     model: &'a Model,
-    board: &'a Board,
-    place: &Place,
+    dashboard: &'a Dashboard,
+    place: &ListState,
     width: u16,
 ) -> Listing<'a> {
-    let (look, now_ms) = (model.look, board.now_ms(model.now));
-    let (quarters, columns) = columns_in(width);
-    let hours = hours(model, board);
+    let (appearance, now_ms) = (model.appearance, dashboard.now_ms(model.now));
+    let (quarters, columns) = columns_for_width(width);
+    let hours = service_level_history(model, dashboard);
     let opens_in = move |until_ms: u64| duration(until_ms.saturating_sub(now_ms));
-    let queues = match place.order {
-        WORST_FIRST => worst_first(model, board),
-        _ => board.queues.iter().collect(),
+    let queues = match place.sort_column {
+        WORST_FIRST => worst_first(model, dashboard),
+        _ => dashboard.queues.iter().collect(),
     };
-    let listing = SHAPE.list(queues, place, move |queue| {
+    let listing = SPEC.list(queues, place, move |queue| {
         let today = queue.metrics.today();
-        let level = judged(queue);
+        let level = current_service_level(queue);
         let tone = level_tone(level, queue.target.percent);
         let level = match tone {
-            Tone::Dim => share(level),
-            tone => format!("{} {}", look.symbol(tone), percent(level)),
+            Tone::Dim => ratio_text(level),
+            tone => format!("{} {}", appearance.symbol(tone), percent(level)),
         };
         let oldest = queue.oldest_wait_ms.unwrap_or(0);
         let closed = if queue.open { Tone::Plain } else { Tone::Warning };
@@ -189,28 +199,32 @@ pub(super) fn listing<'a>(
             match queue.unserved {
                 0 => cell(queue.total_waiting().to_string()),
                 _ => {
-                    let symbol = look.symbol(Tone::Critical);
+                    let symbol = appearance.symbol(Tone::Critical);
                     styled_cell(format!("{symbol} {}", queue.total_waiting()), Tone::Critical)
                 }
             },
             styled_cell(
-                queue.oldest_wait_ms.map(|wait| lasting(model, wait)).unwrap_or_default(),
+                queue.oldest_wait_ms.map(|wait| elapsed_text(model, wait)).unwrap_or_default(),
                 wait_tone(oldest, queue.target.within_ms),
             ),
             styled_cell(level, tone),
             cell(target(queue)),
-            cell(curve(look, hours.levels(queue, board.freshness.now_ms, quarters))),
-            cell(share(today.service_level().negative)),
+            cell(sparkline(appearance, hours.levels(queue, dashboard.freshness.now_ms, quarters))),
+            cell(ratio_text(today.service_level().negative)),
             cell(today.asa_ms().scaled(1).map(duration).unwrap_or_default()),
-            cell(share(today.abandon_rate())),
-            cell(queue_expected_wait(queue).map(|wait| lasting(model, wait)).unwrap_or_default()),
+            cell(ratio_text(today.abandon_rate())),
+            cell(
+                queue_expected_wait(queue)
+                    .map(|wait| elapsed_text(model, wait))
+                    .unwrap_or_default(),
+            ),
             cell(queue.agents.free.to_string()),
             cell(queue.agents.busy.to_string()),
             cell(queue.agents.not_ready.to_string()),
             // Agents with unreachable sessions.
             cell(queue.agents.unreachable.to_string()),
             cell(queue.agents.offline.to_string()),
-            cell(queue.opens().map(opens_in).unwrap_or_default()),
+            cell(queue.reopens_at().map(opens_in).unwrap_or_default()),
         ]
     });
     Listing { columns, ..listing }
@@ -224,9 +238,9 @@ mod tests {
 
     #[test]
     fn sparkline_grows_without_displacing_columns() {
-        assert_eq!([80, 130, 200].map(|width| columns_in(width).0), [12, 16, 32]);
+        assert_eq!([80, 130, 200].map(|width| columns_for_width(width).0), [12, 16, 32]);
         Language::Ukrainian.within(|| {
-            assert_eq!([80, 130, 200].map(|width| columns_in(width).0), [12, 12, 32]);
+            assert_eq!([80, 130, 200].map(|width| columns_for_width(width).0), [12, 12, 32]);
         });
     }
 }

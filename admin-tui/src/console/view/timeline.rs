@@ -6,11 +6,11 @@ use proto::api::v1::get_curve_response::Point;
 use ratatui::layout::Rect;
 
 use super::layout::body;
-use super::shape::NO_MATCH;
+use super::local_list::NO_MATCH;
 use super::wallboard;
 use crate::console::canvas::Canvas;
-use crate::console::graph::curve;
-use crate::console::list::{self, Column, Listing, Place, cell, styled_cell, text, wide};
+use crate::console::graph::sparkline;
+use crate::console::list::{self, Column, ListState, Listing, cell, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::past_event::PastEvent;
 use crate::console::theme::Tone;
@@ -29,19 +29,19 @@ const COLUMNS: &[Column] =
 const WHO_COLUMN: usize = 2;
 const WHAT_COLUMN: usize = 3;
 
-pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
+pub(super) fn listing<'a>(model: &'a Model, place: &ListState) -> Listing<'a> {
     let timeline = &model.timeline;
     let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
     let matches = |event: &&PastEvent| {
-        let PastEvent { at_ms, who, what, .. } = event;
-        let text = fold(&format!("{} {who} {what}", time(*at_ms)));
+        let PastEvent { at_ms, actor, description, .. } = event;
+        let text = fold(&format!("{} {actor} {description}", time(*at_ms)));
         wanted.iter().all(|word| word.is_in(&text))
     };
-    let shown = timeline.happened.iter().filter(matches).take(LISTED_EVENTS_MAX);
+    let shown = timeline.events.iter().filter(matches).take(LISTED_EVENTS_MAX);
     let mut events: Vec<_> = shown.collect();
-    match place.order {
-        WHO_COLUMN => events.sort_by_cached_key(|event| CollationKey::new(&event.who)),
-        WHAT_COLUMN => events.sort_by_cached_key(|event| CollationKey::new(&event.what)),
+    match place.sort_column {
+        WHO_COLUMN => events.sort_by_cached_key(|event| CollationKey::new(&event.actor)),
+        WHAT_COLUMN => events.sort_by_cached_key(|event| CollationKey::new(&event.description)),
         _ => {}
     }
     if place.descending {
@@ -53,19 +53,19 @@ pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
         skipped: 0,
         total: events.len(),
         row: Box::new(move |at| {
-            let PastEvent { at_ms, who, what, tone, .. } = events[at];
+            let PastEvent { at_ms, actor, description, tone, .. } = events[at];
             let (day, clock) = date_and_time(*at_ms);
-            vec![cell(day), cell(clock), cell(who), styled_cell(what, *tone)]
+            vec![cell(day), cell(clock), cell(actor), styled_cell(description, *tone)]
         }),
-        nothing: match (timeline.is_told(), &timeline.failure) {
-            (true, None) if !timeline.is_whole() => "loading …",
+        empty_text: match (timeline.is_loaded(), &timeline.failure) {
+            (true, None) if !timeline.is_complete() => "loading …",
             (true, _) if !place.filter.is_empty() => NO_MATCH,
             (true, _) => "no events recorded or retained for this period",
             (false, Some(_)) => "no data from nodes",
             (false, None) => "loading …",
         },
-        order: (place.order, place.descending),
-        orders: &[WHO_COLUMN, WHAT_COLUMN],
+        order: (place.sort_column, place.descending),
+        sortable_columns: &[WHO_COLUMN, WHAT_COLUMN],
     }
 }
 
@@ -92,21 +92,21 @@ pub(crate) fn moment(model: &Model, id: &str) -> Option<u64> {
 }
 
 fn find<'a>(model: &'a Model, id: &str) -> Option<&'a PastEvent> {
-    model.timeline.happened.iter().find(|event| event.id == id)
+    model.timeline.events.iter().find(|event| event.id == id)
 }
 
 // -- Layout ---------------------------------------------------------------------------------------
 
 /// Returns the chart width in cells.
-pub(crate) fn cells(size: (u16, u16)) -> u32 {
+pub(crate) fn chart_width(size: (u16, u16)) -> u32 {
     size.0.saturating_sub(LABEL_WIDTH + 1).max(1).into()
 }
 
 /// The areas of the chart, event list and wallboard. The wallboard's is empty if there is no room.
 struct Areas {
-    curve: Rect,
-    happened: Rect,
-    screen: Rect,
+    chart: Rect,
+    events: Rect,
+    wallboard: Rect,
 }
 
 fn areas(area: Rect) -> Areas {
@@ -114,24 +114,25 @@ fn areas(area: Rect) -> Areas {
     let lines = if is_roomy { 4 } else { 2 };
     let left = area.height.saturating_sub(lines);
     let events = if is_roomy { (left / 3).clamp(5, 12) } else { left };
-    let curve = Rect { height: lines.min(area.height), ..area };
+    let chart = Rect { height: lines.min(area.height), ..area };
     let happened = Rect { y: area.y + lines, height: events.min(left), ..area };
     // Leave a blank line.
     let above = lines + events + 1;
-    let screen = Rect { y: area.y + above, height: area.height.saturating_sub(above), ..area };
-    Areas { curve, happened, screen }
+    let wallboard = Rect { y: area.y + above, height: area.height.saturating_sub(above), ..area };
+    Areas { chart, events: happened, wallboard }
 }
 
 /// Returns the screen area of the event list.
 pub(super) fn list_area(size: (u16, u16)) -> Rect {
-    areas(body(size)).happened
+    areas(body(size)).events
 }
 
 /// Returns the chart cell at a screen position, or `None` if the position is outside the chart.
 pub(crate) fn cell_at(size: (u16, u16), x: u16, y: u16) -> Option<u16> {
-    let Areas { curve, .. } = areas(body(size));
-    let is_there = (curve.y..curve.y + curve.height).contains(&y);
-    x.checked_sub(curve.x + LABEL_WIDTH).filter(|cell| is_there && u32::from(*cell) < cells(size))
+    let Areas { chart, .. } = areas(body(size));
+    let is_inside = (chart.y..chart.y + chart.height).contains(&y);
+    x.checked_sub(chart.x + LABEL_WIDTH)
+        .filter(|cell| is_inside && u32::from(*cell) < chart_width(size))
 }
 
 // -- Drawing ----------------------------------------------------------------------------------------
@@ -145,24 +146,29 @@ pub(super) fn banner(model: &Model, now_ms: u64) -> Option<(String, String)> {
     Some((tr!("console-banner-history", clock), more))
 }
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>, place: &Place) {
-    let Areas { curve, happened, screen } = areas(canvas.area);
+pub(super) fn draw(
+    canvas: &mut Canvas<'_>,
+    model: &Model,
+    listing: &Listing<'_>,
+    place: &ListState,
+) {
+    let Areas { chart, events, wallboard } = areas(canvas.area);
     let timeline = &model.timeline;
     if let Some(window) = timeline.window() {
-        draw_chart(&mut canvas.part(curve), window, &timeline.points);
+        draw_chart(&mut canvas.clipped(chart), window, &timeline.points);
     }
-    list::draw(&mut canvas.part(happened), listing, place);
-    let mut canvas = canvas.part(screen);
+    list::draw(&mut canvas.clipped(events), listing, place);
+    let mut canvas = canvas.clipped(wallboard);
     // The data still belongs to the previously selected moment.
-    canvas.stale |= !timeline.is_told();
-    match (&timeline.board, &timeline.failure) {
-        (_, Some(why)) if !timeline.is_told() => {
-            canvas.text(0, 0, screen.width, &received(why), Tone::Warning);
+    canvas.stale |= !timeline.is_loaded();
+    match (&timeline.dashboard, &timeline.failure) {
+        (_, Some(why)) if !timeline.is_loaded() => {
+            canvas.text(0, 0, wallboard.width, &received(why), Tone::Warning);
         }
-        (Some(board), _) => wallboard::draw(&mut canvas, model, board),
-        (None, _) if timeline.is_told() => {
-            let words = tr!("console-timeline-no-snapshot");
-            canvas.text(0, 0, screen.width, words, Tone::Dim);
+        (Some(dashboard), _) => wallboard::draw(&mut canvas, model, dashboard),
+        (None, _) if timeline.is_loaded() => {
+            let message = tr!("console-timeline-no-snapshot");
+            canvas.text(0, 0, wallboard.width, message, Tone::Dim);
         }
         (None, _) => {}
     }
@@ -189,18 +195,18 @@ fn draw_chart(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
     let level = line(&|point| (point.answered_in_target * 1_000).checked_div(point.offered));
     let last = height.saturating_sub(1);
     canvas.text(0, 0, LABEL_WIDTH, tr!("console-timeline-service-level"), Tone::Dim);
-    canvas.text(LABEL_WIDTH, 0, width, &curve(canvas.look, level), Tone::Good);
+    canvas.text(LABEL_WIDTH, 0, width, &sparkline(canvas.appearance, level), Tone::Good);
     if last > 1 {
         let waiting = line(&|point| Some(point.waiting * 1_000 / most));
         canvas.text(0, 1, LABEL_WIDTH, tr!("label-waiting"), Tone::Dim);
-        canvas.text(LABEL_WIDTH, 1, width, &curve(canvas.look, waiting), Tone::Plain);
+        canvas.text(LABEL_WIDTH, 1, width, &sparkline(canvas.appearance, waiting), Tone::Plain);
         canvas.text(0, 2, LABEL_WIDTH, tr!("kind-sites"), Tone::Dim);
-        let symbols = canvas.look.symbols();
+        let symbols = canvas.appearance.symbols();
         let missing =
             line(&|point| Some(u64::from(point.sites.saturating_sub(point.sites_in_service))));
         for (x, missing) in (LABEL_WIDTH..).zip(missing) {
             match missing {
-                Some(0) => _ = canvas.text(x, 2, 1, symbols.line, Tone::Dim),
+                Some(0) => _ = canvas.text(x, 2, 1, symbols.rule, Tone::Dim),
                 Some(_) => _ = canvas.text(x, 2, 1, symbols.warning, Tone::Warning),
                 None => {}
             }
@@ -208,13 +214,13 @@ fn draw_chart(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
     }
     let (_, clock) = date_and_time(window.at_ms);
     let at = LABEL_WIDTH + window.cell(window.at_ms);
-    let marked = format!("{} {clock}", canvas.look.symbols().rises);
+    let marked = format!("{} {clock}", canvas.appearance.symbols().rising);
     let length = marked.chars().count() as u16;
     match at + length <= width {
         true => _ = canvas.text(at, last, length, &marked, Tone::Key),
         // Flip the label so that the marker stays on the selected cell.
         false => {
-            let marked = format!("{clock} {}", canvas.look.symbols().rises);
+            let marked = format!("{clock} {}", canvas.appearance.symbols().rising);
             canvas.text_right(0, last, at + 1, &marked, Tone::Key);
         }
     }

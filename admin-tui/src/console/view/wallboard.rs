@@ -2,7 +2,7 @@
 
 mod bars;
 mod charts;
-mod lines;
+mod links;
 mod loads;
 mod panels;
 mod recent_events;
@@ -13,12 +13,12 @@ use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
 
 use super::layout::body;
-use super::shape::{more, or_dash};
+use super::local_list::{extra_width, or_dash};
 use super::{alarms, queues};
-use crate::console::board::Board;
 use crate::console::canvas::Canvas;
-use crate::console::figures::{CITIES, Figure, KPI_COUNT, figures};
+use crate::console::dashboard::Dashboard;
 use crate::console::first_step;
+use crate::console::kpi::{KPI_COUNT, Kpi, SITES_KPI, kpis};
 use crate::console::model::Model;
 use crate::console::past_event::PastEvent;
 use crate::console::theme::Tone;
@@ -27,7 +27,7 @@ use crate::console::views::{View, WallboardRow};
 pub(crate) use panels::{has_agents, has_events};
 
 /// Minimum width and height for lists. Smaller screens show one KPI per line.
-const ROOMY: (u16, u16) = (72, 14);
+const LISTS_SIZE_MIN: (u16, u16) = (72, 14);
 /// Minimum height for lists below a timeline, which shows the events itself.
 const TIMELINE_LISTS_HEIGHT_MIN: u16 = 8;
 /// KPIs per row.
@@ -35,7 +35,7 @@ const KPIS_PER_ROW: u16 = 3;
 /// Minimum KPI width for showing its target.
 const WIDTH_WITH_TARGET: u16 = 54;
 /// Width of an alarm's status symbol.
-const SYMBOL: u16 = 2;
+const SYMBOL_WIDTH: u16 = 2;
 /// Alarm lines on a tall screen. The last line counts any alarms that do not fit.
 const ALARMS_MAX: usize = 3;
 /// Alarm lines on other screens: one alarm and the overflow count.
@@ -43,26 +43,26 @@ const ALARMS_MIN: usize = 2;
 /// Column at which alarms start, after their key hint.
 const ALARMS_COLUMN: u16 = 2;
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
-    let figures = kpis_of(model, board);
-    if !is_roomy(canvas.area, board) {
-        return draw_lines(canvas, model, board, &figures);
+pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
+    let figures = kpis_of(model, dashboard);
+    if !fits_lists(canvas.area, dashboard) {
+        return draw_lines(canvas, model, dashboard, &figures);
     }
-    let lists = lists(canvas.area, model, board);
-    let y = alarm_lines(canvas.area, board);
+    let lists = lists_area(canvas.area, model, dashboard);
+    let y = alarm_lines(canvas.area, dashboard);
     canvas.text(0, 0, 1, "7", Tone::Key);
     let Rect { x, y: top, width, height } = canvas.area;
     let area =
         Rect { x: x + ALARMS_COLUMN, width: width - ALARMS_COLUMN, height: y, ..canvas.area };
-    draw_alarms(&mut canvas.part(area), model, board, 0, y.into());
-    highlight_alarm(canvas, model, board);
+    draw_alarms(&mut canvas.clipped(area), model, dashboard, 0, y.into());
+    highlight_alarm(canvas, model, dashboard);
     let area = Rect { y: top + y, height: height - y, ..canvas.area };
-    draw_kpis(&mut canvas.part(area), model, board, &figures);
-    panels::draw(canvas, lists, model, board);
-    if !board.is_past {
+    draw_kpis(&mut canvas.clipped(area), model, dashboard, &figures);
+    panels::draw(canvas, lists, model, dashboard);
+    if !dashboard.is_historical {
         let Rect { width, height, .. } = canvas.area;
-        for (y, words) in (height.saturating_sub(welcome(model))..).zip(&model.welcome) {
-            canvas.text(0, y, width, words, Tone::Plain);
+        for (y, label) in (height.saturating_sub(welcome_height(model))..).zip(&model.welcome) {
+            canvas.text(0, y, width, label, Tone::Plain);
         }
     }
 }
@@ -71,57 +71,57 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
 ///
 /// With stale data the number of sites in service is unknown, except that a leaderless node still
 /// reports the sites it can reach.
-pub(super) fn kpis_of(model: &Model, board: &Board) -> [Figure; KPI_COUNT] {
-    let mut figures = figures(board);
-    if model.is_state_unknown(board) && board.freshness.hears_a_leader() {
-        figures[CITIES].forget();
+pub(super) fn kpis_of(model: &Model, dashboard: &Dashboard) -> [Kpi; KPI_COUNT] {
+    let mut figures = kpis(dashboard);
+    if model.is_state_unknown(dashboard) && dashboard.freshness.has_recent_leader() {
+        figures[SITES_KPI].mark_unknown();
     }
     figures
 }
 
 /// Returns a KPI's trend, which is only available for live data.
-fn trend(model: &Model, board: &Board, at: u16, figure: &Figure) -> &'static str {
-    if board.is_past { "" } else { model.trend(at.into(), figure.value) }
+fn trend(model: &Model, dashboard: &Dashboard, at: u16, figure: &Kpi) -> &'static str {
+    if dashboard.is_historical { "" } else { model.trend(at.into(), figure.value) }
 }
 
 /// Draws the KPIs in a grid. Returns the number of lines used.
 pub(super) fn draw_kpis(
     canvas: &mut Canvas<'_>,
     model: &Model,
-    board: &Board,
-    figures: &[Figure],
+    dashboard: &Dashboard,
+    figures: &[Kpi],
 ) -> u16 {
     let Rect { x, y, width, .. } = canvas.area;
     let wide = width / KPIS_PER_ROW;
     for (at, figure) in (0..).zip(figures) {
         let (x, y) = (x + at % KPIS_PER_ROW * wide, y + at / KPIS_PER_ROW);
         let area = Rect { x, y, width: wide.saturating_sub(1), height: 1 };
-        draw_kpi(&mut canvas.part(area), figure, trend(model, board, at, figure));
+        draw_kpi(&mut canvas.clipped(area), figure, trend(model, dashboard, at, figure));
     }
     (figures.len() as u16).div_ceil(KPIS_PER_ROW)
 }
 
 /// Draws alarms and KPIs one per line. Healthy values come last, since the end may be cut off.
-fn draw_lines(canvas: &mut Canvas<'_>, model: &Model, board: &Board, figures: &[Figure]) {
-    let has_alarms = !open_alarms(board).is_empty();
-    let room = alarm_lines(canvas.area, board).into();
-    let mut y = if has_alarms { draw_alarms(canvas, model, board, 0, room) } else { 0 };
+fn draw_lines(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard, figures: &[Kpi]) {
+    let has_alarms = !open_alarms(dashboard).is_empty();
+    let room = alarm_lines(canvas.area, dashboard).into();
+    let mut y = if has_alarms { draw_alarms(canvas, model, dashboard, 0, room) } else { 0 };
     let mut figures: Vec<_> = (0..).zip(figures).collect();
     figures.sort_by_key(|(_, figure)| figure.tone.order());
     for (at, figure) in figures {
-        draw_line(canvas, y, figure, trend(model, board, at, figure));
+        draw_line(canvas, y, figure, trend(model, dashboard, at, figure));
         y += 1;
     }
     if !has_alarms {
-        draw_alarms(canvas, model, board, y, 1);
+        draw_alarms(canvas, model, dashboard, y, 1);
     }
-    highlight_alarm(canvas, model, board);
+    highlight_alarm(canvas, model, dashboard);
 }
 
 /// Highlights the selected alarm.
-fn highlight_alarm(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
-    let chosen = if board.is_past { None } else { chosen(model) };
-    let mut spots = alarm_rows(canvas.area, board).into_iter();
+fn highlight_alarm(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
+    let chosen = if dashboard.is_historical { None } else { selected_row(model) };
+    let mut spots = alarm_rows(canvas.area, dashboard).into_iter();
     if let Some(y) = spots.position(|spot| Some(spot) == chosen) {
         canvas.paint_row(y as u16, Tone::Selected);
     }
@@ -129,7 +129,7 @@ fn highlight_alarm(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
 
 /// Returns the alarm selected on the wallboard, if any.
 pub(crate) fn selected_alarm(model: &Model) -> Option<String> {
-    let (_, alarm) = chosen(model).filter(|(list, _)| *list == View::Alarms)?;
+    let (_, alarm) = selected_row(model).filter(|(list, _)| *list == View::Alarms)?;
     Some(alarm).filter(|alarm| !alarm.is_empty())
 }
 
@@ -146,42 +146,42 @@ pub(super) fn draw_hints(canvas: &mut Canvas<'_>, x: u16, y: u16, model: &Model)
     if let Some((line, meaning)) = advice(model) {
         let (command, meaning) = ((&*line, Tone::Title), (meaning, Tone::Plain));
         let gap = |cells| (cells, Tone::Plain);
-        canvas.parts(x, y, &[("d", Tone::Key), gap(" "), command, gap("  "), meaning]);
+        canvas.spans(x, y, &[("d", Tone::Key), gap(" "), command, gap("  "), meaning]);
         return;
     }
-    let words = match model.demonstration {
+    let label = match model.demo {
         None => tr!("console-welcome"),
         Some(_) => tr!("console-welcome-demo"),
     };
-    let parts = words.split('`').enumerate().map(|(at, part)| match at {
+    let parts = label.split('`').enumerate().map(|(at, part)| match at {
         0 => (part, Tone::Plain),
         at if at % 2 == 1 => (part, Tone::Key),
         _ => (part, Tone::Dim),
     });
-    canvas.parts(x, y, &parts.collect::<Vec<_>>());
+    canvas.spans(x, y, &parts.collect::<Vec<_>>());
 }
 
 /// Returns the number of bottom lines taken by the welcome text.
-fn welcome(model: &Model) -> u16 {
+fn welcome_height(model: &Model) -> u16 {
     model.welcome.len() as u16
 }
 
-fn is_roomy(area: Rect, board: &Board) -> bool {
-    let height = if board.is_past { TIMELINE_LISTS_HEIGHT_MIN } else { ROOMY.1 };
-    area.width >= ROOMY.0 && area.height >= height
+fn fits_lists(area: Rect, dashboard: &Dashboard) -> bool {
+    let height = if dashboard.is_historical { TIMELINE_LISTS_HEIGHT_MIN } else { LISTS_SIZE_MIN.1 };
+    area.width >= LISTS_SIZE_MIN.0 && area.height >= height
 }
 
 /// Returns whether there is room for lists.
 pub(crate) fn has_lists(model: &Model) -> bool {
-    model.board().is_some_and(|board| is_roomy(body(model.size), board))
+    model.dashboard().is_some_and(|dashboard| fits_lists(body(model.size), dashboard))
 }
 
 /// Returns the number of alarm lines. In the list layout they are reserved even without alarms, so
 /// that nothing below moves.
-fn alarm_lines(area: Rect, board: &Board) -> u16 {
-    let lines = match is_roomy(area, board) {
+fn alarm_lines(area: Rect, dashboard: &Dashboard) -> u16 {
+    let lines = match fits_lists(area, dashboard) {
         false => usize::from(area.height).saturating_sub(KPI_COUNT).max(ALARMS_MIN),
-        true if board.is_past => open_alarms(board).len().clamp(1, ALARMS_MAX),
+        true if dashboard.is_historical => open_alarms(dashboard).len().clamp(1, ALARMS_MAX),
         true if panels::is_tall(area.height) => ALARMS_MAX,
         true => ALARMS_MIN,
     };
@@ -189,9 +189,9 @@ fn alarm_lines(area: Rect, board: &Board) -> u16 {
 }
 
 /// Returns the selectable alarm rows.
-fn alarm_rows(area: Rect, board: &Board) -> Vec<WallboardRow> {
-    let open = open_alarms(board);
-    let shown = visible_alarm_count(open.len(), alarm_lines(area, board).into());
+fn alarm_rows(area: Rect, dashboard: &Dashboard) -> Vec<WallboardRow> {
+    let open = open_alarms(dashboard);
+    let shown = visible_alarm_count(open.len(), alarm_lines(area, dashboard).into());
     let rest = (open.len() > shown).then(String::new);
     let ids = open[..shown].iter().map(|alarm| alarm.id.clone());
     ids.chain(rest).map(|id| (View::Alarms, id)).collect()
@@ -204,43 +204,46 @@ fn visible_alarm_count(alarms: usize, lines: usize) -> usize {
 
 /// Returns the area of the lists, below the alarms, the KPIs and one further line. That line shows
 /// the agent state bars, or is blank if agents have their own list.
-fn lists(area: Rect, model: &Model, board: &Board) -> Rect {
-    let above = alarm_lines(area, board) + (KPI_COUNT as u16).div_ceil(KPIS_PER_ROW) + 1;
-    let below = if board.is_past { 0 } else { welcome(model) };
+fn lists_area(area: Rect, model: &Model, dashboard: &Dashboard) -> Rect {
+    let above = alarm_lines(area, dashboard) + (KPI_COUNT as u16).div_ceil(KPIS_PER_ROW) + 1;
+    let below = if dashboard.is_historical { 0 } else { welcome_height(model) };
     Rect { y: area.y + above, height: area.height.saturating_sub(above + below), ..area }
 }
 
 /// Returns the view and row of the list at a screen position.
 pub(crate) fn list_at(model: &Model, x: u16, y: u16) -> Option<(View, Option<String>)> {
-    let (board, area) = (model.board()?, body(model.size));
+    let (dashboard, area) = (model.dashboard()?, body(model.size));
     let line = usize::from(y.checked_sub(area.y)?);
-    if let Some((list, id)) = alarm_rows(area, board).into_iter().nth(line) {
+    if let Some((list, id)) = alarm_rows(area, dashboard).into_iter().nth(line) {
         return Some((list, Some(id).filter(|id| !id.is_empty())));
     }
-    let lists = is_roomy(area, board).then(|| lists(area, model, board))?;
-    panels::view_at(lists, model, board, Position { x, y })
+    let lists = fits_lists(area, dashboard).then(|| lists_area(area, model, dashboard))?;
+    panels::view_at(lists, model, dashboard, Position { x, y })
 }
 
 /// Returns all selectable wallboard rows, list by list.
-pub(crate) fn spots(model: &Model) -> Vec<WallboardRow> {
-    let (area, Some(board)) = (body(model.size), model.board()) else { return Vec::new() };
-    let mut spots = alarm_rows(area, board);
-    match is_roomy(area, board) {
-        true => spots.extend(panels::spots(lists(area, model, board), model, board)),
-        false => spots.extend(worst(model)),
+pub(crate) fn selectable_rows(model: &Model) -> Vec<WallboardRow> {
+    let (area, Some(dashboard)) = (body(model.size), model.dashboard()) else { return Vec::new() };
+    let mut spots = alarm_rows(area, dashboard);
+    match fits_lists(area, dashboard) {
+        true => {
+            spots.extend(panels::visible_rows(lists_area(area, model, dashboard), model, dashboard))
+        }
+        false => spots.extend(worst_row(model)),
     }
     spots
 }
 
 /// Returns the row of the queue most in need of attention.
-fn worst(model: &Model) -> Option<WallboardRow> {
-    Some((View::Queues, queues::worst(model, model.board()?)?.id.clone()))
+fn worst_row(model: &Model) -> Option<WallboardRow> {
+    Some((View::Queues, queues::worst(model, model.dashboard()?)?.id.clone()))
 }
 
 /// Returns the row that Enter opens: the selected row if still visible, otherwise the worst queue.
-pub(crate) fn chosen(model: &Model) -> Option<WallboardRow> {
-    let chosen = model.spot.clone().filter(|spot| spots(model).contains(spot));
-    chosen.or_else(|| worst(model))
+pub(crate) fn selected_row(model: &Model) -> Option<WallboardRow> {
+    let chosen =
+        model.wallboard_cursor.clone().filter(|spot| selectable_rows(model).contains(spot));
+    chosen.or_else(|| worst_row(model))
 }
 
 /// Returns the view of the object that an event refers to.
@@ -258,12 +261,12 @@ fn find<'a>(model: &'a Model, id: &str) -> Option<&'a PastEvent> {
 }
 
 /// Returns a short description of what Enter opens, if anything.
-pub(super) fn opens(model: &Model) -> Option<String> {
+pub(super) fn enter_hint(model: &Model) -> Option<String> {
     let has_waiting = |id: &str| {
-        let mut rows = model.board().into_iter().flat_map(|board| &board.queues);
+        let mut rows = model.dashboard().into_iter().flat_map(|dashboard| &dashboard.queues);
         rows.any(|queue| queue.id == id && queues::has_waiting(queue))
     };
-    Some(match chosen(model)? {
+    Some(match selected_row(model)? {
         (View::Queues, queue) if has_waiting(&queue) => tr!("console-open-waiting", queue),
         (View::Wallboard, _) => tr!("console-open-details").to_owned(),
         (list, id) if id.is_empty() => tr!("console-open-item", name = list.title()),
@@ -272,59 +275,70 @@ pub(super) fn opens(model: &Model) -> Option<String> {
 }
 
 /// Returns the unshelved alarms, worst first.
-fn open_alarms(board: &Board) -> Vec<&stored::Alarm> {
-    let mut open = alarms::worst_first(board);
+fn open_alarms(dashboard: &Dashboard) -> Vec<&stored::Alarm> {
+    let mut open = alarms::worst_first(dashboard);
     open.retain(|alarm| alarm.shelved_until_ms.is_none());
     open
 }
 
 /// Describes manually closed queues and how they treat new contacts. A closure raises no alarm but
 /// should still be visible.
-fn closed(board: &Board) -> String {
-    let closed = board.queues.iter().filter(|queue| queue.manually_closed_until().is_some());
-    let words = closed.map(|queue| {
-        let (queue, newcomers) = (&queue.id, queue.newcomers());
-        format!("; {}", tr!("console-queue-closed-note", queue, newcomers))
+fn closed_queues_text(dashboard: &Dashboard) -> String {
+    let closed = dashboard.queues.iter().filter(|queue| queue.manually_closed_until().is_some());
+    let label = closed.map(|queue| {
+        let (queue, new_contacts) = (&queue.id, queue.closed_treatment());
+        format!("; {}", tr!("console-queue-closed-note", queue, newcomers = new_contacts))
     });
-    words.collect()
+    label.collect()
 }
 
 /// Draws one KPI of the grid, with its status symbol.
-pub(super) fn draw_kpi(canvas: &mut Canvas<'_>, figure: &Figure, trend: &'static str) {
+pub(super) fn draw_kpi(canvas: &mut Canvas<'_>, figure: &Kpi, trend: &'static str) {
     const VALUE_COLUMN: u16 = 15;
     const VALUE_WIDTH: u16 = 8;
-    let arrow = arrow(trend, canvas.look.symbols());
-    let symbol = canvas.look.symbol(figure.tone);
-    canvas.parts(0, 0, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
+    let arrow = arrow(trend, canvas.appearance.symbols());
+    let symbol = canvas.appearance.symbol(figure.tone);
+    canvas.spans(0, 0, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
     let text = or_dash(figure.value, &figure.text, VALUE_WIDTH.into());
     // A long duration overwrites the end of the label.
-    canvas.text_right(VALUE_COLUMN - more(), 0, VALUE_WIDTH + more(), text, figure.tone);
+    canvas.text_right(
+        VALUE_COLUMN - extra_width(),
+        0,
+        VALUE_WIDTH + extra_width(),
+        text,
+        figure.tone,
+    );
     let target = if canvas.area.width < WIDTH_WITH_TARGET { "" } else { &figure.target };
     let end = VALUE_COLUMN + VALUE_WIDTH + 1;
-    canvas.parts(end, 0, &[(arrow, Tone::Dim), (" ", Tone::Plain), (target, Tone::Dim)]);
+    canvas.spans(end, 0, &[(arrow, Tone::Dim), (" ", Tone::Plain), (target, Tone::Dim)]);
 }
 
-fn draw_line(canvas: &mut Canvas<'_>, y: u16, figure: &Figure, trend: &'static str) {
-    let symbols = canvas.look.symbols();
+fn draw_line(canvas: &mut Canvas<'_>, y: u16, figure: &Kpi, trend: &'static str) {
+    let symbols = canvas.appearance.symbols();
     let arrow = arrow(trend, symbols);
-    let symbol = canvas.look.symbol(figure.tone);
-    canvas.parts(0, y, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
+    let symbol = canvas.appearance.symbol(figure.tone);
+    canvas.spans(0, y, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
     canvas.text_right(18, y, 9, or_dash(figure.value, &figure.text, 9), figure.tone);
     // Omit the target rather than truncate it.
     let target = format!("  {}", figure.target);
     let target = if canvas.area.width < 60 { "" } else { target.as_str() };
-    canvas.parts(
+    canvas.spans(
         28,
         y,
-        &[(arrow, Tone::Dim), (" ", Tone::Plain), (figure.word, figure.tone), (target, Tone::Dim)],
+        &[
+            (arrow, Tone::Dim),
+            (" ", Tone::Plain),
+            (figure.status_label, figure.tone),
+            (target, Tone::Dim),
+        ],
     );
 }
 
 fn arrow(trend: &str, symbols: &'static crate::console::theme::Symbols) -> &'static str {
     match trend {
-        "rises" => symbols.rises,
-        "falls" => symbols.falls,
-        "steady" => symbols.stays,
+        "rises" => symbols.rising,
+        "falls" => symbols.falling,
+        "steady" => symbols.steady,
         _ => " ",
     }
 }
@@ -333,22 +347,22 @@ fn arrow(trend: &str, symbols: &'static crate::console::theme::Symbols) -> &'sta
 pub(super) fn draw_alarms(
     canvas: &mut Canvas<'_>,
     model: &Model,
-    board: &Board,
+    dashboard: &Dashboard,
     mut y: u16,
     lines: usize,
 ) -> u16 {
-    let open = open_alarms(board);
+    let open = open_alarms(dashboard);
     let shown = visible_alarm_count(open.len(), lines);
     let tone = |alarm: &stored::Alarm| if alarm.critical { Tone::Critical } else { Tone::Warning };
     for alarm in &open[..shown] {
         let tone = tone(alarm);
-        let symbol = canvas.look.symbol(tone);
-        let width = canvas.area.width.saturating_sub(SYMBOL);
-        let [who, since, note] = alarms::acknowledgement_parts(model, board, alarm);
+        let symbol = canvas.appearance.symbol(tone);
+        let width = canvas.area.width.saturating_sub(SYMBOL_WIDTH);
+        let [who, since, note] = alarms::acknowledgement_parts(model, dashboard, alarm);
         let room = width.saturating_sub(who.width() as u16);
-        let text = alarms::text_with_age(model, board, alarm, room);
-        canvas.parts(0, y, &[(symbol, tone), (" ", Tone::Plain)]);
-        let end = SYMBOL + canvas.text(SYMBOL, y, room, &text, tone);
+        let text = alarms::text_with_age(model, dashboard, alarm, room);
+        canvas.spans(0, y, &[(symbol, tone), (" ", Tone::Plain)]);
+        let end = SYMBOL_WIDTH + canvas.text(SYMBOL_WIDTH, y, room, &text, tone);
         // Show each part only if it fits entirely; the note takes priority over the time.
         let left = usize::from(canvas.area.width.saturating_sub(end));
         let mut left = left.saturating_sub(who.width());
@@ -360,40 +374,40 @@ pub(super) fn draw_alarms(
             None => String::new(),
         };
         let (note, since) = (whole(note), whole(since));
-        canvas.parts(end, y, &[(&who, Tone::Plain), (&since, Tone::Plain), (&note, Tone::Dim)]);
+        canvas.spans(end, y, &[(&who, Tone::Plain), (&since, Tone::Plain), (&note, Tone::Dim)]);
         y += 1;
     }
     match open.get(shown) {
-        None if shown == 0 => match board.alarms.len() {
-            0 if !board.is_past && !board.freshness.hears_a_leader() => {
-                let words = tr!("console-alarms-no-leader");
-                canvas.text(0, y, canvas.area.width, words, Tone::Warning);
+        None if shown == 0 => match dashboard.alarms.len() {
+            0 if !dashboard.is_historical && !dashboard.freshness.has_recent_leader() => {
+                let label = tr!("console-alarms-no-leader");
+                canvas.text(0, y, canvas.area.width, label, Tone::Warning);
             }
-            _ if model.is_state_unknown(board) => {
-                let words = tr!("alarm-status-unknown");
-                canvas.text(0, y, canvas.area.width, words, Tone::Warning);
+            _ if model.is_state_unknown(dashboard) => {
+                let label = tr!("alarm-status-unknown");
+                canvas.text(0, y, canvas.area.width, label, Tone::Warning);
             }
             0 => {
-                let closed = closed(board);
+                let closed = closed_queues_text(dashboard);
                 let tone = if closed.is_empty() { Tone::Dim } else { Tone::Warning };
-                let words = format!("{}{closed}", tr!("alarms-none"));
-                canvas.text(0, y, canvas.area.width, &words, tone);
+                let label = format!("{}{closed}", tr!("alarms-none"));
+                canvas.text(0, y, canvas.area.width, &label, tone);
             }
             count => {
-                let words = tr!("console-alarms-only-shelved", count);
-                canvas.parts(0, y, &[(&words, Tone::Dim), ("  ", Tone::Dim), ("7", Tone::Key)]);
+                let label = tr!("console-alarms-only-shelved", count);
+                canvas.spans(0, y, &[(&label, Tone::Dim), ("  ", Tone::Dim), ("7", Tone::Key)]);
             }
         },
         None => return y,
         Some(worst) => {
             let (tone, count) = (tone(worst), open.len() - shown);
-            let words = match shown {
+            let label = match shown {
                 0 => tr!("console-alarm-count", count),
                 _ => tr!("console-alarm-count-more", count),
             };
-            let words = format!(" {words}: ");
-            let symbol = canvas.look.symbol(tone);
-            canvas.parts(0, y, &[(symbol, tone), (&words, tone), ("7", Tone::Key)]);
+            let label = format!(" {label}: ");
+            let symbol = canvas.appearance.symbol(tone);
+            canvas.spans(0, y, &[(symbol, tone), (&label, tone), ("7", Tone::Key)]);
         }
     }
     y + 1

@@ -8,14 +8,14 @@ const DEFAULT_DIR: &str = "/etc/asterisk";
 
 /// Returns the files matching an `#include`, sorted by name, or `None` if the pattern is outside
 /// `folder`.
-pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
+pub(super) fn files(dir: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
     let path = Path::new(pattern);
     let path = match path.is_absolute() {
         // `folder` may be a copy of the default directory.
-        true => path.strip_prefix(DEFAULT_DIR).or_else(|_| path.strip_prefix(folder)).ok()?,
+        true => path.strip_prefix(DEFAULT_DIR).or_else(|_| path.strip_prefix(dir)).ok()?,
         false => path,
     };
-    let mut found = vec![folder.to_owned()];
+    let mut found = vec![dir.to_owned()];
     for part in path.components() {
         let name = match part {
             Component::Normal(name) => name.to_str()?,
@@ -23,8 +23,8 @@ pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
             _ => return None,
         };
         found = match name.contains(['*', '?']) {
-            true => found.iter().flat_map(|folder| glob_entries(folder, name)).collect(),
-            false => found.iter().map(|folder| folder.join(name)).collect(),
+            true => found.iter().flat_map(|dir| glob_entries(dir, name)).collect(),
+            false => found.iter().map(|dir| dir.join(name)).collect(),
         };
     }
     // Reading a pipe could block forever.
@@ -33,20 +33,22 @@ pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
 }
 
 /// Returns the directory entries matching a `*` and `?` glob, sorted.
-fn glob_entries(folder: &Path, pattern: &str) -> Vec<PathBuf> {
+fn glob_entries(dir: &Path, pattern: &str) -> Vec<PathBuf> {
     // A missing directory has no matches.
-    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     let mut names: Vec<_> = entries
         .filter_map(|entry| entry.file_name().into_string().ok())
-        .filter(|name| fits(pattern, name) && name.starts_with('.') == pattern.starts_with('.'))
+        .filter(|name| {
+            matches_glob(pattern, name) && name.starts_with('.') == pattern.starts_with('.')
+        })
         .collect();
     names.sort();
-    names.into_iter().map(|name| folder.join(name)).collect()
+    names.into_iter().map(|name| dir.join(name)).collect()
 }
 
 /// Returns whether `name` matches a glob. Backtracking to the last `*` suffices, because it can
 /// absorb anything that earlier ones could.
-pub(super) fn fits(pattern: &str, name: &str) -> bool {
+pub(super) fn matches_glob(pattern: &str, name: &str) -> bool {
     let (pattern, name): (Vec<_>, Vec<_>) = (pattern.chars().collect(), name.chars().collect());
     let (mut at, mut taken, mut star) = (0, 0, None);
     while taken < name.len() {

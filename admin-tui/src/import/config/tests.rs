@@ -1,11 +1,11 @@
-use super::include::fits;
+use super::include::matches_glob;
 use super::reader::IGNORED_LINES_MAX;
 use super::*;
-use crate::import::tests::folder;
+use crate::import::tests::dir;
 
 /// Parses the first file and returns each section with its settings.
 fn read(files: &[(&str, &str)]) -> Result<Vec<String>, String> {
-    let folder = folder(files);
+    let folder = dir(files);
     let config = Config::read(folder.path(), files[0].0).map_err(|error| error.to_string())?;
     let shown = |section: &Section| {
         let settings =
@@ -19,9 +19,9 @@ fn read_one(text: &str) -> Vec<String> {
     read(&[("a.conf", text)]).unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
-fn passed_over(text: &str) -> Vec<String> {
-    let folder = folder(&[("a.conf", text)]);
-    Config::read(folder.path(), "a.conf").expect("a configuration").expect("a file").passed_over
+fn ignored_lines(text: &str) -> Vec<String> {
+    let folder = dir(&[("a.conf", text)]);
+    Config::read(folder.path(), "a.conf").expect("a configuration").expect("a file").ignored_lines
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn section_is_continued_by_name_and_filter() {
 fn settings_parse_into_names_and_values() {
     let text = "[s]\nA = b = c \n x+=1\nx += 2\nx += 3\n\\[y=1\n\\=z=1\ne=\nempty\n=1\n";
     assert_eq!(read_one(text), ["[s] A=b = c x=1 2 3 [y=1 =z=1 e="]);
-    assert_eq!(passed_over(text).len(), 2);
+    assert_eq!(ignored_lines(text).len(), 2);
     assert_eq!(read_one("\u{feff}[я]\nї=є"), ["[я] ї=є"]);
 }
 
@@ -81,7 +81,7 @@ fn included_files_continue_current_section() {
 fn ignored_lines_are_reported() {
     let text = "#exec touch here\n#include ../b.conf\n#include /b.conf\n#tryinclude /dev/*\n#if\n[s]\n#include\n";
     let long = "x".repeat(9_000);
-    let notes = passed_over(&format!("{text}{long}=1\n"));
+    let notes = ignored_lines(&format!("{text}{long}=1\n"));
     let expected = [
         "a.conf line 1: `touch here` was not executed, so its output is missing",
         "a.conf line 2: ../b.conf is outside the configuration directory and was not read",
@@ -93,7 +93,7 @@ fn ignored_lines_are_reported() {
     ];
     assert_eq!(notes, expected);
     assert_eq!(
-        passed_over(&format!("[s]\n{}", "junk\n".repeat(1_000))).len(),
+        ignored_lines(&format!("[s]\n{}", "junk\n".repeat(1_000))).len(),
         IGNORED_LINES_MAX + 1
     );
 }
@@ -130,7 +130,7 @@ fn exponential_expansion_is_bounded() {
 
 #[test]
 fn glob_patterns_match_names() {
-    for (pattern, name, does) in [
+    for (pattern, name, matches) in [
         ("*", "", true),
         ("a*b*c", "a-b-b-c", true),
         ("a*b*c", "a-b-c-", false),
@@ -138,6 +138,6 @@ fn glob_patterns_match_names() {
         ("?*.conf", ".conf", false),
         ("*a", "aaab", false),
     ] {
-        assert_eq!(fits(pattern, name), does, "{pattern} {name}");
+        assert_eq!(matches_glob(pattern, name), matches, "{pattern} {name}");
     }
 }

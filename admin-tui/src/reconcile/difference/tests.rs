@@ -27,7 +27,7 @@ fn compiled(toml: &str, at: LogTime) -> Vec<Whole> {
     CentreFile::parse(toml).expect("proper").to_objects(at).expect("proper")
 }
 
-fn changes(before: &str, then: LogTime, after: &str, now: LogTime) -> Vec<Change> {
+fn changes(before: &str, then: LogTime, after: &str, now: LogTime) -> Vec<ObjectChange> {
     let before = compiled(before, then);
     let after = compiled(after, now);
     let pairs = before.iter().zip(&after);
@@ -44,8 +44,11 @@ fn extended_hours_are_renewed_not_changed() {
     );
     let later = LogTime(NOW.0 + 30 * DAY);
     let found = changes(HOURS, NOW, HOURS, later);
-    let whats: Vec<_> = found.iter().map(|change| (change.object.kind, change.what)).collect();
-    assert_eq!(whats, [(Kind::Calendar, What::Renewed), (Kind::Settings, What::Renewed)]);
+    let whats: Vec<_> = found.iter().map(|change| (change.object.kind, change.kind)).collect();
+    assert_eq!(
+        whats,
+        [(ObjectKind::Calendar, ChangeKind::Renewed), (ObjectKind::Settings, ChangeKind::Renewed)]
+    );
     let fields: Vec<_> = found[0].fields.iter().map(|field| field.field.as_str()).collect();
     assert_eq!(fields, ["covers_until"], "the diff does not list every instant");
     let [days] = &found[1].fields[..] else { panic!("{:?}", found[1].fields) };
@@ -57,14 +60,14 @@ fn different_hours_are_changed_regardless_of_horizon() {
     let later = LogTime(NOW.0 + 30 * DAY);
     let closed_early = HOURS.replace("09:00-18:00", "09:00-17:00");
     let found = changes(HOURS, NOW, &closed_early, later);
-    assert_eq!((found[0].object.kind, found[0].what), (Kind::Calendar, What::Changed));
+    assert_eq!((found[0].object.kind, found[0].kind), (ObjectKind::Calendar, ChangeKind::Changed));
     let other_days = HOURS.replacen("Europe/Kyiv", "Asia/Tokyo", 1);
     let found = changes(HOURS, NOW, &other_days, later);
-    let settings = found.iter().find(|change| change.object.kind == Kind::Settings);
-    assert_eq!(settings.map(|change| change.what), Some(What::Changed));
+    let settings = found.iter().find(|change| change.object.kind == ObjectKind::Settings);
+    assert_eq!(settings.map(|change| change.kind), Some(ChangeKind::Changed));
     // A renewal with a new name counts as a change.
     let renamed = HOURS.replace("\"Office\"", "\"Hours\"");
-    assert_eq!(changes(HOURS, NOW, &renamed, later)[0].what, What::Changed);
+    assert_eq!(changes(HOURS, NOW, &renamed, later)[0].kind, ChangeKind::Changed);
 }
 
 #[test]
@@ -73,7 +76,7 @@ fn removed_and_added_instants_are_reported() {
         HOURS.replace("[calendar.weekly]", "holidays = [\"2027-02-08\"]\n\n[calendar.weekly]");
     let found = changes(HOURS, NOW, &holiday, NOW);
     let [change] = &found[..] else { panic!("{found:?}") };
-    let expected = Field {
+    let expected = FieldChange {
         field: "open".into(),
         before: Some("2027-02-08T07:00:00Z/2027-02-08T16:00:00Z".into()),
         after: None,
@@ -81,7 +84,7 @@ fn removed_and_added_instants_are_reported() {
     assert_eq!(change.fields, [expected]);
     let few_of = |count: usize| {
         let texts: Vec<_> = (0..count).map(|n| n.to_string()).collect();
-        few(&texts.iter().collect::<Vec<_>>())
+        abbreviate_list(&texts.iter().collect::<Vec<_>>())
     };
     assert_eq!(few_of(0), None);
     assert_eq!(few_of(3).as_deref(), Some("0, 1, 2"));
@@ -94,7 +97,7 @@ fn new_object_reports_only_non_default_fields() {
         "[[queue]]\nid = \"q\"\nname = \"Q\"\nwrap_up = \"0s\"\nstrategy = \"longest-idle\"\n";
     let [queue] = &compiled(toml, NOW)[..] else { panic!("one object") };
     let change = added(&Object::of(queue), queue);
-    let field = |field: &str, after: &str| Field {
+    let field = |field: &str, after: &str| FieldChange {
         field: field.into(),
         before: None,
         after: Some(after.into()),
@@ -106,7 +109,7 @@ fn new_object_reports_only_non_default_fields() {
         name: Label::new("English").expect("a label"),
         options: SkillOptions::default(),
     };
-    let change = added(&Object { kind: Kind::Skill, id: "english".into() }, &skill.into());
+    let change = added(&Object { kind: ObjectKind::Skill, id: "english".into() }, &skill.into());
     assert_eq!(change.fields, [field("name", "\"English\"")]);
     let calendar = compiled(HOURS, NOW).remove(0);
     let change = added(&Object::of(&calendar), &calendar);

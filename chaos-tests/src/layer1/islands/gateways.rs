@@ -9,47 +9,49 @@ use proto::api::v1 as api;
 
 use super::node::{Island, Node};
 use super::probe;
-use super::setup::{self, CITIES, ISLAND_AFTER};
-use super::{LOST_AFTER, World};
+use super::setup::{self, ISLAND_DELAY, SITES};
+use super::{IslandWorld, LOST_TIMEOUT};
 use crate::history::Outcome;
 use crate::mutation::Mutation;
 
-impl World {
+impl IslandWorld {
     /// Returns a node's response to `Islands.GetIsland`.
-    fn says(&self, node: &Node) -> api::GetIslandResponse {
-        let heard_ms = self.now - node.heard;
+    fn island_response(&self, node: &Node) -> api::GetIslandResponse {
+        let quorum_age_ms = self.now - node.last_quorum;
         // An island continues from the previous one, which only one node holds.
-        let known = &self.applied(node).centre;
-        let connector = setup::connector(&self.cities[node.city].site);
+        let cluster_view = &self.applied(node).centre;
+        let connector = setup::connector(&self.sites[node.site].site);
         let is_up_to_date = |island: &Island| {
-            let own = island.now.centre.island();
+            let own = island.current.centre.island();
             own.is_some_and(|own| {
-                !own.island.is_out_of_date(connector.as_str(), known.given_back())
+                !own.island.is_out_of_date(connector.as_str(), cluster_view.merges())
             })
         };
-        let goes_on =
-            node.islands.last().is_some_and(|last| !last.serves() && last.is_needed(known));
+        let continues = node
+            .islands
+            .last()
+            .is_some_and(|last| !last.is_serving() && last.is_needed(cluster_view));
         let has_one = |other: &&Node| {
-            other.city == node.city
+            other.site == node.site
                 && other.id != node.id
-                && !goes_on
+                && !continues
                 && other.islands.last().is_some_and(is_up_to_date)
         };
-        let refuses = match self.nodes.iter().filter(|other| other.runs()).find(has_one) {
+        let refuses = match self.nodes.iter().filter(|other| other.is_running()).find(has_one) {
             Some(other) => format!("{} has an island", other.address()),
-            None if heard_ms <= LOST_AFTER => "it hears a majority".to_owned(),
+            None if quorum_age_ms <= LOST_TIMEOUT => "it hears a majority".to_owned(),
             None => String::new(),
         };
-        let given_back = known.given_back().map(given_back_to_stored);
+        let merged = cluster_view.merges().map(given_back_to_stored);
         api::GetIslandResponse {
             node: node.id.0,
-            site: CITIES[node.city].to_owned(),
-            heard_ms: Some(heard_ms),
+            site: SITES[node.site].to_owned(),
+            heard_ms: Some(quorum_age_ms),
             in_service: self.is_in_service(node),
-            after_ms: Some(ISLAND_AFTER.0),
+            after_ms: Some(ISLAND_DELAY.0),
             refuses,
             island: node.islands.last().map(Island::status),
-            given_back: given_back.collect(),
+            given_back: merged.collect(),
             accepts_sessions: Some(true),
             site_active: Some(self.is_in_service(node)),
             // Relays are simulated with real nodes, in the `partial_partition` tests.
@@ -59,59 +61,60 @@ impl World {
     }
 
     /// Has a gateway poll the nodes and act on its decision.
-    pub(super) fn look(&mut self, at: usize) {
-        let is_reached = |node: &&Node| node.runs() && self.plan.has_line(at, node.city, self.now);
+    pub(super) fn poll_nodes(&mut self, at: usize) {
+        let is_reached =
+            |node: &&Node| node.is_running() && self.plan.has_link(at, node.site, self.now);
         let reached = self.nodes.iter().filter(is_reached);
-        let answers = reached.map(|node| (node.address(), self.says(node))).collect();
-        let before = self.cities[at].remote.clone();
-        let decision = self.cities[at].decide(self.now, answers);
+        let answers = reached.map(|node| (node.address(), self.island_response(node))).collect();
+        let before = self.sites[at].remote.clone();
+        let decision = self.sites[at].decide(self.now, answers);
         if self.mutation == Some(Mutation::PlacementIgnored) {
-            self.cities[at].remote = None;
+            self.sites[at].remote = None;
         }
-        if let Some(left) = before.filter(|left| self.cities[at].remote.as_ref() != Some(left)) {
+        if let Some(left) = before.filter(|left| self.sites[at].remote.as_ref() != Some(left)) {
             self.report_lost_streams(at, |node| node.address() == left);
         }
         match decision {
             Decision::Stay => {}
             Decision::Begin(address) => {
-                if let Some(epoch) = self.begin(&address) {
-                    self.go_over(at, self.cities[at].island(epoch, address));
+                if let Some(epoch) = self.begin_island(&address) {
+                    self.switch_side(at, self.sites[at].island(epoch, address));
                 }
             }
             Decision::Go(epoch, address) => {
-                self.go_over(at, self.cities[at].island(epoch, address));
+                self.switch_side(at, self.sites[at].island(epoch, address));
             }
             Decision::End(epoch, address) => {
-                let has_all = self.end(&address, epoch);
+                let has_all = self.end_island(&address, epoch);
                 if has_all || self.mutation == Some(Mutation::TwoSides) {
-                    self.go_over(at, Side::Cluster);
+                    self.switch_side(at, Side::Cluster);
                 }
             }
-            Decision::Leave => self.go_over(at, Side::Cluster),
+            Decision::Leave => self.switch_side(at, Side::Cluster),
         }
     }
 
-    fn go_over(&mut self, at: usize, side: Side) {
-        if self.cities[at].side == side {
+    fn switch_side(&mut self, at: usize, side: Side) {
+        if self.sites[at].side == side {
             return;
         }
-        if self.cities[at].side == Side::Cluster {
-            let remote = self.cities[at].remote.take();
-            self.report_lost_streams(at, |node| node.city == at || Some(node.address()) == remote);
+        if self.sites[at].side == Side::Cluster {
+            let remote = self.sites[at].remote.take();
+            self.report_lost_streams(at, |node| node.site == at || Some(node.address()) == remote);
         }
-        self.cities[at].go_over(side);
+        self.sites[at].switch_side(side);
     }
 
     /// Ends a gateway's streams and sessions at the matching nodes, which report that to the cluster as soon as they can.
     fn report_lost_streams(&mut self, at: usize, is_left: impl Fn(&Node) -> bool) {
-        let site = &self.cities[at].site;
+        let site = &self.sites[at].site;
         for node in self.nodes.iter_mut().filter(|node| is_left(node)) {
             let ingress = setup::connector(site);
             let detach = node.say(ContactCommand::Detach { ingress, node: node.id });
             node.reports.push(detach);
             for agent in setup::agents(site) {
-                let known = self.cluster.centre.agent(&agent);
-                let session = known.and_then(|agent| agent.session);
+                let cluster_view = self.cluster.centre.agent(&agent);
+                let session = cluster_view.and_then(|agent| agent.session);
                 if let Some(session) = session.filter(|session| session.node == node.id) {
                     let lost = AgentCommand::SessionLost { agent, epoch: session.epoch };
                     node.reports.push(node.say(lost));
@@ -123,63 +126,63 @@ impl World {
     /// Runs a site's users for one step and submits their commands to its side.
     pub(super) fn serve(&mut self, at: usize) {
         let (now, is_busy) = (self.now, self.now < self.plan.busy_until);
-        let city = &mut self.cities[at];
+        let city = &mut self.sites[at];
         city.probe(now, is_busy);
-        let mut running = self.nodes.iter().filter(|node| node.runs());
-        let there = match &city.side {
+        let mut running = self.nodes.iter().filter(|node| node.is_running());
+        let side_state = match &city.side {
             Side::Cluster => {
                 let node = running.find(|node| match &city.remote {
                     Some(remote) => node.address() == *remote,
-                    None => node.city == at,
+                    None => node.site == at,
                 });
                 let node = node.filter(|node| {
-                    self.plan.has_line(at, node.city, now) && self.plan.has_majority(node.city, now)
+                    self.plan.has_link(at, node.site, now) && self.plan.has_quorum(node.site, now)
                 });
                 node.map(|node| (&self.cluster.centre, node.id))
             }
             Side::Island { epoch, address, .. } => {
                 let node = running.find(|node| node.address() == *address);
                 node.and_then(|node| {
-                    let mut islands = node.islands.iter().filter(|island| island.serves());
+                    let mut islands = node.islands.iter().filter(|island| island.is_serving());
                     let island = islands.find(|island| island.epoch == *epoch)?;
-                    Some((&island.now.centre, node.id))
+                    Some((&island.current.centre, node.id))
                 })
             }
         };
-        let Some((centre, node)) = there else { return city.be_apart(is_busy) };
+        let Some((centre, node)) = side_state else { return city.step_disconnected(is_busy) };
         let reaches = |site: &SiteId| {
-            let other = CITIES.iter().position(|city| *city == site.as_str());
-            other.is_some_and(|other| self.plan.has_line(at, other, now))
+            let other = SITES.iter().position(|city| *city == site.as_str());
+            other.is_some_and(|other| self.plan.has_link(at, other, now))
         };
-        let asked = city.act(centre, node, reaches, is_busy);
-        for submission in asked {
-            let outcome = self.ask(at, &submission).unwrap_or(Outcome::Unknown);
-            for (held, verdict) in self.cities[at].hear(submission, &outcome) {
+        let submissions = city.next_commands(centre, node, reaches, is_busy);
+        for submission in submissions {
+            let outcome = self.submit(at, &submission).unwrap_or(Outcome::Unknown);
+            for (held, verdict) in self.sites[at].on_outcome(submission, &outcome) {
                 let stamp = self.stamp();
-                self.sides.parted(&held, verdict, stamp);
+                self.sides.record_disconnect(&held, verdict, stamp);
             }
         }
     }
 
     /// Submits a command to a site's current side. Returns `None` if no reply arrives, whether or
     /// not the command took effect.
-    fn ask(&mut self, at: usize, submission: &Submission) -> Option<Outcome> {
+    fn submit(&mut self, at: usize, submission: &Submission) -> Option<Outcome> {
         let stamp = self.stamp();
-        let answer = match self.cities[at].side.clone() {
+        let answer = match self.sites[at].side.clone() {
             Side::Cluster => {
-                self.cities[at].carried_out = Some(self.now);
-                self.enter(submission.clone())
+                self.sites[at].last_executed = Some(self.now);
+                self.commit(submission.clone())
             }
             Side::Island { epoch, address, .. } => {
-                let mut running = self.nodes.iter_mut().filter(|node| node.runs());
+                let mut running = self.nodes.iter_mut().filter(|node| node.is_running());
                 let node = running.find(|node| node.address() == address)?;
-                let island = node.island_mut(epoch).filter(|island| island.serves())?;
+                let island = node.island_mut(epoch).filter(|island| island.is_serving())?;
                 let entry = island.apply(stamp, submission.clone(), &mut self.sides);
                 entry.answers[0].clone()
             }
         };
         self.acknowledged += usize::from(answer.is_ok());
-        let is_lost = !probe::is_probe_command(&submission.command) && self.dice.percent(2);
+        let is_lost = !probe::is_probe_command(&submission.command) && self.rng.percent(2);
         (!is_lost).then(|| Outcome::of(0, &answer))
     }
 }

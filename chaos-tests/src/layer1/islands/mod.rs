@@ -13,7 +13,7 @@
 //! The cluster and each island are bare state machines, driven by the gateway and node logic
 //! without Raft, files or connections. A seed therefore takes a fraction of a second rather than
 //! half a minute, which matters because bugs in event ordering across sides need many seeds to
-//! find. A few seeds with [complete nodes](run_whole) check that real nodes follow the same logic.
+//! find. A few seeds with [complete nodes](run_full_nodes) check that real nodes follow the same logic.
 
 mod city;
 mod gateways;
@@ -36,214 +36,221 @@ use acd::limits::CLUSTER_VERSION_MAX;
 use acd::time::{LogTime, Millis};
 use client::islands::Side;
 
-use self::city::City;
-use self::node::{Applied, Node};
+use self::city::SimSite;
+use self::node::{AppliedState, Node};
 use self::plan::{Plan, Scenario};
-use self::setup::{CITIES, NODES};
-pub use self::whole::run_whole;
-use super::{Outcome, words};
-use crate::checks::{Invariant, Liveness, Sides};
+use self::setup::{NODES, SITES};
+pub use self::whole::run_full_nodes;
+use super::{SeedOutcome, panic_message};
+use crate::checks::{Invariant, Liveness, PartitionSides};
 use crate::history::{Answer, History};
 use crate::mutation::Mutation;
 use crate::report::Report;
 use crate::sim::clock::START_MS;
-use crate::workload::Dice;
+use crate::workload::SplitMix64;
 
 /// Length of a simulation step, in virtual milliseconds.
 const STEP: u64 = 200;
 /// Interval at which a gateway polls the nodes.
-const LOOKS_EVERY: u64 = 1_000;
+const POLL_INTERVAL: u64 = 1_000;
 /// Time after which an unreachable site becomes suspect.
-const SUSPECT_AFTER: u64 = 500;
+const SUSPECT_TIMEOUT: u64 = 500;
 /// Time after which an unreachable site is lost.
-const LOST_AFTER: u64 = 3_000;
+const LOST_TIMEOUT: u64 = 3_000;
 /// Time allowed for the last calls and pending merges.
-const FINISH: u64 = 120_000;
+const FINISH_TIMEOUT: u64 = 120_000;
 
 /// Runs a seed, optionally with an injected bug.
-pub fn run(seed: u64, mutation: Option<Mutation>) -> Outcome {
-    let mut world = World::new(seed, mutation);
-    let stopped = catch_unwind(AssertUnwindSafe(|| world.play(Scenario::of(seed)))).err();
-    let World { cluster, sides, mut liveness, plan, cities, now, faults, acknowledged, .. } = world;
+pub fn run(seed: u64, mutation: Option<Mutation>) -> SeedOutcome {
+    let mut world = IslandWorld::new(seed, mutation);
+    let panic = catch_unwind(AssertUnwindSafe(|| world.run_scenario(Scenario::of(seed)))).err();
+    let IslandWorld {
+        cluster, sides, mut liveness, plan, sites, now, faults, acknowledged, ..
+    } = world;
     plan.changes().for_each(|at| liveness.record_change(at));
-    cities.iter().for_each(|city| city.report_waits(now, &mut liveness));
-    Ran { sides, liveness, end: cluster.centre, faults, acknowledged, stopped }.judge(seed)
+    sites.iter().for_each(|site| site.report_waits(now, &mut liveness));
+    SeedRun { sides, liveness, final_state: cluster.centre, faults, acknowledged, panic }
+        .evaluate(seed)
 }
 
 /// The result of running a seed.
-struct Ran {
-    sides: Sides,
+struct SeedRun {
+    sides: PartitionSides,
     liveness: Liveness,
     /// The cluster's final state.
-    end: Centre,
+    final_state: Centre,
     faults: BTreeMap<String, u64>,
     acknowledged: usize,
     /// The panic that ended the run, if any.
-    stopped: Option<Box<dyn Any + Send>>,
+    panic: Option<Box<dyn Any + Send>>,
 }
 
-impl Ran {
-    fn judge(self, seed: u64) -> Outcome {
-        let Self { sides, liveness, end, faults, acknowledged, stopped } = self;
+impl SeedRun {
+    fn evaluate(self, seed: u64) -> SeedOutcome {
+        let Self { sides, liveness, final_state, faults, acknowledged, panic } = self;
         // Safe after a panic, since the state is only read. Verdicts that cannot be computed are
         // omitted from the report.
-        let mut verdicts = catch_unwind(AssertUnwindSafe(|| sides.judge(&end))).unwrap_or_default();
-        verdicts.insert(Invariant::J7, liveness.judge());
+        let mut verdicts =
+            catch_unwind(AssertUnwindSafe(|| sides.verdicts(&final_state))).unwrap_or_default();
+        verdicts.insert(Invariant::J7, liveness.verdict());
         let history = History::default();
         let mut report = Report::new(seed, 1, faults, &history, &verdicts);
-        report.stopped = stopped.map(|payload| words(payload.as_ref()));
+        report.stopped = panic.map(|payload| panic_message(payload.as_ref()));
         report.operations_acknowledged = acknowledged;
-        report.history_hash = format!("{:032x}", end.state_hash());
-        report.judged_by = &Invariant::OF_ISLANDS;
-        Outcome { report, verdicts, history }
+        report.history_hash = format!("{:032x}", final_state.state_hash());
+        report.judged_by = &Invariant::ISLANDS;
+        SeedOutcome { report, verdicts, history }
     }
 }
 
-struct World {
-    dice: Dice,
+struct IslandWorld {
+    rng: SplitMix64,
     plan: Plan,
     mutation: Option<Mutation>,
     /// Virtual time in milliseconds.
     now: u64,
     /// Log time at virtual time 0.
-    began: LogTime,
-    cluster: Applied,
-    sides: Sides,
+    start_time: LogTime,
+    cluster: AppliedState,
+    sides: PartitionSides,
     liveness: Liveness,
-    cities: Vec<City>,
+    sites: Vec<SimSite>,
     nodes: Vec<Node>,
     /// Start of the current leaderless period, or `None` if there is a leader.
     leaderless: Option<u64>,
     /// For each site, the time since which the leader has been unable to reach it.
-    silent: [Option<u64>; CITIES.len()],
+    unreachable_since: [Option<u64>; SITES.len()],
     /// Delayed merge parts, with their arrival times.
-    late: Vec<(u64, Submission)>,
+    delayed_parts: Vec<(u64, Submission)>,
     faults: BTreeMap<String, u64>,
     acknowledged: usize,
 }
 
-impl World {
+impl IslandWorld {
     fn new(seed: u64, mutation: Option<Mutation>) -> Self {
-        let mut dice = Dice::new(seed, "islands");
-        let plan = Plan::new(seed, &mut dice);
-        let nodes = (1..).zip(NODES).map(|(number, city)| {
-            let city = CITIES
+        let mut rng = SplitMix64::new(seed, "islands");
+        let plan = Plan::new(seed, &mut rng);
+        let nodes = (1..).zip(NODES).map(|(number, site)| {
+            let site = SITES
                 .iter()
-                .position(|known| *known == city)
+                .position(|candidate| *candidate == site)
                 .expect("every node has a known site");
-            Node::new(NodeId(number), city, STEP * dice.below(2))
+            Node::new(NodeId(number), site, STEP * rng.below(2))
         });
         Self {
             nodes: nodes.collect(),
-            cities: CITIES.map(|city| City::new(seed, setup::site(city))).into(),
+            sites: SITES.map(|site| SimSite::new(seed, setup::site(site))).into(),
             // Start at a random point in a 15-minute interval.
-            began: LogTime(START_MS + 1_000 * dice.below(900)),
-            faults: BTreeMap::from([(Scenario::of(seed).fault().to_owned(), plan.cuts())]),
-            dice,
+            start_time: LogTime(START_MS + 1_000 * rng.below(900)),
+            faults: BTreeMap::from([(
+                Scenario::of(seed).fault_name().to_owned(),
+                plan.partition_count(),
+            )]),
+            rng,
             plan,
             mutation,
             now: 0,
-            cluster: Applied::default(),
-            sides: Sides::default(),
+            cluster: AppliedState::default(),
+            sides: PartitionSides::default(),
             liveness: Liveness::default(),
             leaderless: None,
-            silent: Default::default(),
-            late: Vec::new(),
+            unreachable_since: Default::default(),
+            delayed_parts: Vec::new(),
             acknowledged: 0,
         }
     }
 
-    fn play(&mut self, scenario: Scenario) {
+    fn run_scenario(&mut self, scenario: Scenario) {
         let is_level_4 = self.mutation == Some(Mutation::ReturningSiteIdle);
         let level = if is_level_4 { 4 } else { CLUSTER_VERSION_MAX };
         for submission in setup::commands(scenario, level) {
-            let answer = self.enter(submission);
+            let answer = self.commit(submission);
             answer.expect("the centre can be configured");
         }
-        change(self.mutation, &mut self.cluster.centre);
+        inject_mutation(self.mutation, &mut self.cluster.centre);
         while self.now < self.plan.busy_until {
             self.step();
         }
-        let until = self.now + FINISH;
-        while self.now < until && !self.is_quiet() {
+        let until = self.now + FINISH_TIMEOUT;
+        while self.now < until && !self.is_quiescent() {
             self.step();
         }
     }
 
     /// Returns whether all islands have merged and no contacts remain.
-    fn is_quiet(&self) -> bool {
+    fn is_quiescent(&self) -> bool {
         let (contacts, ..) = self.cluster.centre.counts();
         contacts == 0
-            && self.late.is_empty()
-            && self.cities.iter().all(|city| city.side == Side::Cluster)
+            && self.delayed_parts.is_empty()
+            && self.sites.iter().all(|site| site.side == Side::Cluster)
             && self.nodes.iter().all(|node| node.islands.is_empty())
     }
 
     fn step(&mut self) {
         self.now += STEP;
         for at in 0..self.nodes.len() {
-            self.hear(at);
+            self.update_quorum(at);
         }
-        self.lead();
+        self.run_leader();
         for at in 0..self.nodes.len() {
-            self.report(at);
+            self.send_reports(at);
         }
         for at in 0..self.nodes.len() {
-            self.tend(at);
+            self.maintain_node(at);
         }
-        for at in 0..self.cities.len() {
-            if self.now.is_multiple_of(LOOKS_EVERY) {
-                self.look(at);
+        for at in 0..self.sites.len() {
+            if self.now.is_multiple_of(POLL_INTERVAL) {
+                self.poll_nodes(at);
             }
             self.serve(at);
         }
     }
 
     fn stamp(&self) -> LogTime {
-        self.began.plus(Millis(self.now))
+        self.start_time.plus(Millis(self.now))
     }
 
-    fn count(&mut self, fault: &str) {
+    fn count_fault(&mut self, fault: &str) {
         *self.faults.entry(fault.to_owned()).or_default() += 1;
     }
 
     // -- The cluster ----------------------------------------------------------------------------------
 
     /// Commits and applies a command.
-    fn enter(&mut self, submission: Submission) -> Answer {
+    fn commit(&mut self, submission: Submission) -> Answer {
         let is_part = matches!(submission.command, Command::Cluster(ClusterCommand::Adopt { .. }));
         let before = is_part.then(|| self.cluster.centre.clone());
         let entry = self.cluster.apply(self.stamp(), submission);
         let answer = entry.answers[0].clone();
-        self.sides.cluster(before.as_ref(), entry, &self.cluster.centre);
+        self.sides.record_cluster_entry(before.as_ref(), entry, &self.cluster.centre);
         answer
     }
 
     /// Performs the leader's duties: announces leaderless gaps, reports unreachable sites and
     /// advances time.
-    fn lead(&mut self) {
+    fn run_leader(&mut self) {
         let now = self.now;
         let may_lead = |node: &&Node| {
-            node.runs()
-                && self.plan.has_majority(node.city, now)
-                && self.plan.leader(now).is_none_or(|site| site == node.city)
+            node.is_running()
+                && self.plan.has_quorum(node.site, now)
+                && self.plan.leader(now).is_none_or(|site| site == node.site)
         };
         let Some(leader) = self.nodes.iter().find(may_lead) else {
             self.leaderless.get_or_insert(now);
             return;
         };
-        let (leader, principal, city) = (leader.id, leader.principal(), leader.city);
+        let (leader, principal, city) = (leader.id, leader.principal(), leader.site);
         let mut all: Vec<Command> = Vec::new();
         if let Some(since) = self.leaderless.take() {
-            self.silent = Default::default();
+            self.unreachable_since = Default::default();
             let gap = Millis(now - since);
             all.push(ClusterCommand::TermStarted { leader, gap }.into());
         }
-        for (at, silent) in self.silent.iter_mut().enumerate() {
-            let site = self.cities[at].site.clone();
+        for (at, unreachable_since) in self.unreachable_since.iter_mut().enumerate() {
+            let site = self.sites[at].site.clone();
             let state = self.cluster.centre.site(&site).map(|site| site.state);
-            if self.plan.has_line(city, at, now) {
-                *silent = None;
+            if self.plan.has_link(city, at, now) {
+                *unreachable_since = None;
                 match state {
                     Some(SiteState::Lost) => all.push(SiteCommand::CaughtUp { site }.into()),
                     Some(SiteState::Suspect) => all.push(SiteCommand::Heard { site }.into()),
@@ -251,11 +258,11 @@ impl World {
                 }
                 continue;
             }
-            match now - *silent.get_or_insert(now) {
-                LOST_AFTER.. if state != Some(SiteState::Lost) => {
+            match now - *unreachable_since.get_or_insert(now) {
+                LOST_TIMEOUT.. if state != Some(SiteState::Lost) => {
                     all.push(SiteCommand::Lost { site }.into());
                 }
-                SUSPECT_AFTER..LOST_AFTER if state == Some(SiteState::Active) => {
+                SUSPECT_TIMEOUT..LOST_TIMEOUT if state == Some(SiteState::Active) => {
                     all.push(SiteCommand::Suspect { site }.into());
                 }
                 _ => {}
@@ -265,17 +272,17 @@ impl World {
             all.push(ClusterCommand::Tick.into());
         }
         let all = all.into_iter().map(|command| Submission::new(principal.clone(), command));
-        let late = self.late.extract_if(.., |(at, _)| *at <= now).map(|(_, part)| part);
+        let late = self.delayed_parts.extract_if(.., |(at, _)| *at <= now).map(|(_, part)| part);
         for submission in all.chain(late).collect::<Vec<_>>() {
             // The replies are not needed.
-            let _ = self.enter(submission);
+            let _ = self.commit(submission);
         }
     }
 }
 
 /// Injects the state machine part of `mutation` into `centre`.
 #[allow(unused_variables, reason = "release builds have no bugs to switch on")]
-fn change(mutation: Option<Mutation>, centre: &mut Centre) {
+fn inject_mutation(mutation: Option<Mutation>, centre: &mut Centre) {
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    centre.mutate(mutation.and_then(|mutation| mutation.of_centre(1)));
+    centre.mutate(mutation.and_then(|mutation| mutation.centre_mutation(1)));
 }

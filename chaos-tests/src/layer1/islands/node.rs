@@ -8,24 +8,24 @@ use acd::Centre;
 use acd::codec::{encode_submission, island_to_stored};
 use acd::command::{ClusterCommand, Command, Submission};
 use acd::ids::{NodeId, PrincipalId};
-use acd::island::HandBack;
+use acd::island::MergeBuilder;
 use acd::record::{self, Record};
 use acd::time::LogTime;
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
 use super::setup::principal;
-use crate::checks::Sides;
+use crate::checks::PartitionSides;
 use crate::history::AppliedEntry;
 
 /// A state and the index of the last entry applied to it.
 #[derive(Clone, Default)]
-pub(super) struct Applied {
+pub(super) struct AppliedState {
     pub(super) centre: Centre,
     index: u64,
 }
 
-impl Applied {
+impl AppliedState {
     /// Applies an entry with a single command, encoded as in the log.
     pub(super) fn apply(&mut self, stamp: LogTime, submission: Submission) -> Arc<AppliedEntry> {
         self.index += 1;
@@ -56,64 +56,64 @@ impl Applied {
 pub(super) struct Island {
     pub(super) epoch: u64,
     /// The state from which the island's log starts.
-    first: Applied,
+    initial: AppliedState,
     log: Vec<(LogTime, Submission)>,
-    pub(super) now: Applied,
+    pub(super) current: AppliedState,
     records: Vec<Record>,
 }
 
 impl Island {
     /// Creates an island that starts from `first`.
-    pub(super) fn new(epoch: u64, first: Applied) -> Self {
-        Self { epoch, now: first.clone(), first, log: Vec::new(), records: Vec::new() }
+    pub(super) fn new(epoch: u64, initial: AppliedState) -> Self {
+        Self { epoch, current: initial.clone(), initial, log: Vec::new(), records: Vec::new() }
     }
 
     pub(super) fn apply(
         &mut self,
         stamp: LogTime,
         submission: Submission,
-        sides: &mut Sides,
+        sides: &mut PartitionSides,
     ) -> Arc<AppliedEntry> {
         self.log.push((stamp, submission.clone()));
-        let entry = self.now.apply(stamp, submission);
-        self.records.extend(record::of_entry(&self.now.centre, &entry.events));
-        let first = Some(&self.first.centre).filter(|_| self.log.len() == 1);
-        sides.island(first, &entry, &self.now.centre);
+        let entry = self.current.apply(stamp, submission);
+        self.records.extend(record::of_entry(&self.current.centre, &entry.events));
+        let first = Some(&self.initial.centre).filter(|_| self.log.len() == 1);
+        sides.record_island_entry(first, &entry, &self.current.centre);
         entry
     }
 
     /// Replays the log after a node restart. `change` injects a bug into the restored state
     /// machine.
-    pub(super) fn start_again(&mut self, sides: &mut Sides, change: impl Fn(&mut Centre)) {
-        self.now = self.first.restored();
-        change(&mut self.now.centre);
+    pub(super) fn restart(&mut self, sides: &mut PartitionSides, change: impl Fn(&mut Centre)) {
+        self.current = self.initial.restored();
+        change(&mut self.current.centre);
         self.records.clear();
         for (stamp, submission) in &self.log {
-            let entry = self.now.apply(*stamp, submission.clone());
-            self.records.extend(record::of_entry(&self.now.centre, &entry.events));
-            sides.island(None, &entry, &self.now.centre);
+            let entry = self.current.apply(*stamp, submission.clone());
+            self.records.extend(record::of_entry(&self.current.centre, &entry.events));
+            sides.record_island_entry(None, &entry, &self.current.centre);
         }
     }
 
     /// Returns whether the island accepts commands.
-    pub(super) fn serves(&self) -> bool {
-        self.now.centre.island().is_some_and(|own| own.over.is_none())
+    pub(super) fn is_serving(&self) -> bool {
+        self.current.centre.island().is_some_and(|own| own.over.is_none())
     }
 
     /// Returns whether the site has moved on without this island.
-    pub(super) fn is_passed_over(&self, cluster: &Centre) -> bool {
-        self.now.centre.is_passed_over(cluster)
+    pub(super) fn is_superseded(&self, cluster: &Centre) -> bool {
+        self.current.centre.is_passed_over(cluster)
     }
 
     /// Returns whether the island has unmerged calls from which the next island must continue.
     pub(super) fn is_needed(&self, cluster: &Centre) -> bool {
-        let is_whole = cluster.given_back_by(self.epoch).is_some_and(|known| known.whole);
-        !is_whole && !self.is_passed_over(cluster)
+        let is_whole = cluster.merge_of(self.epoch).is_some_and(|merge| merge.whole);
+        !is_whole && !self.is_superseded(cluster)
     }
 
     /// Returns all merge parts available so far.
-    pub(super) fn parts(&self) -> Vec<ClusterCommand> {
-        let Some(mut back) = HandBack::new(&self.now.centre) else { return Vec::new() };
+    pub(super) fn merge_parts(&self) -> Vec<ClusterCommand> {
+        let Some(mut back) = MergeBuilder::new(&self.current.centre) else { return Vec::new() };
         let full = self.records.iter().filter_map(|record| back.add(record));
         let mut parts: Vec<_> = full.collect();
         parts.extend(back.rest());
@@ -121,8 +121,8 @@ impl Island {
     }
 
     pub(super) fn status(&self) -> api::IslandStatus {
-        let own = self.now.centre.island();
-        let state = if self.serves() { State::Serves } else { State::Ended };
+        let own = self.current.centre.island();
+        let state = if self.is_serving() { State::Serves } else { State::Ended };
         let island = own.map(|own| island_to_stored(&own.island));
         api::IslandStatus { island, state: state.into(), ..Default::default() }
     }
@@ -131,17 +131,17 @@ impl Island {
 pub(super) struct Node {
     pub(super) id: NodeId,
     /// Index of the node's site.
-    pub(super) city: usize,
+    pub(super) site: usize,
     /// Lag behind the cluster, in milliseconds.
     pub(super) lag: u64,
     /// Crash and restart times, or `None` while the node is running.
     pub(super) down: Option<Range<u64>>,
     /// Time at which the node last confirmed a quorum.
-    pub(super) heard: u64,
+    pub(super) last_quorum: u64,
     /// Time since which the node has had an uninterrupted quorum.
-    pub(super) since: u64,
+    pub(super) quorum_since: u64,
     /// The cluster state as last applied, kept while the node has no quorum.
-    pub(super) applied: Option<Applied>,
+    pub(super) applied: Option<AppliedState>,
     /// Islands that the node does not know to be fully merged, oldest first.
     pub(super) islands: Vec<Island>,
     /// Pending reports to the cluster.
@@ -149,9 +149,19 @@ pub(super) struct Node {
 }
 
 impl Node {
-    pub(super) fn new(id: NodeId, city: usize, lag: u64) -> Self {
+    pub(super) fn new(id: NodeId, site: usize, lag: u64) -> Self {
         let (islands, reports) = (Vec::new(), Vec::new());
-        Self { id, city, lag, down: None, heard: 0, since: 0, applied: None, islands, reports }
+        Self {
+            id,
+            site,
+            lag,
+            down: None,
+            last_quorum: 0,
+            quorum_since: 0,
+            applied: None,
+            islands,
+            reports,
+        }
     }
 
     pub(super) fn principal(&self) -> PrincipalId {
@@ -163,7 +173,7 @@ impl Node {
         format!("node-{}", self.id)
     }
 
-    pub(super) fn runs(&self) -> bool {
+    pub(super) fn is_running(&self) -> bool {
         self.down.is_none()
     }
 

@@ -4,39 +4,39 @@ use acd::command::{ClusterCommand, SiteCommand};
 use acd::event::SiteState;
 use acd::time::Millis;
 
-use super::node::{Applied, Island, Node};
+use super::node::{AppliedState, Island, Node};
 use super::setup;
-use super::{STEP, World, change};
+use super::{IslandWorld, STEP, inject_mutation};
 
 /// Maximum delay of a late merge part.
-const LATE_MAX: u64 = 30_000;
+const PART_DELAY_MAX: u64 = 30_000;
 /// Maximum time for all nodes to report their lost streams to a new leader.
-const SETTLES_WITHIN: u64 = 10_000;
+const REPORT_DELAY_MAX: u64 = 10_000;
 
-impl World {
+impl IslandWorld {
     /// Returns a node's view of the cluster state.
-    pub(super) fn applied<'a>(&'a self, node: &'a Node) -> &'a Applied {
+    pub(super) fn applied<'a>(&'a self, node: &'a Node) -> &'a AppliedState {
         node.applied.as_ref().unwrap_or(&self.cluster)
     }
 
     /// Returns whether a node sees its site as active.
     pub(super) fn is_in_service(&self, node: &Node) -> bool {
-        let site = self.applied(node).centre.site(&self.cities[node.city].site);
+        let site = self.applied(node).centre.site(&self.sites[node.site].site);
         site.is_some_and(|site| site.state == SiteState::Active)
     }
 
-    fn find(&self, address: &str) -> Option<usize> {
+    fn node_index(&self, address: &str) -> Option<usize> {
         self.nodes.iter().position(|node| node.address() == address)
     }
 
     /// Updates a node's quorum status, freezing its applied state if it has no quorum.
-    pub(super) fn hear(&mut self, at: usize) {
+    pub(super) fn update_quorum(&mut self, at: usize) {
         let node = &mut self.nodes[at];
-        let hears = |time| self.plan.has_majority(node.city, time);
-        if hears(self.now) && hears(self.now + node.lag) {
-            node.heard = self.now;
+        let has_quorum = |time| self.plan.has_quorum(node.site, time);
+        if has_quorum(self.now) && has_quorum(self.now + node.lag) {
+            node.last_quorum = self.now;
             if node.applied.take().is_some() {
-                node.since = self.now;
+                node.quorum_since = self.now;
             }
         } else if node.applied.is_none() {
             node.applied = Some(self.cluster.clone());
@@ -44,35 +44,35 @@ impl World {
     }
 
     /// Sends a node's reports of lost streams and sessions, shortly after that becomes possible.
-    pub(super) fn report(&mut self, at: usize) {
+    pub(super) fn send_reports(&mut self, at: usize) {
         let node = &mut self.nodes[at];
-        if node.runs() && node.applied.is_none() && self.dice.percent(30) {
+        if node.is_running() && node.applied.is_none() && self.rng.percent(30) {
             for report in std::mem::take(&mut node.reports) {
-                let _ = self.enter(report);
+                let _ = self.commit(report);
             }
         }
     }
 
     /// Crashes a node with probability `percent`, and returns whether it crashed.
-    fn falls(&mut self, at: usize, when: &str, percent: u64) -> bool {
-        if !self.dice.percent(percent) {
+    fn maybe_crash(&mut self, at: usize, when: &str, percent: u64) -> bool {
+        if !self.rng.percent(percent) {
             return false;
         }
-        self.count(when);
+        self.count_fault(when);
         let node = &mut self.nodes[at];
-        let back = self.now + self.dice.between(600, 4_000);
+        let back = self.now + self.rng.between(600, 4_000);
         node.down = Some(self.now..back);
         self.liveness.record_change(self.now);
         self.liveness.record_change(back);
         let lost = node.say(SiteCommand::NodeLost { node: node.id });
         if node.applied.is_none() {
-            let _ = self.enter(lost);
+            let _ = self.commit(lost);
         }
         true
     }
 
     /// Restarts a crashed node when due, and runs its island maintenance.
-    pub(super) fn tend(&mut self, at: usize) {
+    pub(super) fn maintain_node(&mut self, at: usize) {
         let (now, stamp, mutation) = (self.now, self.stamp(), self.mutation);
         let node = &mut self.nodes[at];
         let mut gap = None;
@@ -83,116 +83,117 @@ impl World {
             gap = Some(Millis(now - down.start));
             node.down = None;
             for island in &mut node.islands {
-                island.start_again(&mut self.sides, |centre| change(mutation, centre));
+                island.restart(&mut self.sides, |centre| inject_mutation(mutation, centre));
             }
         }
         let tick = node.say(ClusterCommand::Tick);
         let leads = gap.map(|gap| node.say(ClusterCommand::TermStarted { leader: node.id, gap }));
-        let site = self.cities[node.city].site.clone();
+        let site = self.sites[node.site].site.clone();
         let ends = node.say(ClusterCommand::EndIsland { site });
         let cluster = &node.applied.as_ref().unwrap_or(&self.cluster).centre;
-        for island in node.islands.iter_mut().filter(|island| island.serves()) {
+        for island in node.islands.iter_mut().filter(|island| island.is_serving()) {
             if let Some(leads) = &leads {
                 island.apply(stamp, leads.clone(), &mut self.sides);
             }
-            if island.now.centre.next_deadline().is_some_and(|next| next <= stamp) {
+            if island.current.centre.next_deadline().is_some_and(|next| next <= stamp) {
                 island.apply(stamp, tick.clone(), &mut self.sides);
             }
-            if island.is_passed_over(cluster) {
+            if island.is_superseded(cluster) {
                 island.apply(stamp, ends.clone(), &mut self.sides);
             }
         }
         if node.applied.is_none() {
-            self.hand_back(at);
+            self.send_merge_part(at);
         }
-        if !self.nodes[at].islands.is_empty() && self.dice.below(10) == 0 {
-            self.falls(at, "node_falls_with_an_island", 1);
+        if !self.nodes[at].islands.is_empty() && self.rng.below(10) == 0 {
+            self.maybe_crash(at, "node_falls_with_an_island", 1);
         }
     }
 
     /// Sends the next merge part of a node's oldest island. Parts may be lost, delayed, duplicated
     /// or reordered.
-    fn hand_back(&mut self, at: usize) {
+    fn send_merge_part(&mut self, at: usize) {
         let node = &self.nodes[at];
         let Some(island) = node.islands.first() else { return };
-        let known = self.cluster.centre.given_back_by(island.epoch);
-        let connector = setup::connector(&self.cities[node.city].site);
+        let cluster_view = self.cluster.centre.merge_of(island.epoch);
+        let connector = setup::connector(&self.sites[node.site].site);
         let is_expected = !self.cluster.centre.streams_of(&connector).is_empty();
-        if known.is_none() && is_expected && self.now - node.since < SETTLES_WITHIN {
+        if cluster_view.is_none() && is_expected && self.now - node.quorum_since < REPORT_DELAY_MAX
+        {
             return;
         }
-        if known.is_some_and(|known| known.whole) {
-            if !self.falls(at, "node_falls_before_it_deletes_an_island", 20) {
+        if cluster_view.is_some_and(|cluster_view| cluster_view.whole) {
+            if !self.maybe_crash(at, "node_falls_before_it_deletes_an_island", 20) {
                 self.nodes[at].islands.remove(0);
             }
             return;
         }
-        let next = known.map_or(0, |known| known.next as usize);
-        let number = match self.dice.below(100) {
+        let next = cluster_view.map_or(0, |cluster_view| cluster_view.next as usize);
+        let number = match self.rng.below(100) {
             0..15 => next.saturating_sub(1),
             15..20 => next + 1,
             _ => next,
         };
-        let Some(part) = island.parts().into_iter().nth(number) else { return };
+        let Some(part) = island.merge_parts().into_iter().nth(number) else { return };
         let part = self.nodes[at].say(part);
-        match self.dice.below(100) {
-            0..10 => self.count("part_lost"),
+        match self.rng.below(100) {
+            0..10 => self.count_fault("part_lost"),
             10..25 => {
-                self.count("part_late");
-                let arrives = self.now + self.dice.between(STEP, LATE_MAX);
-                self.late.push((arrives, part));
+                self.count_fault("part_late");
+                let arrives = self.now + self.rng.between(STEP, PART_DELAY_MAX);
+                self.delayed_parts.push((arrives, part));
             }
             _ => {
-                let _ = self.enter(part);
+                let _ = self.commit(part);
             }
         }
-        self.falls(at, "node_falls_while_it_hands_back", 3);
+        self.maybe_crash(at, "node_falls_while_it_hands_back", 3);
     }
 
     /// Starts an island at a node and returns its epoch, or that of the island already serving.
     /// Returns `None` if the node does not respond.
-    pub(super) fn begin(&mut self, address: &str) -> Option<u64> {
-        let at = self.find(address)?;
-        if let Some(island) = self.nodes[at].islands.iter().find(|island| island.serves()) {
+    pub(super) fn begin_island(&mut self, address: &str) -> Option<u64> {
+        let at = self.node_index(address)?;
+        if let Some(island) = self.nodes[at].islands.iter().find(|island| island.is_serving()) {
             return Some(island.epoch);
         }
-        if self.falls(at, "node_falls_before_it_has_an_island", 10) {
+        if self.maybe_crash(at, "node_falls_before_it_has_an_island", 10) {
             return None;
         }
-        let (stamp, epoch) = (self.stamp(), self.dice.next() | 1);
+        let (stamp, epoch) = (self.stamp(), self.rng.next() | 1);
         let node = &mut self.nodes[at];
         let applied = node.applied.clone()?;
         // The link may have failed again before the previous island was merged.
         let last = node.islands.last().filter(|last| last.is_needed(&applied.centre));
-        let first = last.map(|island| island.now.clone());
+        let first = last.map(|island| island.current.clone());
         let mut island = Island::new(epoch, first.unwrap_or(applied));
-        let begins = node.say(ClusterCommand::Isolated { epoch, node: node.id });
-        let entry = island.apply(stamp, begins, &mut self.sides);
+        let start_command = node.say(ClusterCommand::Isolated { epoch, node: node.id });
+        let entry = island.apply(stamp, start_command, &mut self.sides);
         assert!(entry.answers[0].is_ok(), "island mode did not start: {:?}", entry.answers);
         node.islands.push(island);
-        self.count("island");
-        (!self.falls(at, "node_falls_before_it_names_its_island", 10)).then_some(epoch)
+        self.count_fault("island");
+        (!self.maybe_crash(at, "node_falls_before_it_names_its_island", 10)).then_some(epoch)
     }
 
     /// Ends a node's island. Returns whether it has been fully merged.
-    pub(super) fn end(&mut self, address: &str, epoch: u64) -> bool {
-        let Some(at) = self.find(address) else { return false };
+    pub(super) fn end_island(&mut self, address: &str, epoch: u64) -> bool {
+        let Some(at) = self.node_index(address) else { return false };
         let node = &self.nodes[at];
-        let known = self.applied(node).centre.given_back_by(epoch);
-        if known.is_some_and(|known| known.whole) {
+        let cluster_view = self.applied(node).centre.merge_of(epoch);
+        if cluster_view.is_some_and(|cluster_view| cluster_view.whole) {
             return true;
         }
         let is_back = node.applied.is_none() && self.is_in_service(node);
-        if !is_back || self.falls(at, "node_falls_before_it_ends_an_island", 5) {
+        if !is_back || self.maybe_crash(at, "node_falls_before_it_ends_an_island", 5) {
             return false;
         }
         let stamp = self.stamp();
         let node = &mut self.nodes[at];
-        let site = self.cities[node.city].site.clone();
+        let site = self.sites[node.site].site.clone();
         let ends = node.say(ClusterCommand::EndIsland { site });
-        if let Some(island) = node.island_mut(epoch).filter(|island| island.serves()) {
+        if let Some(island) = node.island_mut(epoch).filter(|island| island.is_serving()) {
             island.apply(stamp, ends, &mut self.sides);
-            self.falls(at, "node_falls_after_it_ended_an_island", 10);
+            self.maybe_crash(at, "node_falls_after_it_ended_an_island", 10);
         }
         false
     }

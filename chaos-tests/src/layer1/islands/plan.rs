@@ -2,20 +2,20 @@
 
 use std::ops::Range;
 
-use super::setup::{CITIES, NODES};
-use crate::workload::Dice;
+use super::setup::{NODES, SITES};
+use crate::workload::SplitMix64;
 
 /// Time from the last partition to the last call.
-const AFTERWARDS: u64 = 15_000;
+const TRAILING_LOAD_MS: u64 = 15_000;
 
 /// Period of the seed variants. In each period, one seed has a flapping link, and one has a site
 /// that holds a quorum alone, as in a two-site cluster.
-const KINDS: u64 = 5;
-const FLAPS: u64 = 3;
-const HAS_MAJORITY: u64 = 4;
+const SEED_VARIANTS: u64 = 5;
+const FLAPPING_VARIANT: u64 = 3;
+const QUORUM_SITE_VARIANT: u64 = 4;
 
 /// Time that the real leader needs to hand over after it has lost one link.
-const TRANSFER_AFTER: u64 = 8_000;
+const LEADER_TRANSFER_DELAY: u64 = 8_000;
 
 /// The kind of network fault that a seed injects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ impl Scenario {
     }
 
     /// Returns the name under which the report counts this scenario's partitions.
-    pub(super) fn fault(self) -> &'static str {
+    pub(super) fn fault_name(self) -> &'static str {
         match self {
             Self::Islands => "cut_off",
             Self::PartialPartition => "partial_partition",
@@ -47,7 +47,7 @@ impl Scenario {
     }
 }
 
-/// A failed link between the leader's site and one other site. Sites are positions in [`CITIES`].
+/// A failed link between the leader's site and one other site. Sites are positions in [`SITES`].
 struct LinkCut {
     leader: usize,
     site: usize,
@@ -60,41 +60,41 @@ struct LinkCut {
 /// The fault schedule of a seed. Times are virtual milliseconds.
 pub(super) struct Plan {
     /// Number of votes per site.
-    votes: [usize; CITIES.len()],
+    votes: [usize; SITES.len()],
     /// Partitions, as site index and interval.
-    cuts: Vec<(usize, Range<u64>)>,
+    partitions: Vec<(usize, Range<u64>)>,
     links: Vec<LinkCut>,
     /// Time at which customers stop calling.
     pub(super) busy_until: u64,
 }
 
 impl Plan {
-    pub(super) fn new(seed: u64, dice: &mut Dice) -> Self {
-        let (mut cuts, mut links) = (Vec::new(), Vec::new());
+    pub(super) fn new(seed: u64, rng: &mut SplitMix64) -> Self {
+        let (mut partitions, mut links) = (Vec::new(), Vec::new());
         let mut from = 20_000;
-        let count = CITIES.len() as u64;
+        let count = SITES.len() as u64;
         match Scenario::of(seed) {
-            Scenario::Islands => return Self::with_islands(seed, dice),
+            Scenario::Islands => return Self::with_islands(seed, rng),
             Scenario::PartialPartition => {
-                for _ in 0..dice.between(2, 3) {
-                    let leader = dice.below(count);
-                    let site = ((leader + dice.between(1, count - 1)) % count) as usize;
-                    let time = from..from + dice.between(20_000, 45_000);
-                    let transfer_at = dice.percent(50).then_some(from + TRANSFER_AFTER);
+                for _ in 0..rng.between(2, 3) {
+                    let leader = rng.below(count);
+                    let site = ((leader + rng.between(1, count - 1)) % count) as usize;
+                    let time = from..from + rng.between(20_000, 45_000);
+                    let transfer_at = rng.percent(50).then_some(from + LEADER_TRANSFER_DELAY);
                     // A site that is still returning cannot take over sessions.
-                    from = time.end + dice.between(32_000, 40_000);
+                    from = time.end + rng.between(32_000, 40_000);
                     links.push(LinkCut { leader: leader as usize, site, time, transfer_at });
                 }
             }
             Scenario::ShortOutages => {
-                for _ in 0..dice.between(2, 5) {
-                    let until = from + dice.between(3_400, 9_400);
-                    cuts.push((dice.below(count) as usize, from..until));
-                    from = until + dice.between(1_000, 30_000);
+                for _ in 0..rng.between(2, 5) {
+                    let until = from + rng.between(3_400, 9_400);
+                    partitions.push((rng.below(count) as usize, from..until));
+                    from = until + rng.between(1_000, 30_000);
                 }
             }
         }
-        Self { votes: votes(), cuts, links, busy_until: from + AFTERWARDS }
+        Self { votes: votes(), partitions, links, busy_until: from + TRAILING_LOAD_MS }
     }
 
     /// Plans partitions of one site that last long enough for island mode, often recurring soon
@@ -102,47 +102,48 @@ impl Plan {
     ///
     /// Sometimes a second site is partitioned at the same time, leaving no quorum. If the first
     /// site holds a quorum alone, it continues and the others become islands.
-    fn with_islands(seed: u64, dice: &mut Dice) -> Self {
-        let count = CITIES.len() as u64;
-        let city = dice.below(count);
-        let first = dice.between(20_000, 50_000);
-        let (mut from, mut cuts) = (first, Vec::new());
-        for _ in 0..dice.between(1, 3) {
-            let until = from + dice.between(13_000, 40_000);
-            cuts.push((city as usize, from..until));
-            from = until + dice.between(300, 12_000);
+    fn with_islands(seed: u64, rng: &mut SplitMix64) -> Self {
+        let count = SITES.len() as u64;
+        let site = rng.below(count);
+        let first = rng.between(20_000, 50_000);
+        let (mut from, mut partitions) = (first, Vec::new());
+        for _ in 0..rng.between(1, 3) {
+            let until = from + rng.between(13_000, 40_000);
+            partitions.push((site as usize, from..until));
+            from = until + rng.between(300, 12_000);
         }
-        if dice.percent(40) {
-            let other = (city + dice.between(1, count - 1)) % count;
-            let from = first + dice.below(20_000);
-            cuts.push((other as usize, from..from + dice.between(2_000, 30_000)));
+        if rng.percent(40) {
+            let other = (site + rng.between(1, count - 1)) % count;
+            let from = first + rng.below(20_000);
+            partitions.push((other as usize, from..from + rng.between(2_000, 30_000)));
         }
-        if seed % KINDS == FLAPS {
-            for _ in 0..dice.between(5, 12) {
-                let until = from + dice.between(400, 9_000);
-                cuts.push((city as usize, from..until));
-                from = until + dice.between(300, 6_000);
+        if seed % SEED_VARIANTS == FLAPPING_VARIANT {
+            for _ in 0..rng.between(5, 12) {
+                let until = from + rng.between(400, 9_000);
+                partitions.push((site as usize, from..until));
+                from = until + rng.between(300, 6_000);
             }
         }
         let mut votes = votes();
-        if seed % KINDS == HAS_MAJORITY {
-            votes[city as usize] = NODES.len();
+        if seed % SEED_VARIANTS == QUORUM_SITE_VARIANT {
+            votes[site as usize] = NODES.len();
         }
-        let last = cuts.iter().map(|(_, cut)| cut.end).max().unwrap_or(first);
-        Self { votes, cuts, links: Vec::new(), busy_until: last + AFTERWARDS }
+        let last = partitions.iter().map(|(_, cut)| cut.end).max().unwrap_or(first);
+        Self { votes, partitions, links: Vec::new(), busy_until: last + TRAILING_LOAD_MS }
     }
 
     /// Returns whether a site is partitioned.
-    fn is_cut(&self, city: usize, at: u64) -> bool {
-        self.cuts.iter().any(|(cut, time)| *cut == city && time.contains(&at))
+    fn is_partitioned(&self, site: usize, at: u64) -> bool {
+        self.partitions.iter().any(|(cut, time)| *cut == site && time.contains(&at))
     }
 
     /// Returns whether two sites can reach each other.
-    pub(super) fn has_line(&self, city: usize, other: usize, at: u64) -> bool {
+    pub(super) fn has_link(&self, site: usize, other: usize, at: u64) -> bool {
         let is_down = self
             .link_cut(at)
-            .is_some_and(|cut| [(city, other), (other, city)].contains(&(cut.leader, cut.site)));
-        city == other || !is_down && !self.is_cut(city, at) && !self.is_cut(other, at)
+            .is_some_and(|cut| [(site, other), (other, site)].contains(&(cut.leader, cut.site)));
+        site == other
+            || !is_down && !self.is_partitioned(site, at) && !self.is_partitioned(other, at)
     }
 
     fn link_cut(&self, at: u64) -> Option<&LinkCut> {
@@ -154,36 +155,36 @@ impl Plan {
     pub(super) fn leader(&self, at: u64) -> Option<usize> {
         let cut = self.link_cut(at)?;
         match cut.transfer_at.is_some_and(|transfer_at| transfer_at <= at) {
-            true => (0..CITIES.len()).find(|site| ![cut.leader, cut.site].contains(site)),
+            true => (0..SITES.len()).find(|site| ![cut.leader, cut.site].contains(site)),
             false => Some(cut.leader),
         }
     }
 
     /// Returns the times at which a link fails or heals.
     pub(super) fn changes(&self) -> impl Iterator<Item = u64> {
-        let cuts = self.cuts.iter().map(|(_, time)| time);
+        let cuts = self.partitions.iter().map(|(_, time)| time);
         let links = self.links.iter().map(|cut| &cut.time);
         cuts.chain(links).flat_map(|time| [time.start, time.end])
     }
 
     /// Returns whether a site can reach a leader that has a quorum.
-    pub(super) fn has_majority(&self, city: usize, at: u64) -> bool {
+    pub(super) fn has_quorum(&self, site: usize, at: u64) -> bool {
         if let Some(leader) = self.leader(at) {
-            return self.has_line(city, leader, at);
+            return self.has_link(site, leader, at);
         }
-        let reached = (0..CITIES.len()).filter(|other| self.has_line(city, *other, at));
+        let reached = (0..SITES.len()).filter(|other| self.has_link(site, *other, at));
         let reached: usize = reached.map(|other| self.votes[other]).sum();
         let all: usize = self.votes.iter().sum();
         2 * reached > all
     }
 
     /// Returns the number of partitions, for the report.
-    pub(super) fn cuts(&self) -> u64 {
-        (self.cuts.len() + self.links.len()) as u64
+    pub(super) fn partition_count(&self) -> u64 {
+        (self.partitions.len() + self.links.len()) as u64
     }
 }
 
 /// Returns the number of voters at each site.
-fn votes() -> [usize; CITIES.len()] {
-    CITIES.map(|city| NODES.into_iter().filter(|node| *node == city).count())
+fn votes() -> [usize; SITES.len()] {
+    SITES.map(|site| NODES.into_iter().filter(|node| *node == site).count())
 }

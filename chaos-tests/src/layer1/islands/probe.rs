@@ -13,21 +13,21 @@ use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 use super::setup;
 
 /// Every id that belongs to a probe contains this.
-const MARK: &str = "probe";
+const PROBE_MARKER: &str = "probe";
 /// The pause between a connected probe call and the next one, in ms.
 const PAUSE: u64 = 3_000;
 
 pub(super) fn queue(site: &SiteId) -> QueueId {
-    setup::queue(&format!("{MARK}-{site}"))
+    setup::queue(&format!("{PROBE_MARKER}-{site}"))
 }
 
 pub(super) fn agent(site: &SiteId) -> AgentId {
-    AgentId::new(&format!("{MARK}-{site}")).expect("a slug")
+    AgentId::new(&format!("{PROBE_MARKER}-{site}")).expect("a slug")
 }
 
 /// Whether the id of a contact or agent belongs to a probe.
 pub(super) fn is_probe(id: &str) -> bool {
-    id.contains(MARK)
+    id.contains(PROBE_MARKER)
 }
 
 /// Whether a command concerns a probe call or its agent.
@@ -53,7 +53,7 @@ pub(super) fn enqueue(site: &SiteId, contact: ContactId) -> Enqueue {
 }
 
 /// Returns the probe agent's next action on a probe call.
-pub(super) fn work_on(call: &Contact) -> Option<WorkCommand> {
+pub(super) fn next_probe_command(call: &Contact) -> Option<WorkCommand> {
     let (contact, token) = (call.id.clone(), call.stage.engagement()?.token);
     match call.stage {
         Stage::Offered { .. } => Some(WorkCommand::Accept { contact, token }),
@@ -79,7 +79,7 @@ impl Prober {
         }
         self.waiting_since.get_or_insert(now);
         self.dialled += 1;
-        let id = format!("{}:{MARK}-{}", setup::connector(site), self.dialled);
+        let id = format!("{}:{PROBE_MARKER}-{}", setup::connector(site), self.dialled);
         Some(ContactId::new(&id).expect("a valid id"))
     }
 

@@ -15,14 +15,14 @@ use super::probe;
 
 /// Site of each node, starting with node 1. No site holds a quorum alone.
 pub(super) const NODES: [&str; 5] = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
-pub(super) const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+pub(super) const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
 /// Time without a quorum after which a site enters island mode.
-pub(super) const ISLAND_AFTER: Millis = Millis::seconds(10);
+pub(super) const ISLAND_DELAY: Millis = Millis::seconds(10);
 /// Hold time before a returning site gets work.
-const RETURN_AFTER: Millis = Millis::seconds(4);
+const RETURN_HOLD: Millis = Millis::seconds(4);
 /// The hold in scenarios about returning sites. It exceeds the liveness bound, so that an idle returning site is detected.
-const LONG_RETURN_AFTER: Millis = Millis::seconds(30);
+const LONG_RETURN_HOLD: Millis = Millis::seconds(30);
 
 /// The queue at which customers arrive. Agents transfer them to `SERVICE`.
 pub(super) const SALES: &str = "sales";
@@ -33,8 +33,8 @@ const AGENTS: usize = 3;
 
 // All IDs here are slugs, and every slug is a valid label.
 
-pub(super) fn site(city: &str) -> SiteId {
-    SiteId::new(city).expect("a slug")
+pub(super) fn site(site: &str) -> SiteId {
+    SiteId::new(site).expect("a slug")
 }
 
 pub(super) fn queue(id: &str) -> QueueId {
@@ -64,7 +64,7 @@ pub(super) fn agents(site: &SiteId) -> Vec<AgentId> {
 pub(super) fn commands(scenario: Scenario, level: u32) -> Vec<Submission> {
     let init = ClusterCommand::Init {
         cluster: label("test"),
-        site: site(CITIES[0]),
+        site: site(SITES[0]),
         admin: principal(ADMIN),
         replay: false,
         rules: Some(level),
@@ -80,12 +80,12 @@ pub(super) fn commands(scenario: Scenario, level: u32) -> Vec<Submission> {
 
 /// Returns the administrator's configuration commands.
 pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
-    let hold = if scenario == Scenario::Islands { RETURN_AFTER } else { LONG_RETURN_AFTER };
+    let hold = if scenario == Scenario::Islands { RETURN_HOLD } else { LONG_RETURN_HOLD };
     let mut all: Vec<Command> = Vec::new();
-    for city in CITIES {
+    for city in SITES {
         let mut config = SiteConfig::new(site(city), label(city));
         config.return_mode = ReturnMode::After(hold);
-        let options = SiteOptions { island: Some(ISLAND_AFTER), ..SiteOptions::default() };
+        let options = SiteOptions { island: Some(ISLAND_DELAY), ..SiteOptions::default() };
         all.push(Put::new(WholeSite { config, options }).into());
     }
     for id in [SALES, SERVICE] {
@@ -98,7 +98,7 @@ pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
         };
         all.push(ConfigCommand::PutQueue { config, expected: None }.into());
     }
-    for city in CITIES.map(site) {
+    for city in SITES.map(site) {
         let put = ConfigCommand::PutPrincipal {
             principal: connector(&city),
             roles: Roles::of(&[Role::Ingress, Role::Gateway]),

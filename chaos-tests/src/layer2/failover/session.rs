@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::ids::{ContactId, OfferToken, PrincipalId};
-use client::{Desktop, DesktopNews, Timeline};
+use client::{Desktop, DesktopUpdate, Timeline};
 use proto::api::v1::desktop_event::{Item, Stage};
 use proto::api::v1::desktop_request::{Ready, Request};
 use proto::stored::v1::WorkCommand;
@@ -15,128 +15,137 @@ use proto::stored::v1::work_command::{Accept, Command, Complete};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::centre::nodes_from;
-use super::times::{Agent, Notes, Offer};
-use crate::layer2::Trouble;
-use crate::layer2::net::{CITIES, city_of, nodes_of};
+use super::load_generator::nodes_from;
+use super::times::{Agent, FailoverLog, ReceivedOffer};
+use crate::layer2::RunError;
+use crate::layer2::net::{SITES, nodes_of, site_of};
 use crate::layer2::transport::ProcessTransport;
 
 /// Length of a conversation.
-const TALK: Duration = Duration::from_millis(300);
+const TALK_TIME: Duration = Duration::from_millis(300);
 /// Request timeout, longer than any outage in this test.
-const PATIENCE: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 
-pub(super) struct Desk {
+pub(super) struct SimAgent {
     principal: PrincipalId,
     agent: Agent,
     /// Nodes in the desktop's order of preference.
     nodes: Vec<u64>,
     desktop: Desktop,
-    notes: Notes,
+    failover_log: FailoverLog,
     /// Whether the session is at the agent's home site.
     is_home: watch::Sender<bool>,
     /// The (token, stage) pairs already acted on, so that each request is sent only once.
-    known: BTreeSet<(u64, i32)>,
+    handled: BTreeSet<(u64, i32)>,
     /// Scheduled requests.
-    plans: Timeline<Request>,
+    scheduled: Timeline<Request>,
 }
 
-impl Desk {
+impl SimAgent {
     pub(super) fn new(
         principal: PrincipalId,
         agent: Agent,
         transport: &Arc<ProcessTransport>,
-        notes: Notes,
+        failover_log: FailoverLog,
         is_home: watch::Sender<bool>,
-    ) -> Result<Self, Trouble> {
-        let mut nodes = nodes_from(agent.city);
+    ) -> Result<Self, RunError> {
+        let mut nodes = nodes_from(agent.site);
         // Spread a site's agents across its nodes.
-        let there = nodes_of(agent.city).len();
-        nodes[..there].rotate_left(agent.number % there);
-        let endpoints = transport.endpoints(&principal, agent.city, &nodes)?;
-        let desktop = Desktop::new(principal.as_str(), endpoints, PATIENCE);
-        let (known, plans) = (BTreeSet::new(), Timeline::default());
-        Ok(Self { principal, agent, nodes, desktop, notes, is_home, known, plans })
+        let local_nodes = nodes_of(agent.site).len();
+        nodes[..local_nodes].rotate_left(agent.number % local_nodes);
+        let endpoints = transport.endpoints(&principal, agent.site, &nodes)?;
+        let desktop = Desktop::new(principal.as_str(), endpoints, REQUEST_TIMEOUT);
+        let (handled, scheduled) = (BTreeSet::new(), Timeline::default());
+        Ok(Self { principal, agent, nodes, desktop, failover_log, is_home, handled, scheduled })
     }
 
     /// Returns the site of the current session.
-    fn city(&self) -> Option<usize> {
-        self.desktop.endpoint().map(|at| city_of(self.nodes[at]))
+    fn site(&self) -> Option<usize> {
+        self.desktop.endpoint().map(|at| site_of(self.nodes[at]))
     }
 
     /// Runs until the workload ends. A change of `homeward` moves the agent back to the home site.
-    pub(super) async fn work(mut self, mut homeward: watch::Receiver<u64>) {
+    pub(super) async fn run(mut self, mut homeward: watch::Receiver<u64>) {
         loop {
-            while let Some(request) = self.plans.due(Instant::now()) {
-                self.ask(request);
+            while let Some(request) = self.scheduled.due(Instant::now()) {
+                self.send_request(request);
             }
-            let is_away = self.city().is_some_and(|city| city != self.agent.city);
+            let is_away = self.site().is_some_and(|site| site != self.agent.site);
             tokio::select! {
-                news = self.desktop.next() => self.handle_news(news),
-                () = self.plans.wait() => {}
+                news = self.desktop.next() => self.on_desktop_event(news),
+                () = self.scheduled.wait() => {}
                 called = homeward.changed(), if is_away => match called {
                     Ok(()) => self.desktop.move_to(0),
                     Err(_) => return,
                 },
             }
-            self.is_home.send_replace(self.city() == Some(self.agent.city));
+            self.is_home.send_replace(self.site() == Some(self.agent.site));
         }
     }
 
-    fn ask(&mut self, request: Request) {
+    fn send_request(&mut self, request: Request) {
         // Cannot overflow: an agent has only a few pending requests, and the desktop allows a
         // thousand.
         let _ = self.desktop.ask(request);
     }
 
-    fn handle_news(&mut self, news: DesktopNews) {
+    fn on_desktop_event(&mut self, news: DesktopUpdate) {
         match news {
-            DesktopNews::Opened { all, .. } => {
-                self.known.clear();
-                self.ask(Request::Ready(Ready {}));
+            DesktopUpdate::Opened { all, .. } => {
+                self.handled.clear();
+                self.send_request(Request::Ready(Ready {}));
                 for item in &all.items {
-                    self.take_up(item);
+                    self.handle_item(item);
                 }
             }
-            DesktopNews::Changed { item, .. } => {
+            DesktopUpdate::Changed { item, .. } => {
                 if item.stage() == Stage::Offered {
-                    self.note(&item);
+                    self.record_offer(&item);
                 }
-                self.take_up(&item);
+                self.handle_item(&item);
             }
-            DesktopNews::Over { why, .. } => {
-                self.tell(format_args!("logged out: {}", why.as_str_name()));
+            DesktopUpdate::Over { why, .. } => {
+                self.log_event(format_args!("logged out: {}", why.as_str_name()));
                 self.desktop.reopen();
             }
-            DesktopNews::Broken { endpoint, why } => self.tell(format_args!("{endpoint}: {why}")),
-            // After a site loss, another agent may have the contact.
-            DesktopNews::Answered { request, result: Err(why), .. } => {
-                self.tell(format_args!("{why}: {request:?}"));
+            DesktopUpdate::Broken { endpoint, why } => {
+                self.log_event(format_args!("{endpoint}: {why}"))
             }
-            DesktopNews::Answered { .. }
-            | DesktopNews::Gone { .. }
-            | DesktopNews::Standing { .. } => {}
+            // After a site loss, another agent may have the contact.
+            DesktopUpdate::Answered { request, result: Err(why), .. } => {
+                self.log_event(format_args!("{why}: {request:?}"));
+            }
+            DesktopUpdate::Answered { .. }
+            | DesktopUpdate::Gone { .. }
+            | DesktopUpdate::Standing { .. } => {}
         }
     }
 
-    fn tell(&self, what: fmt::Arguments<'_>) {
-        self.notes.tell(format!("{}: {what}", self.principal));
+    fn log_event(&self, what: fmt::Arguments<'_>) {
+        self.failover_log.log_event(format!("{}: {what}", self.principal));
     }
 
     /// Records an offer with its time of receipt.
-    fn note(&self, item: &Item) {
+    fn record_offer(&self, item: &Item) {
         let at = Instant::now();
-        let from = |city: &usize| item.contact.starts_with(&format!("edge-{}:", CITIES[*city]));
-        if let (Some(session), Some(anchor), Ok(contact)) =
-            (self.city(), (0..CITIES.len()).find(from), ContactId::new(&item.contact))
+        let from = |site: &usize| item.contact.starts_with(&format!("edge-{}:", SITES[*site]));
+        if let (Some(session_site), Some(anchor_site), Ok(contact)) =
+            (self.site(), (0..SITES.len()).find(from), ContactId::new(&item.contact))
         {
             let (agent, token) = (self.agent, OfferToken(item.token));
-            self.notes.offered(Offer { at, agent, session, anchor, contact, token });
+            self.failover_log.record_offer(ReceivedOffer {
+                at,
+                agent,
+                session_site,
+                anchor_site,
+                contact,
+                token,
+            });
         }
     }
 
-    fn take_up(&mut self, item: &Item) {
-        if !self.known.insert((item.token, item.stage)) {
+    fn handle_item(&mut self, item: &Item) {
+        if !self.handled.insert((item.token, item.stage)) {
             return;
         }
         let (contact, token) = (item.contact.clone(), item.token);
@@ -144,11 +153,11 @@ impl Desk {
             Stage::Offered => (Duration::ZERO, Command::Accept(Accept { contact, token })),
             Stage::Accepted | Stage::Connected | Stage::Held | Stage::WrapUp => {
                 let complete = Complete { contact, token, disposition: None, resolved: None };
-                (TALK, Command::Complete(complete))
+                (TALK_TIME, Command::Complete(complete))
             }
             Stage::Unspecified => return,
         };
         let request = Request::Work(WorkCommand { command: Some(command) });
-        self.plans.note(Instant::now() + after, request);
+        self.scheduled.schedule(Instant::now() + after, request);
     }
 }

@@ -10,52 +10,52 @@ use serde::Serialize;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use super::centre::AGENTS_PER_CITY;
-use crate::history::{History, Log};
-use crate::layer2::net::city_of;
+use super::load_generator::AGENTS_PER_SITE;
+use crate::history::{AgreedLog, History};
+use crate::layer2::net::site_of;
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Loss {
+pub(super) struct SiteLoss {
     /// The instant just before the loss.
     pub(super) at: Instant,
     /// The same instant, in milliseconds since the history began.
     pub(super) at_ms: u64,
-    pub(super) city: usize,
+    pub(super) site: usize,
 }
 
 /// An agent, identified by home site and index within it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Agent {
-    pub(super) city: usize,
+    pub(super) site: usize,
     pub(super) number: usize,
 }
 
 /// An offer that a session received.
 #[derive(Clone, Debug)]
-pub(super) struct Offer {
+pub(super) struct ReceivedOffer {
     pub(super) at: Instant,
     pub(super) agent: Agent,
     /// Site index of the session's node.
-    pub(super) session: usize,
+    pub(super) session_site: usize,
     /// Index of the site at which the contact arrived.
-    pub(super) anchor: usize,
+    pub(super) anchor_site: usize,
     pub(super) contact: ContactId,
     pub(super) token: OfferToken,
 }
 
-impl Offer {
+impl ReceivedOffer {
     /// Returns whether both the session and the contact are outside `city`.
-    fn is_elsewhere(&self, city: usize) -> bool {
-        self.session != city && self.anchor != city
+    fn is_elsewhere(&self, site: usize) -> bool {
+        self.session_site != site && self.anchor_site != site
     }
 }
 
 #[derive(Default)]
 struct Inner {
-    logged_in: Duration,
-    losses: Vec<Loss>,
-    offers: Vec<Offer>,
-    chronicle: Vec<(Instant, String)>,
+    login_time: Duration,
+    losses: Vec<SiteLoss>,
+    offers: Vec<ReceivedOffer>,
+    timeline: Vec<(Instant, String)>,
 }
 
 #[derive(Default)]
@@ -67,10 +67,10 @@ struct Shared {
 
 /// Shared record of all site losses, offers and rejected agent requests.
 #[derive(Clone, Default)]
-pub(super) struct Notes(Arc<Shared>);
+pub(super) struct FailoverLog(Arc<Shared>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Times {
+pub struct FailoverTimes {
     /// Maximum failover time in milliseconds, or `None` if some loss was not followed by an offer.
     pub worst_ms: Option<u64>,
     /// Median failover time in milliseconds, using the upper of two middle values.
@@ -86,7 +86,7 @@ pub struct Times {
     pub logged_in_ms: u64,
 }
 
-impl Notes {
+impl FailoverLog {
     pub(super) fn new() -> Self {
         Self::default()
     }
@@ -97,35 +97,35 @@ impl Notes {
     }
 
     /// Records how long all agents took to log in without faults.
-    pub(super) fn logged_in(&self, took: Duration) {
-        self.inner().logged_in = took;
+    pub(super) fn record_login_time(&self, took: Duration) {
+        self.inner().login_time = took;
     }
 
     /// Records a timestamped, human-readable agent event.
-    pub(super) fn tell(&self, what: String) {
-        self.inner().chronicle.push((Instant::now(), what));
+    pub(super) fn log_event(&self, what: String) {
+        self.inner().timeline.push((Instant::now(), what));
     }
 
     /// Returns the recorded agent events with their times.
-    pub(super) fn chronicle(&self) -> Vec<(Instant, String)> {
-        self.inner().chronicle.clone()
+    pub(super) fn timeline(&self) -> Vec<(Instant, String)> {
+        self.inner().timeline.clone()
     }
 
-    pub(super) fn lost(&self, loss: Loss) {
+    pub(super) fn record_loss(&self, loss: SiteLoss) {
         self.inner().losses.push(loss);
     }
 
-    pub(super) fn offered(&self, offer: Offer) {
+    pub(super) fn record_offer(&self, offer: ReceivedOffer) {
         self.inner().offers.push(offer);
         self.0.offered.notify_waiters();
     }
 
     /// Waits until `is_so` holds, re-evaluating it after every offer.
-    pub(super) async fn wait_until(&self, is_so: impl Fn(&Self) -> bool) {
+    pub(super) async fn wait_until(&self, condition: impl Fn(&Self) -> bool) {
         loop {
             // Register before checking, so that no offer is missed.
             let offered = self.0.offered.notified();
-            if is_so(self) {
+            if condition(self) {
                 return;
             }
             offered.await;
@@ -134,70 +134,70 @@ impl Notes {
 
     /// Returns whether an offer whose session and contact are both outside `city` was received at
     /// or after `since`.
-    pub(super) fn offered_elsewhere_since(&self, since: Instant, city: usize) -> bool {
+    pub(super) fn has_offer_elsewhere(&self, since: Instant, site: usize) -> bool {
         let inner = self.inner();
         let late = inner.offers.iter().rev().take_while(|offer| offer.at >= since);
-        late.into_iter().any(|offer| offer.is_elsewhere(city))
+        late.into_iter().any(|offer| offer.is_elsewhere(site))
     }
 
     /// Returns the time from `loss` until all of the site's agents had received an offer elsewhere.
-    pub(super) fn its_agents(&self, loss: &Loss) -> Option<Duration> {
+    pub(super) fn agent_failover_time(&self, loss: &SiteLoss) -> Option<Duration> {
         let inner = self.inner();
-        let agents = (0..AGENTS_PER_CITY).map(|number| {
-            let agent = Agent { city: loss.city, number };
-            let elsewhere = inner.offers.iter().filter(|offer| {
-                offer.agent == agent && offer.at >= loss.at && offer.session != loss.city
+        let agents = (0..AGENTS_PER_SITE).map(|number| {
+            let agent = Agent { site: loss.site, number };
+            let offers_elsewhere = inner.offers.iter().filter(|offer| {
+                offer.agent == agent && offer.at >= loss.at && offer.session_site != loss.site
             });
-            elsewhere.map(|offer| offer.at).min()
+            offers_elsewhere.map(|offer| offer.at).min()
         });
         let all: Option<Vec<Instant>> = agents.collect();
         Some(all?.into_iter().max()?.duration_since(loss.at))
     }
 
     /// Computes the failover times, using the log to identify offers from the next leader's term.
-    pub(super) fn times(&self, history: &History) -> Times {
+    pub(super) fn times(&self, history: &History) -> FailoverTimes {
         let losses = self.inner().losses.clone();
-        let its_agents = losses.iter().map(|loss| self.its_agents(loss));
+        let its_agents = losses.iter().map(|loss| self.agent_failover_time(loss));
         let its_agents_ms = its_agents.map(|time| u64::try_from(time?.as_millis()).ok()).collect();
         let inner = self.inner();
-        let log = Log::of(history);
+        let log = AgreedLog::of(history);
         let mut terms = Vec::new();
-        let mut made = BTreeMap::new();
+        let mut offered_at = BTreeMap::new();
         for (index, entry) in &log.entries {
             let at_ms = history.written_at.get(index).copied().unwrap_or_default();
             for event in &entry.events {
                 match event {
                     Event::TermStarted { leader, .. } => {
-                        terms.push((*index, at_ms, city_of(leader.0)));
+                        terms.push((*index, at_ms, site_of(leader.0)));
                     }
                     Event::Contact { contact, what: ContactEvent::Offered { token, .. } } => {
-                        made.insert((contact.clone(), *token), *index);
+                        offered_at.insert((contact.clone(), *token), *index);
                     }
                     _ => {}
                 }
             }
         }
-        let time = |loss: &Loss| {
+        let time = |loss: &SiteLoss| {
             let next =
-                |(_, at_ms, city): &&(u64, u64, usize)| *at_ms >= loss.at_ms && *city != loss.city;
+                |(_, at_ms, site): &&(u64, u64, usize)| *at_ms >= loss.at_ms && *site != loss.site;
             let (term, ..) = terms.iter().find(next)?;
             let counts = inner.offers.iter().filter(|offer| {
-                let index = made.get(&(offer.contact.clone(), offer.token));
+                let index = offered_at.get(&(offer.contact.clone(), offer.token));
                 offer.at >= loss.at
-                    && offer.is_elsewhere(loss.city)
+                    && offer.is_elsewhere(loss.site)
                     && index.is_some_and(|index| index > term)
             });
             let first = counts.map(|offer| offer.at).min()?;
             u64::try_from(first.duration_since(loss.at).as_millis()).ok()
         };
         let each_ms: Vec<_> = inner.losses.iter().map(time).collect();
-        let mut known: Vec<_> = each_ms.iter().flatten().copied().collect();
-        known.sort_unstable();
-        let is_whole = known.len() == each_ms.len();
-        let worst_ms = known.last().copied().filter(|_| is_whole);
-        let median_ms = known.get(known.len() / 2).copied().filter(|_| is_whole);
-        let logged_in_ms = u64::try_from(inner.logged_in.as_millis()).unwrap_or(u64::MAX);
-        Times { worst_ms, median_ms, each_ms, its_agents_ms, logged_in_ms }
+        let mut measured: Vec<_> = each_ms.iter().flatten().copied().collect();
+        measured.sort_unstable();
+        let is_whole = measured.len() == each_ms.len();
+        let worst_ms = measured.last().copied().filter(|_| is_whole);
+        let median_ms = measured.get(measured.len() / 2).copied().filter(|_| is_whole);
+        let logged_in_ms = u64::try_from(inner.login_time.as_millis()).unwrap_or(u64::MAX);
+        FailoverTimes { worst_ms, median_ms, each_ms, its_agents_ms, logged_in_ms }
     }
 }
 
@@ -211,7 +211,7 @@ mod tests {
     use acd::time::{AttendedTime, LogTime, Millis};
 
     use super::*;
-    use crate::history::{AppliedEntry, ReplicaAct, Run};
+    use crate::history::{AppliedEntry, ReplicaAction, ReplicaRun};
 
     fn contact(name: &str) -> ContactId {
         ContactId::new(name).expect("a valid ID")
@@ -237,8 +237,8 @@ mod tests {
         Event::Contact { contact: contact(name), what }
     }
 
-    fn entry(index: u64, events: Vec<Event>) -> ReplicaAct {
-        ReplicaAct::Applied(Arc::new(AppliedEntry {
+    fn entry(index: u64, events: Vec<Event>) -> ReplicaAction {
+        ReplicaAction::Applied(Arc::new(AppliedEntry {
             index,
             stamp: LogTime(index),
             submissions: Vec::new(),
@@ -250,17 +250,17 @@ mod tests {
 
     #[test]
     fn late_offer_from_lost_leader_is_ignored() {
-        let notes = Notes::new();
+        let notes = FailoverLog::new();
         let at = Instant::now();
-        notes.logged_in(Duration::from_millis(700));
+        notes.record_login_time(Duration::from_millis(700));
         // Site 0 is kyiv, with nodes 1 and 4; lviv has nodes 2 and 5.
-        notes.lost(Loss { at, at_ms: 100, city: 0 });
-        let receive = |after, session, anchor, name, token| {
-            notes.offered(Offer {
+        notes.record_loss(SiteLoss { at, at_ms: 100, site: 0 });
+        let receive = |after, session_site, anchor_site, name, token| {
+            notes.record_offer(ReceivedOffer {
                 at: at + Duration::from_millis(after),
-                agent: Agent { city: session, number: 0 },
-                session,
-                anchor,
+                agent: Agent { site: session_site, number: 0 },
+                session_site,
+                anchor_site,
                 contact: contact(name),
                 token: OfferToken(token),
             });
@@ -271,19 +271,19 @@ mod tests {
         receive(450, 1, 2, "elsewhere", 4);
         receive(460, 2, 2, "later", 5);
         let term = Event::TermStarted { leader: NodeId(2), gap: Millis(400) };
-        let acts = vec![
+        let actions = vec![
             entry(7, vec![offered("late", 1)]),
             entry(8, vec![term]),
             entry(9, vec![offered("there", 2), offered("from-there", 3)]),
             entry(10, vec![offered("elsewhere", 4), offered("later", 5)]),
         ];
         let mut history = History {
-            runs: vec![Run { node: 2, run: 0, started: 0, acts }],
+            runs: vec![ReplicaRun { node: 2, run: 0, started: 0, actions }],
             written_at: [(7, 90), (8, 500), (9, 510), (10, 510)].into(),
             ..History::default()
         };
         let times = notes.times(&history);
-        let expected = Times {
+        let expected = FailoverTimes {
             worst_ms: Some(450),
             median_ms: Some(450),
             each_ms: vec![Some(450)],
@@ -300,23 +300,23 @@ mod tests {
 
     #[test]
     fn agent_recovery_time_ends_with_last_agents_offer() {
-        let (notes, at) = (Notes::new(), Instant::now());
-        let loss = Loss { at, at_ms: 100, city: 0 };
-        let receive = |after, number, session| {
-            notes.offered(Offer {
+        let (notes, at) = (FailoverLog::new(), Instant::now());
+        let loss = SiteLoss { at, at_ms: 100, site: 0 };
+        let receive = |after, number, session_site| {
+            notes.record_offer(ReceivedOffer {
                 at: at + Duration::from_millis(after),
-                agent: Agent { city: 0, number },
-                session,
-                anchor: 1,
+                agent: Agent { site: 0, number },
+                session_site,
+                anchor_site: 1,
                 contact: contact("any"),
                 token: OfferToken(1),
             });
         };
-        (1..AGENTS_PER_CITY).for_each(|number| receive(900, number, 1));
+        (1..AGENTS_PER_SITE).for_each(|number| receive(900, number, 1));
         receive(950, 0, 0);
-        assert_eq!(notes.its_agents(&loss), None, "one agent is still at the lost site");
+        assert_eq!(notes.agent_failover_time(&loss), None, "one agent is still at the lost site");
         receive(1_200, 0, 2);
         receive(1_300, 0, 2);
-        assert_eq!(notes.its_agents(&loss), Some(Duration::from_millis(1_200)));
+        assert_eq!(notes.agent_failover_time(&loss), Some(Duration::from_millis(1_200)));
     }
 }

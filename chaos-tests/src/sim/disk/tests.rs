@@ -40,7 +40,7 @@ fn outcomes(write: fn(&SimDisk)) -> Vec<Option<Vec<u8>>> {
 fn synced_file_and_name_survive_power_cut() {
     let left = outcomes(|disk| {
         write_all(disk, "folder/file", b"ab", true);
-        disk.sync_folder("folder").expect("synced");
+        disk.sync_dir("folder").expect("synced");
     });
     assert_eq!(left, [Some(b"ab".to_vec())]);
 }
@@ -55,7 +55,7 @@ fn file_with_unsynced_name_may_be_lost() {
 fn unsynced_bytes_may_be_lost_or_torn() {
     let left = outcomes(|disk| {
         write_all(disk, "folder/file", b"ab", false);
-        disk.sync_folder("folder").expect("synced");
+        disk.sync_dir("folder").expect("synced");
     });
     assert_eq!(left, [Some(b"".to_vec()), Some(b"a".to_vec()), Some(b"ab".to_vec())]);
 }
@@ -64,7 +64,7 @@ fn unsynced_bytes_may_be_lost_or_torn() {
 fn overwritten_file_may_be_neither_old_nor_new() {
     let left = outcomes(|disk| {
         write_all(disk, "folder/file", b"old", true);
-        disk.sync_folder("folder").expect("synced");
+        disk.sync_dir("folder").expect("synced");
         write_all(disk, "folder/file", b"n", false);
     });
     assert_eq!(left, [Some(b"".to_vec()), Some(b"n".to_vec()), Some(b"old".to_vec())]);
@@ -74,7 +74,7 @@ fn overwritten_file_may_be_neither_old_nor_new() {
 fn rename_of_synced_file_is_atomic() {
     let left = outcomes(|disk| {
         write_all(disk, "folder/file", b"old", true);
-        disk.sync_folder("folder").expect("synced");
+        disk.sync_dir("folder").expect("synced");
         write_all(disk, "folder/temporary", b"new", true);
         disk.rename("folder/temporary", "folder/file").expect("renamed");
     });
@@ -98,13 +98,13 @@ fn crash_at_change_prevents_later_changes() {
         let inner = disk.clone();
         // The fourth change, after create, write and sync, is the directory sync.
         disk.crash_at_change(4);
-        let life = world.life(NODE);
+        let lifetime = world.lifetime(NODE);
         let work = world.spawn_on(NODE, async move {
             write_all(&inner, "file", b"ab", true);
-            assert!(inner.sync_folder("").is_err());
+            assert!(inner.sync_dir("").is_err());
             assert!(inner.create("other").is_err());
         });
-        world.ended(life).await;
+        world.wait_for_end(lifetime).await;
         assert!(work.await.is_err());
         assert_eq!(disk.list("").expect("a list"), ["file"]);
         assert_eq!(read_all(&disk, "file"), Some(b"ab".to_vec()));

@@ -10,47 +10,47 @@ use crate::sim::{Host, lock};
 
 /// Shared record of the appends to all logs, with their times.
 #[derive(Clone, Default)]
-pub struct Appends(Arc<Mutex<Noted>>);
+pub struct Appends(Arc<Mutex<AppendRecords>>);
 
 #[derive(Default)]
-struct Noted {
+struct AppendRecords {
     /// Virtual time at which each entry first appeared in any log.
     first: BTreeMap<LogId, Duration>,
     /// Last index of each log. A crash may have truncated the log since.
-    reached: BTreeMap<Host, u64>,
+    last_indexes: BTreeMap<Host, u64>,
     /// Last index of each log at the time when a membership first appeared in any log.
     at_membership: BTreeMap<LogId, BTreeMap<Host, u64>>,
 }
 
 impl Appends {
-    pub(super) fn note(&self, host: Host, entries: &[Entry], now: Duration) {
-        let mut noted = lock(&self.0);
-        let Noted { first, reached, at_membership } = &mut *noted;
+    pub(super) fn record(&self, host: Host, entries: &[Entry], now: Duration) {
+        let mut records = lock(&self.0);
+        let AppendRecords { first, last_indexes, at_membership } = &mut *records;
         for entry in entries {
             first.entry(entry.log_id).or_insert(now);
             if let Payload::Membership(_) = entry.payload {
-                at_membership.entry(entry.log_id).or_insert_with(|| reached.clone());
+                at_membership.entry(entry.log_id).or_insert_with(|| last_indexes.clone());
             }
         }
         if let Some(last) = entries.last() {
-            reached.insert(host, last.log_id.index);
+            last_indexes.insert(host, last.log_id.index);
         }
     }
 
     /// Records that a snapshot has replaced all entries up to `upto`.
-    pub(super) fn note_purge(&self, host: Host, upto: u64) {
-        let mut noted = lock(&self.0);
-        let reached = noted.reached.entry(host).or_default();
+    pub(super) fn record_purge(&self, host: Host, upto: u64) {
+        let mut records = lock(&self.0);
+        let reached = records.last_indexes.entry(host).or_default();
         *reached = upto.max(*reached);
     }
 
     /// Returns the time at which an entry was first appended, or `None` if no recorded log has it.
-    pub fn first(&self, entry: LogId) -> Option<Duration> {
+    pub fn first_appended(&self, entry: LogId) -> Option<Duration> {
         lock(&self.0).first.get(&entry).copied()
     }
 
     /// Returns the last index of each log at the time when `membership` first appeared in any log.
-    pub fn reached(&self, membership: LogId) -> BTreeMap<Host, u64> {
+    pub fn last_indexes_at(&self, membership: LogId) -> BTreeMap<Host, u64> {
         lock(&self.0).at_membership.get(&membership).cloned().unwrap_or_default()
     }
 }

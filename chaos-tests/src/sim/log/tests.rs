@@ -105,7 +105,7 @@ fn unpersisted_vote_is_lost_in_crash() {
 fn crash_at_append_precedes_fsync_and_stops_task() {
     run(1, |world| async move {
         let log = SimLog::new(&world, NODE);
-        let life = world.life(NODE);
+        let lifetime = world.lifetime(NODE);
         log.crash_at_append(2);
         let mut inner = log.clone();
         let task = world.spawn_on(NODE, async move {
@@ -114,7 +114,7 @@ fn crash_at_append_precedes_fsync_and_stops_task() {
             append(&mut inner, 1..2).await;
             append(&mut inner, 2..3).await;
         });
-        world.ended(life).await;
+        world.wait_for_end(lifetime).await;
         assert_eq!(world.now(), SECOND);
         assert!(task.await.is_err());
         assert!(last(&log) == Some(0) || last(&log) == Some(1));

@@ -5,7 +5,7 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use super::{Backlog, Gone, Link, Net, Network, SimConnector, SimListener, wake};
+use super::{Backlog, CloseReason, Link, Net, Network, SimConnector, SimListener, wake};
 use crate::sim::{Host, World, lock};
 
 impl Network {
@@ -28,7 +28,7 @@ impl Network {
         let observer = world.clone();
         world.on_crash(move |host, _| {
             if let Some(net) = weak.upgrade() {
-                Self::host_crashed(&net, host, observer.now());
+                Self::on_host_crash(&net, host, observer.now());
             }
         });
         network
@@ -41,19 +41,19 @@ impl Network {
 
     /// Listens on a host's port until the listener is dropped or the host crashes.
     pub fn listen(&self, host: Host, port: u16) -> io::Result<SimListener> {
-        let life = self.world.life_acting_for(host);
-        if !self.world.is_alive(life) {
+        let lifetime = self.world.lifetime_for(host);
+        if !self.world.is_alive(lifetime) {
             return Err(io::ErrorKind::NotConnected.into());
         }
         let address = host.address(port);
         let mut net = self.net();
-        if net.listeners.get(&address).is_some_and(|other| other.life == life) {
+        if net.listeners.get(&address).is_some_and(|other| other.lifetime == lifetime) {
             return Err(io::ErrorKind::AddrInUse.into());
         }
-        let backlog = Backlog { life, queue: VecDeque::new(), waker: None };
+        let backlog = Backlog { lifetime, queue: VecDeque::new(), waker: None };
         net.listeners.insert(address.clone(), backlog);
         drop(net);
-        Ok(SimListener { network: self.clone(), address, life, timer: None })
+        Ok(SimListener { network: self.clone(), address, lifetime, timer: None })
     }
 
     /// Sets the properties of links that are not configured individually.
@@ -63,13 +63,13 @@ impl Network {
 
     /// Configures one direction of a link, for segments sent from now on.
     pub fn set_link(&self, from: Host, to: Host, link: Link) {
-        self.world.event(format_args!("link {from} to {to}: {link:?}"));
+        self.world.record_event(format_args!("link {from} to {to}: {link:?}"));
         self.net().links.insert((from, to), link);
     }
 
     /// Returns the last time at which a late segment, sent by `from` no later than `sent_by`, was
     /// read. A host's segments may still arrive after it is gone.
-    pub fn last_heard(&self, from: Host, sent_by: Duration) -> Option<Duration> {
+    pub fn last_late_read(&self, from: Host, sent_by: Duration) -> Option<Duration> {
         let net = self.net();
         let late = net.late.iter().filter(|late| late.from == from && late.sent_at <= sent_by);
         late.map(|late| late.read_at).max()
@@ -77,13 +77,13 @@ impl Network {
 
     /// Resets one direction of a link to the default.
     pub fn reset_link(&self, from: Host, to: Host) {
-        self.world.event(format_args!("link {from} to {to}: as by default"));
+        self.world.record_event(format_args!("link {from} to {to}: as by default"));
         self.net().links.remove(&(from, to));
     }
 
     /// Cuts one direction of a link. Cuts nest: each needs its own [`heal`](Self::heal).
     pub fn cut(&self, from: Host, to: Host) {
-        self.world.event(format_args!("cut {from} to {to}"));
+        self.world.record_event(format_args!("cut {from} to {to}"));
         let now = self.world.now();
         let mut net = self.net();
         let cuts = net.cuts.entry((from, to)).or_insert(0);
@@ -95,7 +95,7 @@ impl Network {
 
     /// Removes one cut from a direction.
     pub fn heal(&self, from: Host, to: Host) {
-        self.world.event(format_args!("heal {from} to {to}"));
+        self.world.record_event(format_args!("heal {from} to {to}"));
         let now = self.world.now();
         let mut net = self.net();
         let Some(cuts) = net.cuts.get_mut(&(from, to)) else { return };
@@ -134,11 +134,11 @@ impl Network {
 
     /// Resets all connections between two hosts, like a firewall that has lost its state.
     pub fn reset(&self, one: Host, other: Host) {
-        self.world.event(format_args!("reset between {one} and {other}"));
+        self.world.record_event(format_args!("reset between {one} and {other}"));
         let now = self.world.now();
         let mut wakers = Vec::new();
         for connection in self.net().connections.values_mut() {
-            let hosts = [connection.ends[0].life.host, connection.ends[1].life.host];
+            let hosts = [connection.ends[0].lifetime.host, connection.ends[1].lifetime.host];
             if hosts == [one, other] || hosts == [other, one] {
                 for end in &mut connection.ends {
                     end.reset_at = Some(now);
@@ -158,34 +158,34 @@ impl Network {
         lock(&self.net)
     }
 
-    fn host_crashed(net: &Mutex<Net>, host: Host, now: Duration) {
+    fn on_host_crash(net: &Mutex<Net>, host: Host, now: Duration) {
         let mut wakers = Vec::new();
         let mut net = lock(net);
-        net.listeners.retain(|_, backlog| backlog.life.host != host);
+        net.listeners.retain(|_, backlog| backlog.lifetime.host != host);
         let ids: Vec<_> = net.connections.keys().copied().collect();
         for id in ids {
             for end in 0..2 {
-                let Some((here, there)) = net.direction(id, end) else { continue };
-                if here != host {
+                let Some((local, there)) = net.direction(id, end) else { continue };
+                if local != host {
                     continue;
                 }
-                let back = net.delay(here, there);
-                let cut = net.is_cut(here, there);
+                let back = net.delay(local, there);
+                let cut = net.is_cut(local, there);
                 let Some(connection) = net.connections.get_mut(&id) else { continue };
-                if connection.ends[end].gone == Some(Gone::Crashed) {
+                if connection.ends[end].close_reason == Some(CloseReason::Crashed) {
                     continue;
                 }
-                connection.ends[end].gone = Some(Gone::Crashed);
+                connection.ends[end].close_reason = Some(CloseReason::Crashed);
                 // A crashed sender cannot retransmit the missing segments.
                 let pipe = &mut connection.pipes[end];
                 pipe.segments.retain(|s| s.arrives_at.is_some());
                 let peer = &mut connection.ends[1 - end];
-                if !cut && peer.gone.is_none() && peer.reset_at.is_none() {
+                if !cut && peer.close_reason.is_none() && peer.reset_at.is_none() {
                     peer.reset_at = Some(now + back);
                 }
                 wakers.extend(peer.wakers());
             }
-            net.forget_if_over(id);
+            net.remove_if_closed(id);
         }
         drop(net);
         wake(wakers);

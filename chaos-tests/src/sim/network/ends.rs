@@ -7,15 +7,15 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use node::seams::{Accepted, BoxByteStream, Connector, Listener};
+use node::environment::{BoxByteStream, Connector, IncomingConnection, Listener};
 use openraft_rt_sim::SimSleep;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::{
-    BACKLOG, CONNECT_RETRY, Connection, End, Gone, LATE, Late, Network, Pending, Pipe,
-    RETRANSMIT_MAX, WINDOW_BYTES, wake,
+    BACKLOG, CONNECT_RETRY, CloseReason, Connection, ConnectionEnd, LATE_THRESHOLD, LateSegment,
+    Network, PendingConnection, Pipe, RETRANSMIT_MAX, WINDOW_BYTES, wake,
 };
-use crate::sim::{Host, Life, World};
+use crate::sim::{Host, HostLifetime, World};
 
 /// Opens connections from a host.
 #[derive(Clone)]
@@ -27,18 +27,18 @@ pub struct SimConnector {
 impl Connector for SimConnector {
     fn connect(&self, address: &str) -> BoxFuture<'static, io::Result<BoxByteStream>> {
         let Self { network, host } = self.clone();
-        let life = network.world.life_acting_for(host);
+        let lifetime = network.world.lifetime_for(host);
         let address = address.to_owned();
         Box::pin(async move {
-            let stream = network.connect(life, &address).await?;
+            let stream = network.connect(lifetime, &address).await?;
             Ok(Box::new(stream) as BoxByteStream)
         })
     }
 }
 
 impl Network {
-    async fn connect(&self, life: Life, address: &str) -> io::Result<SimStream> {
-        let from = life.host;
+    async fn connect(&self, lifetime: HostLifetime, address: &str) -> io::Result<SimStream> {
+        let from = lifetime.host;
         let to: Host = address
             .split_once(':')
             .and_then(|(host, _)| host.parse().ok())
@@ -50,12 +50,12 @@ impl Network {
         };
         let mut retry = CONNECT_RETRY;
         loop {
-            let (lost, there) = {
+            let (lost, peer) = {
                 let mut net = self.net();
                 (net.is_cut(from, to) || net.is_lost(from, to), net.delay(from, to))
             };
             if !lost {
-                self.world.sleep(there).await;
+                self.world.sleep(peer).await;
                 let (answered, back) = {
                     let mut net = self.net();
                     let lost = net.is_cut(to, from) || net.is_lost(to, from);
@@ -69,10 +69,10 @@ impl Network {
                     let refused = !self.net().listeners.contains_key(address);
                     self.world.sleep(back).await;
                     if refused {
-                        self.world.event(format_args!("{address} refuses {from}"));
+                        self.world.record_event(format_args!("{address} refuses {from}"));
                         return Err(io::ErrorKind::ConnectionRefused.into());
                     }
-                    return self.establish(life, address, from.address(port));
+                    return self.establish(lifetime, address, from.address(port));
                 }
             }
             self.world.sleep(retry).await;
@@ -80,9 +80,14 @@ impl Network {
         }
     }
 
-    fn establish(&self, life: Life, address: &str, from: String) -> io::Result<SimStream> {
+    fn establish(
+        &self,
+        lifetime: HostLifetime,
+        address: &str,
+        from: String,
+    ) -> io::Result<SimStream> {
         let now = self.world.now();
-        if !self.world.is_alive(life) {
+        if !self.world.is_alive(lifetime) {
             return Err(io::ErrorKind::NotConnected.into());
         }
         let mut net = self.net();
@@ -90,22 +95,25 @@ impl Network {
             // The listener closed during this round trip.
             return Err(io::ErrorKind::ConnectionReset.into());
         };
-        let listening = backlog.life;
-        let last_leg = net.transit(life.host, listening.host);
+        let listening = backlog.lifetime;
+        let last_leg = net.transit(lifetime.host, listening.host);
         net.next_connection += 1;
         let connection = net.next_connection;
-        let ends = [End::new(life), End::new(listening)];
+        let ends = [ConnectionEnd::new(lifetime), ConnectionEnd::new(listening)];
         let pipes = [Pipe::default(), Pipe::default()];
         net.connections.insert(connection, Connection { ends, pipes });
         let mut waker = None;
         if let Some(backlog) = net.listeners.get_mut(address) {
-            backlog.queue.push_back(Pending { at: now + last_leg, connection, from });
+            backlog.queue.push_back(PendingConnection { at: now + last_leg, connection, from });
             waker = backlog.waker.take();
         }
         drop(net);
-        self.world.event(format_args!("connection {connection} from {} to {address}", life.host));
+        self.world.record_event(format_args!(
+            "connection {connection} from {} to {address}",
+            lifetime.host
+        ));
         wake(waker.into_iter().collect());
-        Ok(SimStream::new(self, connection, 0, life))
+        Ok(SimStream::new(self, connection, 0, lifetime))
     }
 }
 
@@ -113,7 +121,7 @@ impl Network {
 pub struct SimListener {
     pub(super) network: Network,
     pub(super) address: String,
-    pub(super) life: Life,
+    pub(super) lifetime: HostLifetime,
     pub(super) timer: Option<SimSleep>,
 }
 
@@ -125,20 +133,20 @@ impl SimListener {
 }
 
 impl Listener for SimListener {
-    fn accept(&mut self) -> BoxFuture<'_, io::Result<Accepted>> {
+    fn accept(&mut self) -> BoxFuture<'_, io::Result<IncomingConnection>> {
         Box::pin(poll_fn(move |cx| self.poll_accept(cx)))
     }
 }
 
 impl SimListener {
-    fn poll_accept(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<Accepted>> {
+    fn poll_accept(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<IncomingConnection>> {
         let world = &self.network.world;
         loop {
             let now = world.now();
             let due = {
                 let mut net = self.network.net();
                 let backlog = net.listeners.get_mut(&self.address);
-                let Some(backlog) = backlog.filter(|b| b.life == self.life) else {
+                let Some(backlog) = backlog.filter(|b| b.lifetime == self.lifetime) else {
                     return Poll::Ready(Err(io::ErrorKind::NotConnected.into()));
                 };
                 // Handshakes complete in the order of their last segments.
@@ -151,9 +159,9 @@ impl SimListener {
                     && let Some(pending) = backlog.queue.remove(place)
                 {
                     drop(net);
-                    let Pending { connection, from, .. } = pending;
-                    let stream = SimStream::new(&self.network, connection, 1, self.life);
-                    return Poll::Ready(Ok(Accepted { stream: Box::new(stream), from }));
+                    let PendingConnection { connection, from, .. } = pending;
+                    let stream = SimStream::new(&self.network, connection, 1, self.lifetime);
+                    return Poll::Ready(Ok(IncomingConnection { stream: Box::new(stream), from }));
                 }
                 backlog.waker = Some(cx.waker().clone());
                 at
@@ -172,14 +180,14 @@ impl Drop for SimListener {
     fn drop(&mut self) {
         let mut net = self.network.net();
         let Some(backlog) = net.listeners.get(&self.address) else { return };
-        if backlog.life != self.life || !self.network.world.is_alive(self.life) {
+        if backlog.lifetime != self.lifetime || !self.network.world.is_alive(self.lifetime) {
             return;
         }
         let queue = net.listeners.remove(&self.address).map(|b| b.queue).unwrap_or_default();
         drop(net);
-        for Pending { connection, .. } in queue {
+        for PendingConnection { connection, .. } in queue {
             // Pending connections are dropped with the listener.
-            drop(SimStream::new(&self.network, connection, 1, self.life));
+            drop(SimStream::new(&self.network, connection, 1, self.lifetime));
         }
     }
 }
@@ -189,15 +197,15 @@ struct SimStream {
     network: Network,
     connection: u64,
     end: usize,
-    life: Life,
+    lifetime: HostLifetime,
     read_timer: Option<(Duration, SimSleep)>,
     write_timer: Option<(Duration, SimSleep)>,
 }
 
 impl SimStream {
-    fn new(network: &Network, connection: u64, end: usize, life: Life) -> Self {
+    fn new(network: &Network, connection: u64, end: usize, lifetime: HostLifetime) -> Self {
         let network = network.clone();
-        Self { network, connection, end, life, read_timer: None, write_timer: None }
+        Self { network, connection, end, lifetime, read_timer: None, write_timer: None }
     }
 }
 
@@ -234,12 +242,12 @@ impl AsyncRead for SimStream {
             let now = this.network.world.now();
             let due = {
                 let mut net = this.network.net();
-                let way = net.direction(this.connection, this.end);
-                let ack_cut = way.is_some_and(|(here, there)| net.is_cut(here, there));
+                let direction = net.direction(this.connection, this.end);
+                let ack_cut = direction.is_some_and(|(local, peer)| net.is_cut(local, peer));
                 let Some(connection) = net.connections.get_mut(&this.connection) else {
                     return Poll::Ready(Err(io::ErrorKind::ConnectionReset.into()));
                 };
-                if connection.ends[this.end].gone.is_some() {
+                if connection.ends[this.end].close_reason.is_some() {
                     return Poll::Ready(Err(io::ErrorKind::ConnectionReset.into()));
                 }
                 let pipe = &mut connection.pipes[1 - this.end];
@@ -270,10 +278,10 @@ impl AsyncRead for SimStream {
                 let taken = buffer.filled().len() - before;
                 if taken > 0 {
                     let writer = connection.ends[1 - this.end].write_waker.take();
-                    if let (Some((_, from)), Some(sent_at)) = (way, sent_at)
-                        && now > sent_at + LATE
+                    if let (Some((_, from)), Some(sent_at)) = (direction, sent_at)
+                        && now > sent_at + LATE_THRESHOLD
                     {
-                        net.late.push(Late { from, sent_at, read_at: now });
+                        net.late.push(LateSegment { from, sent_at, read_at: now });
                     }
                     drop(net);
                     if !ack_cut && let Some(writer) = writer {
@@ -315,7 +323,7 @@ impl AsyncWrite for SimStream {
                 };
                 let end = &mut connection.ends[this.end];
                 let pipe = &connection.pipes[this.end];
-                if end.gone.is_some() || pipe.finished {
+                if end.close_reason.is_some() || pipe.finished {
                     return Poll::Ready(Err(io::ErrorKind::BrokenPipe.into()));
                 }
                 if end.reset_at.is_some_and(|at| at <= now) {
@@ -361,14 +369,14 @@ impl AsyncWrite for SimStream {
 
 impl Drop for SimStream {
     fn drop(&mut self) {
-        if !self.network.world.is_alive(self.life) {
+        if !self.network.world.is_alive(self.lifetime) {
             // The crash itself resets the connection.
             return;
         }
         let now = self.network.world.now();
         let mut net = self.network.net();
         let Some(connection) = net.connections.get_mut(&self.connection) else { return };
-        if connection.ends[self.end].gone.is_some() {
+        if connection.ends[self.end].close_reason.is_some() {
             return;
         }
         let finished = connection.pipes[self.end].finished;
@@ -377,10 +385,10 @@ impl Drop for SimStream {
             wakers = net.send(self.connection, self.end, None, now);
         }
         if let Some(connection) = net.connections.get_mut(&self.connection) {
-            connection.ends[self.end].gone = Some(Gone::Closed);
+            connection.ends[self.end].close_reason = Some(CloseReason::Closed);
         }
-        wakers.extend(net.answer_for_the_gone(self.connection, now));
-        net.forget_if_over(self.connection);
+        wakers.extend(net.schedule_resets(self.connection, now));
+        net.remove_if_closed(self.connection);
         drop(net);
         wake(wakers);
     }

@@ -1,6 +1,6 @@
 use std::io;
 
-use node::seams::{BoxByteStream, Connector, Listener};
+use node::environment::{BoxByteStream, Connector, Listener};
 use openraft_rt::AsyncRuntime;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
@@ -33,7 +33,7 @@ fn bytes_and_eof_arrive_in_order_after_delay() {
     run(1, |world| async move {
         let network = Network::new(&world);
         let (mut a, mut b) = pair(&network).await;
-        let began = world.now();
+        let start = world.now();
         for byte in 0..100 {
             a.write_all(&[byte]).await.expect("written");
         }
@@ -42,7 +42,7 @@ fn bytes_and_eof_arrive_in_order_after_delay() {
         b.read_to_end(&mut seen).await.expect("read");
         assert_eq!(seen, (0..100).collect::<Vec<_>>());
         let link = Link::default();
-        let took = world.now() - began;
+        let took = world.now() - start;
         assert!(took >= link.delay && took <= link.delay + link.jitter, "{took:?}");
         // The reverse direction is still open.
         b.write_all(b"x").await.expect("written");
@@ -63,16 +63,16 @@ fn rate_limit_bounds_throughput_and_short_message_delay() {
         let queue = SECOND / 2;
         let rate = Some(Rate { bytes_per_second: 100_000, queue });
         network.set_link(A, B, Link { rate, ..Link::default() });
-        let began = world.now();
+        let start = world.now();
         for _ in 0..10 {
             a.write_all(&[0; 20_000]).await.expect("written");
         }
         urgent.write_all(b"x").await.expect("written");
         other.read_u8().await.expect("read");
-        let took = world.now() - began;
+        let took = world.now() - start;
         assert!(took >= queue && took < queue + SECOND / 100, "{took:?}");
         b.read_exact(&mut [0; 200_000]).await.expect("read");
-        let took = world.now() - began;
+        let took = world.now() - start;
         assert!(took >= 2 * SECOND && took < 2 * SECOND + SECOND / 100, "{took:?}");
     });
 }
@@ -84,14 +84,14 @@ fn lost_segment_delays_later_segments() {
         let (mut a, mut b) = pair(&network).await;
         let lossy = Link { loss: 0.3, ..Link::default() };
         network.set_link(A, B, lossy);
-        let began = world.now();
+        let start = world.now();
         for byte in 0..20 {
             a.write_all(&[byte]).await.expect("written");
         }
         let mut seen = [0; 20];
         b.read_exact(&mut seen).await.expect("read");
         assert!(seen.is_sorted());
-        assert!(world.now() - began >= RETRANSMIT_FIRST);
+        assert!(world.now() - start >= RETRANSMIT_FIRST);
     });
 }
 
@@ -156,9 +156,9 @@ fn connect_over_cut_link_hangs_until_healed() {
             after.sleep(2 * SECOND).await;
             healer.heal(B, A);
         });
-        let began = world.now();
+        let start = world.now();
         assert!(opening.await.is_ok());
-        assert!(world.now() - began >= 3 * SECOND);
+        assert!(world.now() - start >= 3 * SECOND);
     });
 }
 

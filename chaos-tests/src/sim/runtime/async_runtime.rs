@@ -15,7 +15,9 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use tokio::sync::oneshot;
 
-use super::{BLOCKING_DELAY_MAX, BoxedTask, Entered, Host, Shell, Task, World, virtual_nanos};
+use super::{
+    BLOCKING_DELAY_MAX, BoxedTask, EnterGuard, Host, Task, TaskWrapper, World, virtual_nanos,
+};
 use crate::sim::{lock, mix};
 
 /// A single-threaded runtime that runs many hosts in virtual time.
@@ -46,7 +48,7 @@ impl Drop for NodeRuntime {
         // Task destructors read clocks and cancel timers, so run them inside the runtime, in their
         // own lives. Tasks spawned by a destructor are dropped in the next round.
         let world = self.world.clone();
-        world.state().over = true;
+        world.state().is_over = true;
         self.inner.block_on(async {
             loop {
                 let tasks: Vec<_> = {
@@ -58,11 +60,11 @@ impl Drop for NodeRuntime {
                     break;
                 }
                 for task in tasks {
-                    world.drop_future(task.life, &task);
+                    world.drop_future(task.lifetime, &task);
                 }
             }
             let mut state = world.state();
-            let kept = (
+            let saved = (
                 std::mem::take(&mut state.crash_hooks),
                 state.main_waker.take(),
                 state
@@ -72,7 +74,7 @@ impl Drop for NodeRuntime {
                     .collect::<Vec<_>>(),
             );
             drop(state);
-            drop(kept);
+            drop(saved);
         });
     }
 }
@@ -170,7 +172,7 @@ impl Sub for NodeInstant {
 impl Instant for NodeInstant {
     #[track_caller]
     fn now() -> Self {
-        let host = World::current_life().host;
+        let host = World::current_lifetime().host;
         let now = virtual_nanos();
         Self(World::current().with_host(host, |h| h.clock.local(now)))
     }
@@ -251,13 +253,13 @@ impl AsyncRuntime for NodeRuntime {
         T::Output: OptionalSend + 'static,
     {
         let world = World::current();
-        let life = World::current_life();
+        let lifetime = World::current_lifetime();
         let (sender, receiver) = oneshot::channel();
         let observer = world.clone();
         let future: BoxedTask = Box::pin(async move {
             let outcome = future.await;
             // A task that crashed its own host must not report a result.
-            if observer.is_alive(life) {
+            if observer.is_alive(lifetime) {
                 // The join handle may have been dropped.
                 let _ = sender.send(outcome);
             }
@@ -269,19 +271,19 @@ impl AsyncRuntime for NodeRuntime {
         };
         let task = Arc::new(Task {
             id,
-            life,
+            lifetime,
             future: Mutex::new(Some(future)),
             waker: Mutex::new(None),
             held: Mutex::new(false),
             panic: Mutex::new(None),
         });
-        world.with_host(life.host, |h| {
-            if h.generation == life.generation {
+        world.with_host(lifetime.host, |h| {
+            if h.generation == lifetime.generation {
                 h.tasks.insert(id, task.clone());
             }
         });
         // The underlying runtime sees only the shell complete; the result goes through the channel.
-        drop(SimRuntime::spawn(Shell { world, task: task.clone() }));
+        drop(SimRuntime::spawn(TaskWrapper { world, task: task.clone() }));
         NodeJoinHandle { receiver, task }
     }
 
@@ -292,7 +294,7 @@ impl AsyncRuntime for NodeRuntime {
 
     #[track_caller]
     fn sleep_until(deadline: NodeInstant) -> NodeSleep {
-        let host = World::current_life().host;
+        let host = World::current_lifetime().host;
         NodeSleep { world: World::current(), host, deadline: deadline.0, timer: None }
     }
 
@@ -321,7 +323,7 @@ impl AsyncRuntime for NodeRuntime {
     #[track_caller]
     fn thread_rng() -> SmallRng {
         let world = World::current();
-        let host = World::current_life().host;
+        let host = World::current_lifetime().host;
         let draw = world.with_host(host, |h| {
             h.draws += 1;
             h.draws
@@ -348,12 +350,12 @@ impl AsyncRuntime for NodeRuntime {
         F: Future<Output = T>,
     {
         let world = self.world.clone();
-        let outside = world.life(Host::Outside);
+        let outside = world.lifetime(Host::Outside);
         let mut future = Box::pin(future);
         self.inner.block_on(poll_fn(|cx| {
             world.state().main_waker = Some(cx.waker().clone());
             let polled = {
-                let _entered = Entered::new(&world, outside);
+                let _entered = EnterGuard::new(&world, outside);
                 future.as_mut().poll(cx)
             };
             let panics = std::mem::take(&mut world.state().panics);

@@ -6,14 +6,14 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Waker};
 
-use super::{Entered, Life, World, virtual_nanos};
+use super::{EnterGuard, HostLifetime, World, virtual_nanos};
 use crate::sim::{lock, mix};
 
 pub(super) type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 pub(super) struct Task {
     pub id: u64,
-    pub life: Life,
+    pub lifetime: HostLifetime,
     /// `None` while the task is being polled and after it has ended.
     pub future: Mutex<Option<BoxedTask>>,
     pub waker: Mutex<Option<Waker>>,
@@ -23,23 +23,23 @@ pub(super) struct Task {
 }
 
 /// The wrapper future that the underlying runtime polls for a task.
-pub(super) struct Shell {
+pub(super) struct TaskWrapper {
     pub world: World,
     pub task: Arc<Task>,
 }
 
-impl Future for Shell {
+impl Future for TaskWrapper {
     type Output = ();
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         let Self { world, task } = &*self;
-        let life = task.life;
+        let lifetime = task.lifetime;
         *lock(&task.waker) = Some(cx.waker().clone());
-        let over = world.state().over;
+        let over = world.state().is_over;
         let (alive, paused) =
-            world.with_host(life.host, |h| (h.generation == life.generation, h.paused));
+            world.with_host(lifetime.host, |h| (h.generation == lifetime.generation, h.paused));
         if over || !alive {
-            world.drop_future(life, task);
+            world.drop_future(lifetime, task);
             return Poll::Ready(());
         }
         if paused {
@@ -49,15 +49,15 @@ impl Future for Shell {
         let Some(mut future) = lock(&task.future).take() else { return Poll::Ready(()) };
         {
             let mut state = world.state();
-            let step = virtual_nanos() ^ mix(task.id, life.host.stream());
+            let step = virtual_nanos() ^ mix(task.id, lifetime.host.stream());
             state.fingerprint = mix(state.fingerprint, step);
         }
         let polled = {
-            let _entered = Entered::new(world, life);
+            let _entered = EnterGuard::new(world, lifetime);
             catch_unwind(AssertUnwindSafe(|| future.as_mut().poll(cx)))
         };
         match polled {
-            Ok(Poll::Pending) if world.is_alive(life) => {
+            Ok(Poll::Pending) if world.is_alive(lifetime) => {
                 *lock(&task.future) = Some(future);
                 return Poll::Pending;
             }
@@ -65,8 +65,8 @@ impl Future for Shell {
             Err(payload) => world.report_panic(task, payload.as_ref()),
         }
         *lock(&task.future) = Some(future);
-        world.drop_future(life, task);
-        world.with_host(life.host, |h| h.tasks.remove(&task.id));
+        world.drop_future(lifetime, task);
+        world.with_host(lifetime.host, |h| h.tasks.remove(&task.id));
         Poll::Ready(())
     }
 }

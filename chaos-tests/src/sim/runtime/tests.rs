@@ -1,7 +1,7 @@
 use std::panic::catch_unwind;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use node::seams::WallClock;
+use node::environment::WallClock;
 use openraft_rt::Instant;
 use rand::RngExt;
 
@@ -46,27 +46,27 @@ fn crashed_node_runs_no_tasks() {
 
 #[test]
 fn crash_drops_tasks_immediately_in_ending_life() {
-    struct Witness(Arc<Mutex<Vec<(Life, bool)>>>);
-    impl Drop for Witness {
+    struct DropRecorder(Arc<Mutex<Vec<(HostLifetime, bool)>>>);
+    impl Drop for DropRecorder {
         fn drop(&mut self) {
-            let life = World::current_life();
-            let alive = World::current().is_alive(life);
-            lock(&self.0).push((life, alive));
+            let lifetime = World::current_lifetime();
+            let alive = World::current().is_alive(lifetime);
+            lock(&self.0).push((lifetime, alive));
             // A task spawned by a destructor never runs.
             drop(NodeRuntime::spawn(async { panic!("a task ran after the crash") }));
         }
     }
     run(1, |world| async move {
         let seen = Arc::new(Mutex::new(Vec::new()));
-        let witness = Witness(seen.clone());
-        let life = world.life(NODE);
+        let witness = DropRecorder(seen.clone());
+        let lifetime = world.lifetime(NODE);
         world.spawn_on(NODE, async move {
             let _witness = witness;
             std::future::pending::<()>().await;
         });
         world.sleep(SECOND).await;
         world.crash(NODE);
-        assert_eq!(*lock(&seen), [(life, false)]);
+        assert_eq!(*lock(&seen), [(lifetime, false)]);
         world.sleep(SECOND).await;
     });
 }
@@ -74,14 +74,14 @@ fn crash_drops_tasks_immediately_in_ending_life() {
 #[test]
 fn node_can_crash_itself_and_be_awaited() {
     run(1, |world| async move {
-        let life = world.life(NODE);
+        let lifetime = world.lifetime(NODE);
         let inner = world.clone();
         let task = world.spawn_on(NODE, async move {
             NodeRuntime::sleep(SECOND).await;
             inner.crash(NODE);
             std::future::pending::<()>().await;
         });
-        world.ended(life).await;
+        world.wait_for_end(lifetime).await;
         assert_eq!(world.now(), SECOND);
         assert_eq!(task.await, Err(NodeJoinError::Cancelled));
         assert_eq!(world.spawn_on(NODE, async { 7 }).await, Ok(7));
@@ -109,11 +109,11 @@ fn paused_node_resumes_where_it_stopped() {
 #[test]
 fn clock_advances_while_node_is_paused() {
     run(1, |world| async move {
-        let before = world.within(NODE, NodeInstant::now);
+        let before = world.run_on(NODE, NodeInstant::now);
         world.pause(NODE);
         world.sleep(10 * SECOND).await;
         world.resume(NODE);
-        assert_eq!(world.within(NODE, NodeInstant::now) - before, 10 * SECOND);
+        assert_eq!(world.run_on(NODE, NodeInstant::now) - before, 10 * SECOND);
     });
 }
 
@@ -124,9 +124,9 @@ fn drift_affects_sleeps_instants_and_wall_time() {
         assert_eq!(wall.now_ms(), START_MS);
         world.set_drift_ppm(NODE, 100_000);
         let task = world.spawn_on(NODE, async {
-            let began = NodeInstant::now();
+            let start = NodeInstant::now();
             NodeRuntime::sleep(11 * SECOND).await;
-            NodeInstant::now() - began
+            NodeInstant::now() - start
         });
         assert_eq!(task.await, Ok(11 * SECOND));
         assert_eq!(world.now(), 10 * SECOND);
@@ -137,7 +137,7 @@ fn drift_affects_sleeps_instants_and_wall_time() {
 #[test]
 fn drift_change_adjusts_pending_sleeps() {
     run(1, |world| async move {
-        let sleeper = world.within(NODE, || NodeRuntime::sleep(10 * SECOND));
+        let sleeper = world.run_on(NODE, || NodeRuntime::sleep(10 * SECOND));
         let task = world.spawn_on(NODE, sleeper);
         world.sleep(5 * SECOND).await;
         world.set_drift_ppm(NODE, 1_000_000);
@@ -150,10 +150,10 @@ fn drift_change_adjusts_pending_sleeps() {
 fn wall_clock_jump_leaves_monotonic_clock_unchanged() {
     run(1, |world| async move {
         let wall = SimWallClock::new(&world, NODE);
-        let before = world.within(NODE, NodeInstant::now);
+        let before = world.run_on(NODE, NodeInstant::now);
         world.jump_wall_ms(NODE, -3_600_000);
         assert_eq!(wall.now_ms(), START_MS - 3_600_000);
-        assert_eq!(world.within(NODE, NodeInstant::now), before);
+        assert_eq!(world.run_on(NODE, NodeInstant::now), before);
         assert_eq!(SimWallClock::new(&world, Host::Node(2)).now_ms(), START_MS);
     });
 }
@@ -194,7 +194,7 @@ fn run_is_determined_by_seed() {
                     loop {
                         let wait = NodeRuntime::thread_rng().random_range(1..50);
                         NodeRuntime::sleep(Duration::from_millis(wait)).await;
-                        World::current().event("tick");
+                        World::current().record_event("tick");
                     }
                 });
             }

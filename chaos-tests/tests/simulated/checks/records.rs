@@ -7,18 +7,21 @@ use acd::reply::Reply;
 use acd::text::Attributes;
 use acd::time::LogTime;
 use chaos_tests::checks::{Invariant, Verdict};
-use chaos_tests::history::{FinalNode, FinalRecords, History, ReplicaAct};
+use chaos_tests::history::{FinalNode, FinalRecords, History, ReplicaAction};
 use node::storage::records::LoggedRecord;
 use proto::erased::hashed;
 
-use super::{BOTH, served};
-use crate::story::{Story, assert_bad, assert_good, call, change, contact, principal, verdict};
+use super::{BOTH_REPLICAS, served_call_history};
+use crate::history_builder::{
+    HistoryBuilder, assert_all_hold, assert_violated, call, contact, modify_entry, principal,
+    verdict,
+};
 
 /// Adds the records implied by the history's log to each node's disk.
 fn with_records(mut history: History) -> History {
     let mut records = Vec::new();
-    for act in &history.runs[0].acts {
-        let ReplicaAct::Applied(entry) = act else { continue };
+    for action in &history.runs[0].actions {
+        let ReplicaAction::Applied(entry) = action else { continue };
         let of = |event: &Event| match event {
             Event::Contact { what: ContactEvent::Closed(record), .. } => {
                 Some(Record::Contact(record.clone()))
@@ -33,12 +36,12 @@ fn with_records(mut history: History) -> History {
         records.extend(made.map(|(ordinal, record)| LoggedRecord {
             index: entry.index,
             ordinal,
-            stamp: entry.stamp,
+            timestamp: entry.stamp,
             record,
         }));
     }
     let last = records.last().expect("at least one record exists").index;
-    for node in &mut history.ending.as_mut().expect("the run ended").nodes {
+    for node in &mut history.final_state.as_mut().expect("the run ended").nodes {
         node.purged = Some(last - 1);
         let covered_to = Some(last);
         let records = records.clone();
@@ -48,9 +51,9 @@ fn with_records(mut history: History) -> History {
 }
 
 /// Returns a history in which `change` has modified one node's records.
-fn with_other_records(change: impl Fn(&mut FinalNode, &mut FinalRecords)) -> History {
-    let mut history = with_records(served().0.end());
-    let node = &mut history.ending.as_mut().expect("the run ended").nodes[1];
+fn with_changed_records(change: impl Fn(&mut FinalNode, &mut FinalRecords)) -> History {
+    let mut history = with_records(served_call_history().0.finish());
+    let node = &mut history.final_state.as_mut().expect("the run ended").nodes[1];
     let mut records = node.records.take().expect("the node has records");
     change(node, &mut records);
     node.records = Some(records);
@@ -59,15 +62,18 @@ fn with_other_records(change: impl Fn(&mut FinalNode, &mut FinalRecords)) -> His
 
 #[test]
 fn detects_lost_duplicated_altered_or_invented_records() {
-    assert_good(&with_records(served().0.end()));
+    assert_all_hold(&with_records(served_call_history().0.finish()));
     let edited = |edit: &dyn Fn(&mut Vec<LoggedRecord>)| {
-        assert_bad(&with_other_records(|_, kept| edit(&mut kept.records)), Invariant::I1);
+        assert_violated(
+            &with_changed_records(|_, stored| edit(&mut stored.records)),
+            Invariant::I1,
+        );
     };
     edited(&|records| {
         records.pop();
     });
     edited(&|records| records.insert(1, records[0].clone()));
-    edited(&|records| records[0].stamp = LogTime(7));
+    edited(&|records| records[0].timestamp = LogTime(7));
     edited(&|records| {
         let Some(Record::Contact(record)) = records.last_mut().map(|last| &mut last.record) else {
             unreachable!("the last event closes a contact")
@@ -76,26 +82,27 @@ fn detects_lost_duplicated_altered_or_invented_records() {
     });
     edited(&|records| {
         let record = records[0].record.clone();
-        records.push(LoggedRecord { index: 999, ordinal: 0, stamp: LogTime(7), record });
+        records.push(LoggedRecord { index: 999, ordinal: 0, timestamp: LogTime(7), record });
     });
 }
 
 /// Returns a history in which two customers hang up and the first is then erased. The nodes still
 /// have both records.
-fn erased() -> History {
-    let mut story = Story::new();
+fn erasure_history() -> History {
+    let mut builder = HistoryBuilder::new();
     for caller in ["anna", "bohdan"] {
         let ContactCommand::Enqueue(enqueue) = call(caller) else {
             unreachable!("the variant matches")
         };
-        let attributes = Attributes::default().behind("from", caller).expect("a valid attribute");
-        story.must("edge", ContactCommand::Enqueue(Enqueue { attributes, ..enqueue }));
-        story.must("edge", ContactCommand::HangUp { contact: contact(caller) });
+        let attributes =
+            Attributes::default().with_prepended("from", caller).expect("a valid attribute");
+        builder.must_execute("edge", ContactCommand::Enqueue(Enqueue { attributes, ..enqueue }));
+        builder.must_execute("edge", ContactCommand::HangUp { contact: contact(caller) });
     }
-    story.tick();
-    let last = story.index;
-    let mut history = with_records(story.end());
-    change(&mut history, last, &BOTH, |entry| {
+    builder.tick();
+    let last = builder.index;
+    let mut history = with_records(builder.finish());
+    modify_entry(&mut history, last, &BOTH_REPLICAS, |entry| {
         let customers = vec![hashed(7, "anna")];
         let (recordings, contacts) = (Vec::new(), Vec::new());
         let erase = ClusterCommand::Erase { key: 7, customers, recordings, contacts };
@@ -108,11 +115,11 @@ fn erased() -> History {
 #[test]
 fn detects_incomplete_or_excessive_erasure() {
     let without = |callers: &[&str], has_erased| {
-        let mut history = erased();
-        for node in &mut history.ending.as_mut().expect("the run ended").nodes {
-            let kept = node.records.as_mut().expect("the node has records");
-            kept.has_erased = has_erased;
-            kept.records.retain(|logged| match &logged.record {
+        let mut history = erasure_history();
+        for node in &mut history.final_state.as_mut().expect("the run ended").nodes {
+            let stored = node.records.as_mut().expect("the node has records");
+            stored.has_erased = has_erased;
+            stored.records.retain(|logged| match &logged.record {
                 Record::Contact(record) => !callers.contains(&record.contact.as_str()),
                 _ => true,
             });
@@ -120,26 +127,26 @@ fn detects_incomplete_or_excessive_erasure() {
         history
     };
     // A node may not have applied the erasure yet.
-    assert_good(&without(&[], false));
-    assert_good(&without(&["anna"], false));
-    assert_good(&without(&["anna"], true));
-    assert_bad(&without(&[], true), Invariant::I1);
-    assert_bad(&without(&["anna", "bohdan"], true), Invariant::I1);
+    assert_all_hold(&without(&[], false));
+    assert_all_hold(&without(&["anna"], false));
+    assert_all_hold(&without(&["anna"], true));
+    assert_violated(&without(&[], true), Invariant::I1);
+    assert_violated(&without(&["anna", "bohdan"], true), Invariant::I1);
 }
 
 #[test]
 fn detects_log_purged_before_records_are_durable() {
     let edited = |edit: &dyn Fn(&mut FinalNode, &mut FinalRecords)| {
-        assert_bad(&with_other_records(edit), Invariant::I5);
+        assert_violated(&with_changed_records(edit), Invariant::I5);
     };
-    edited(&|node, kept| node.purged = kept.covered_to.map(|to| to + 1));
-    edited(&|_, kept| *kept = FinalRecords::default());
-    edited(&|_, kept| kept.missing.push(3..=4));
-    edited(&|_, kept| kept.damaged = Some("a segment is damaged".into()));
+    edited(&|node, stored| node.purged = stored.covered_to.map(|to| to + 1));
+    edited(&|_, stored| *stored = FinalRecords::default());
+    edited(&|_, stored| stored.missing.push(3..=4));
+    edited(&|_, stored| stored.damaged = Some("a segment is damaged".into()));
 
     // Nodes without records prove nothing.
-    let mut none = with_records(served().0.end());
-    for node in &mut none.ending.as_mut().expect("the run ended").nodes {
+    let mut none = with_records(served_call_history().0.finish());
+    for node in &mut none.final_state.as_mut().expect("the run ended").nodes {
         (node.purged, node.records) = (None, Some(FinalRecords::default()));
     }
     assert!(matches!(verdict(&none, Invariant::I5), Verdict::Unknown { .. }));

@@ -16,44 +16,44 @@ use chaos_tests::cluster::{ADMIN, Cluster};
 use chaos_tests::sim::{Host, Network, NodeRuntime, World};
 use node::config::Profile;
 use node::raft::LogId;
-use node::replica::{Applied, Observer};
+use node::replica::{ObservedEntry, Observer};
 use node::submit::Answer;
 use openraft_rt::AsyncRuntime;
 pub use test_support::principal;
 
 /// The sites, in order of node ID.
-pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// The principal that acts for the agents.
 pub const DESK: &str = "desk";
 
 /// All events, with the stamps of their entries, as applied by the first node.
 #[derive(Clone, Default)]
-pub struct Record(Arc<Mutex<Vec<(LogTime, Event)>>>);
+pub struct EventLog(Arc<Mutex<Vec<(LogTime, Event)>>>);
 
-impl Record {
+impl EventLog {
     pub fn all(&self) -> Vec<(LogTime, Event)> {
         self.0.lock().unwrap().clone()
     }
 }
 
-struct Notes(Option<Record>);
+struct EventObserver(Option<EventLog>);
 
-impl Observer for Notes {
-    fn applied(&self, entry: Applied<'_>) {
-        if let Some(Record(record)) = &self.0 {
-            let events = entry.events.iter().map(|event| (entry.stamp, event.clone()));
+impl Observer for EventObserver {
+    fn applied(&self, entry: ObservedEntry<'_>) {
+        if let Some(EventLog(record)) = &self.0 {
+            let events = entry.events.iter().map(|event| (entry.timestamp, event.clone()));
             record.lock().unwrap().extend(events);
         }
     }
 
-    fn restored(&self, _: Option<LogId>, _: u128) {}
+    fn on_restored(&self, _: Option<LogId>, _: u128) {}
 }
 
-pub struct Centre {
+pub struct LoadCluster {
     pub world: World,
     pub network: Network,
     pub cluster: Arc<Cluster>,
-    pub record: Record,
+    pub events: EventLog,
 }
 
 pub fn queue(name: &str) -> QueueId {
@@ -64,18 +64,18 @@ pub fn site(name: &str) -> SiteId {
     SiteId::new(name).unwrap()
 }
 
-pub fn agent(queue: &str, city: &str, number: usize) -> AgentId {
-    AgentId::new(&format!("{queue}-{city}-{number}")).unwrap()
+pub fn agent(queue: &str, site: &str, number: usize) -> AgentId {
+    AgentId::new(&format!("{queue}-{site}-{number}")).unwrap()
 }
 
-pub fn edge(city: &str) -> PrincipalId {
-    principal(&format!("edge-{city}"))
+pub fn ingress_principal(site: &str) -> PrincipalId {
+    principal(&format!("edge-{site}"))
 }
 
 /// Waits up to two virtual minutes for a condition.
-pub async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
+pub async fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
     for _ in 0..2_400 {
-        if is_so() {
+        if condition() {
             return;
         }
         NodeRuntime::sleep(Duration::from_millis(50)).await;
@@ -83,43 +83,45 @@ pub async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
     panic!("timed out: {what}");
 }
 
-impl Centre {
+impl LoadCluster {
     /// Bootstraps a cluster with ingresses and a desktop server.
     pub async fn open(world: &World) -> Self {
         let network = Network::new(world);
-        let record = Record::default();
+        let events = EventLog::default();
         let observers = {
-            let record = record.clone();
+            let events = events.clone();
             // All nodes apply the same entries, so observing the first is enough.
             Arc::new(move |node| {
-                Arc::new(Notes((node == 1).then(|| record.clone()))) as Arc<dyn Observer>
+                Arc::new(EventObserver((node == 1).then(|| events.clone()))) as Arc<dyn Observer>
             })
         };
-        let cluster = Cluster::found(world, &network, &CITIES, Profile::Metro, observers);
+        let cluster = Cluster::found(world, &network, &SITES, Profile::Metro, observers);
         let cluster = Arc::new(cluster);
         for node in cluster.nodes() {
             cluster.start_node(node).await;
         }
         let members = |node| cluster.read(node, |centre| centre.nodes().count());
-        until("it is founded", || cluster.nodes().iter().all(|n| members(*n) == Some(3))).await;
-        let centre = Self { world: world.clone(), network, cluster, record };
+        wait_until("it is founded", || cluster.nodes().iter().all(|n| members(*n) == Some(3)))
+            .await;
+        let centre = Self { world: world.clone(), network, cluster, events };
         let grant = |who: PrincipalId, role, site| {
             let roles = Roles::of(&[role]);
             ConfigCommand::PutPrincipal { principal: who, roles, site, expected: None }
         };
         centre.configure(grant(principal(DESK), Role::Gateway, None)).await;
-        for city in CITIES {
-            centre.configure(grant(edge(city), Role::Ingress, Some(site(city)))).await;
+        for city in SITES {
+            centre.configure(grant(ingress_principal(city), Role::Ingress, Some(site(city)))).await;
         }
         centre
     }
 
-    pub async fn carry_out(&self, node: u64, who: PrincipalId, command: Command) -> Reply {
+    pub async fn must_execute(&self, node: u64, who: PrincipalId, command: Command) -> Reply {
         let submission = Submission::new(who, command);
         loop {
             let at = self.cluster.node(node).unwrap();
-            let asked = submission.clone();
-            let call = self.world.spawn_on(Host::Node(node), async move { at.call(&asked).await });
+            let request = submission.clone();
+            let call =
+                self.world.spawn_on(Host::Node(node), async move { at.call(&request).await });
             match call.await.unwrap() {
                 Answer::Committed { reply, .. } => return reply,
                 Answer::Unavailable { .. } => {}
@@ -130,11 +132,11 @@ impl Centre {
     }
 
     pub async fn configure(&self, command: ConfigCommand) {
-        self.carry_out(1, principal(ADMIN), command.into()).await;
+        self.must_execute(1, principal(ADMIN), command.into()).await;
     }
 
     /// Adds a queue with dedicated agents. It carries messages, which need no bridge.
-    pub async fn put_queue(&self, name: &str, site_policy: SitePolicy, agents_per_city: usize) {
+    pub async fn put_queue(&self, name: &str, site_policy: SitePolicy, agents_per_site: usize) {
         let config = QueueConfig {
             channels: Channels::of(&[Channel::Message]),
             wrap_up: Millis::ZERO,
@@ -142,8 +144,8 @@ impl Centre {
             ..QueueConfig::new(queue(name), Label::new(name).unwrap())
         };
         self.configure(ConfigCommand::PutQueue { config, expected: None }).await;
-        for city in CITIES {
-            for number in 0..agents_per_city {
+        for city in SITES {
+            for number in 0..agents_per_site {
                 let id = agent(name, city, number);
                 let config = AgentConfig {
                     name: Label::new(id.as_str()).unwrap(),

@@ -14,45 +14,47 @@ use acd::time::{LogTime, Millis};
 use chaos_tests::sim::{Host, NodeRuntime, World, run};
 use openraft_rt::AsyncRuntime;
 
-use super::centre::{CITIES, Centre, DESK, agent, edge, principal, queue, site, until};
+use super::centre::{
+    DESK, LoadCluster, SITES, agent, ingress_principal, principal, queue, site, wait_until,
+};
 
 /// Number of agents per queue and site.
 const AGENTS: usize = 3;
 /// Handling time per contact, so that three agents handle five contacts per second.
 const HANDLING: Duration = Duration::from_millis(600);
 const LOAD: Duration = Duration::from_secs(10);
-const SPILL_AFTER: Millis = Millis(2_000);
+const SPILL_DELAY: Millis = Millis(2_000);
 /// Site shares, in tenths.
 const SHARES: [u32; 3] = [5, 3, 2];
 
 /// Arrival interval per queue and site, in milliseconds. The first two queues overload the first
 /// site; the last is below every site's capacity.
-const PACES: [(&str, [u64; 3]); 3] =
+const ARRIVAL_INTERVALS: [(&str, [u64; 3]); 3] =
     [("any", [100, 250, 500]), ("local", [120, 500, 500]), ("shares", [300, 900, 900])];
 
 /// Runs the load at all three sites and returns all events.
-fn happened() -> Vec<(LogTime, Event)> {
+fn run_load() -> Vec<(LogTime, Event)> {
     run(11, |world: World| async move {
-        let centre = Arc::new(Centre::open(&world).await);
-        let shares = CITIES.iter().zip(SHARES).map(|(city, share)| (site(city), share)).collect();
-        let local = SitePolicy::LocalFirst { spill_after: SPILL_AFTER };
+        let centre = Arc::new(LoadCluster::open(&world).await);
+        let shares = SITES.iter().zip(SHARES).map(|(city, share)| (site(city), share)).collect();
+        let local = SitePolicy::LocalFirst { spill_after: SPILL_DELAY };
         let policies =
             [("any", SitePolicy::Any), ("local", local), ("shares", SitePolicy::Shares(shares))];
         for (name, policy) in policies {
             centre.put_queue(name, policy, AGENTS).await;
         }
-        let desks = world.spawn_on(Host::Outside, take_all(centre.clone()));
-        for (name, _) in PACES {
-            for (node, city) in (1..).zip(CITIES) {
+        let desks = world.spawn_on(Host::Outside, accept_offers(centre.clone()));
+        for (name, _) in ARRIVAL_INTERVALS {
+            for (node, city) in (1..).zip(SITES) {
                 for number in 0..AGENTS {
                     log_in(&centre, node, agent(name, city, number)).await;
                 }
             }
         }
         let mut arrivals = Vec::new();
-        for (name, paces) in PACES {
-            for ((node, city), pace) in (1..).zip(CITIES).zip(paces) {
-                let come = come(centre.clone(), node, city, name, pace);
+        for (name, paces) in ARRIVAL_INTERVALS {
+            for ((node, city), pace) in (1..).zip(SITES).zip(paces) {
+                let come = enqueue_contacts(centre.clone(), node, city, name, pace);
                 arrivals.push(world.spawn_on(Host::Outside, come));
             }
         }
@@ -60,57 +62,65 @@ fn happened() -> Vec<(LogTime, Event)> {
             coming.await.unwrap();
         }
         let waits = || centre.cluster.read(1, |state| state.tables().contacts().count());
-        until("all are served", || waits() == Some(0)).await;
+        wait_until("all are served", || waits() == Some(0)).await;
         drop(desks);
-        centre.record.all()
+        centre.events.all()
     })
 }
 
-async fn log_in(centre: &Centre, node: u64, agent: AgentId) {
+async fn log_in(centre: &LoadCluster, node: u64, agent: AgentId) {
     let log_in = AgentCommand::LogIn { agent: agent.clone(), node: NodeId(node) };
-    let reply = centre.carry_out(node, principal(DESK), log_in.into()).await;
+    let reply = centre.must_execute(node, principal(DESK), log_in.into()).await;
     let Reply::LoggedIn { epoch, .. } = reply else { panic!("{reply:?}") };
     let ready = AgentCommand::Ready { agent, epoch };
-    centre.carry_out(node, principal(DESK), ready.into()).await;
+    centre.must_execute(node, principal(DESK), ready.into()).await;
 }
 
 /// Enqueues one site's contacts for one queue.
-async fn come(centre: Arc<Centre>, node: u64, city: &'static str, name: &'static str, pace: u64) {
+async fn enqueue_contacts(
+    centre: Arc<LoadCluster>,
+    node: u64,
+    site: &'static str,
+    name: &'static str,
+    pace: u64,
+) {
     let pace = Duration::from_millis(pace);
     let count = LOAD.as_millis() / pace.as_millis();
     for number in 0..count {
-        let contact = ContactId::new(&format!("{name}:{city}:{number}")).unwrap();
+        let contact = ContactId::new(&format!("{name}:{site}:{number}")).unwrap();
         let enqueue = Enqueue::new(contact, queue(name), Channel::Message);
-        centre.carry_out(node, edge(city), ContactCommand::Enqueue(enqueue).into()).await;
+        centre
+            .must_execute(node, ingress_principal(site), ContactCommand::Enqueue(enqueue).into())
+            .await;
         NodeRuntime::sleep(pace).await;
     }
 }
 
 /// Accepts all offers, and ends each contact after its handling time.
-async fn take_all(centre: Arc<Centre>) {
+async fn accept_offers(centre: Arc<LoadCluster>) {
     let (_, mut watch) = centre.cluster.node(1).unwrap().state().watch(|_| ());
     loop {
         let entry = watch.next().await.unwrap();
         for event in &entry.events {
             if let Event::Contact { contact, what: ContactEvent::Offered { token, .. } } = event {
-                let take = take(centre.clone(), contact.clone(), *token);
+                let take = handle_contact(centre.clone(), contact.clone(), *token);
                 drop(centre.world.spawn_on(Host::Outside, take));
             }
         }
     }
 }
 
-async fn take(centre: Arc<Centre>, contact: ContactId, token: OfferToken) {
+async fn handle_contact(centre: Arc<LoadCluster>, contact: ContactId, token: OfferToken) {
     let accept = WorkCommand::Accept { contact: contact.clone(), token };
-    centre.carry_out(1, principal(DESK), accept.into()).await;
+    centre.must_execute(1, principal(DESK), accept.into()).await;
     NodeRuntime::sleep(HANDLING).await;
     let complete = WorkCommand::Complete { contact, token, disposition: None, resolved: None };
-    centre.carry_out(1, principal(DESK), complete.into()).await;
+    centre.must_execute(1, principal(DESK), complete.into()).await;
 }
 
 /// A waiting contact of a queue.
-struct Waiting {
-    place: (i64, usize),
+struct WaitingContact {
+    position: (i64, usize),
     since: LogTime,
     site: SiteId,
     spilled: Option<LogTime>,
@@ -119,27 +129,27 @@ struct Waiting {
 #[derive(Default)]
 struct Counts {
     offers: u32,
-    elsewhere: u32,
+    remote_offers: u32,
     spilled: u32,
     by_site: BTreeMap<SiteId, u32>,
     /// Offers that were made while other contacts waited.
-    chosen: u32,
+    contested_offers: u32,
 }
 
 /// Replays one queue's events. `look` is called for each offer, with the waiting contacts and the
 /// available agents, longest idle first.
-fn walk(
+fn replay_queue(
     happened: &[(LogTime, Event)],
     name: &str,
-    look: impl Fn(
+    visit: impl Fn(
         &Counts,
         (&ContactId, &AgentId, &SiteId),
-        &BTreeMap<ContactId, Waiting>,
+        &BTreeMap<ContactId, WaitingContact>,
         &VecDeque<AgentId>,
     ),
 ) -> Counts {
     let is_own = |id: &str, end: char| id.starts_with(&format!("{name}{end}"));
-    let mut waiting: BTreeMap<ContactId, Waiting> = BTreeMap::new();
+    let mut waiting: BTreeMap<ContactId, WaitingContact> = BTreeMap::new();
     let mut free: VecDeque<AgentId> = VecDeque::new();
     let mut with: BTreeMap<ContactId, AgentId> = BTreeMap::new();
     let mut counts = Counts::default();
@@ -152,9 +162,9 @@ fn walk(
             Event::Contact { contact, what } if is_own(contact.as_str(), ':') => match what {
                 ContactEvent::Enqueued { effective, site, .. } => {
                     arrived += 1;
-                    let (place, site) = ((*effective, arrived), site.clone());
+                    let (position, site) = ((*effective, arrived), site.clone());
                     let since = *stamp;
-                    let waits = Waiting { place, since, site, spilled: None };
+                    let waits = WaitingContact { position, since, site, spilled: None };
                     waiting.insert(contact.clone(), waits);
                 }
                 ContactEvent::Spilled => {
@@ -162,10 +172,10 @@ fn walk(
                     waiting.get_mut(contact).unwrap().spilled = Some(*stamp);
                 }
                 ContactEvent::Offered { agent, site, .. } => {
-                    look(&counts, (contact, agent, site), &waiting, &free);
+                    visit(&counts, (contact, agent, site), &waiting, &free);
                     counts.offers += 1;
-                    counts.chosen += u32::from(waiting.len() > 1);
-                    counts.elsewhere += u32::from(waiting[contact].site != *site);
+                    counts.contested_offers += u32::from(waiting.len() > 1);
+                    counts.remote_offers += u32::from(waiting[contact].site != *site);
                     *counts.by_site.entry(site.clone()).or_default() += 1;
                     waiting.remove(contact);
                     free.retain(|other| other != agent);
@@ -186,40 +196,49 @@ fn walk(
 
 #[test]
 fn each_site_policy_distributes_contacts_as_documented() {
-    let happened = happened();
-    any_is_one_queue_for_all_cities(&happened);
-    local_first_keeps_contacts_at_home_for_its_time(&happened);
-    shares_are_kept_at_every_moment(&happened);
+    let happened = run_load();
+    any_policy_pools_all_sites(&happened);
+    local_first_stays_local_until_spill(&happened);
+    shares_always_hold(&happened);
 }
 
-fn any_is_one_queue_for_all_cities(happened: &[(LogTime, Event)]) {
-    let counts = walk(happened, "any", |_, (contact, agent, _), waiting, free| {
-        let first = waiting.values().map(|waits| waits.place).min();
-        assert_eq!(first, Some(waiting[contact].place), "{contact} is not first in the queue");
+fn any_policy_pools_all_sites(happened: &[(LogTime, Event)]) {
+    let counts = replay_queue(happened, "any", |_, (contact, agent, _), waiting, free| {
+        let first = waiting.values().map(|waits| waits.position).min();
+        assert_eq!(first, Some(waiting[contact].position), "{contact} is not first in the queue");
         assert_eq!(free.front(), Some(agent), "{contact}: another agent was idle for longer");
     });
     assert_eq!(counts.offers, 100 + 40 + 20);
-    assert!(counts.chosen > 20, "enough offers had several candidates: {}", counts.chosen);
+    assert!(
+        counts.contested_offers > 20,
+        "enough offers had several candidates: {}",
+        counts.contested_offers
+    );
     // Only a third of the agents are at the contact's own site.
-    assert!(counts.elsewhere * 2 > counts.offers, "{} of {}", counts.elsewhere, counts.offers);
+    assert!(
+        counts.remote_offers * 2 > counts.offers,
+        "{} of {}",
+        counts.remote_offers,
+        counts.offers
+    );
 }
 
-fn local_first_keeps_contacts_at_home_for_its_time(happened: &[(LogTime, Event)]) {
-    let counts = walk(happened, "local", |_, (contact, _, at), waiting, free| {
+fn local_first_stays_local_until_spill(happened: &[(LogTime, Event)]) {
+    let counts = replay_queue(happened, "local", |_, (contact, _, at), waiting, free| {
         let waits = &waiting[contact];
         if waits.site == *at {
             return;
         }
         let spilled =
             waits.spilled.unwrap_or_else(|| panic!("{contact} went to another site immediately"));
-        assert!(spilled.since(waits.since) >= SPILL_AFTER, "{contact} spilled over too soon");
+        assert!(spilled.since(waits.since) >= SPILL_DELAY, "{contact} spilled over too soon");
         let home = format!("local-{}-", waits.site);
         let at_home = free.iter().find(|agent| agent.as_str().starts_with(&home));
         assert_eq!(at_home, None, "{contact}: a local agent was available");
     });
     assert_eq!(counts.offers, 83 + 20 + 20);
-    assert!(counts.spilled > 5 && counts.elsewhere > 5, "{} spilled", counts.spilled);
-    assert!(counts.elsewhere <= counts.spilled);
+    assert!(counts.spilled > 5 && counts.remote_offers > 5, "{} spilled", counts.spilled);
+    assert!(counts.remote_offers <= counts.spilled);
     // Sites with spare capacity keep all their contacts.
     let sent: BTreeSet<_> = happened
         .iter()
@@ -230,20 +249,20 @@ fn local_first_keeps_contacts_at_home_for_its_time(happened: &[(LogTime, Event)]
             _ => None,
         })
         .collect();
-    assert_eq!(sent, BTreeSet::from([CITIES[0]]));
+    assert_eq!(sent, BTreeSet::from([SITES[0]]));
 }
 
-fn shares_are_kept_at_every_moment(happened: &[(LogTime, Event)]) {
+fn shares_always_hold(happened: &[(LogTime, Event)]) {
     let all: u32 = SHARES.iter().sum();
-    let counts = walk(happened, "shares", |before, (contact, _, at), _, _| {
+    let counts = replay_queue(happened, "shares", |before, (contact, _, at), _, _| {
         let offers = before.offers + 1;
-        for (city, share) in CITIES.iter().zip(SHARES) {
+        for (city, share) in SITES.iter().zip(SHARES) {
             let city = site(city);
-            let had = before.by_site.get(&city).copied().unwrap_or_default();
-            let has = had + u32::from(city == *at);
+            let count_before = before.by_site.get(&city).copied().unwrap_or_default();
+            let count_after = count_before + u32::from(city == *at);
             // Each site is within one contact of its share.
-            let (is, should) = (has * all, offers * share);
-            assert!(is.abs_diff(should) <= all, "{contact}: {city} has {has} of {offers}");
+            let (is, should) = (count_after * all, offers * share);
+            assert!(is.abs_diff(should) <= all, "{contact}: {city} has {count_after} of {offers}");
         }
     });
     assert_eq!(counts.offers, 33 + 11 + 11);

@@ -12,24 +12,24 @@ use acd::time::LogTime;
 use chaos_tests::sim::{Host, NodeRuntime, SimWallClock, World, run};
 use futures::{StreamExt, stream};
 use node::identity::{client_config, node_name};
-use node::rpc::{Channel, Dial, Timer};
+use node::rpc::{Channel, DialConfig, Timer};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::DesktopRequest;
 use proto::api::v1::desktop_client::DesktopClient;
 use proto::api::v1::desktop_event::Event as Told;
 use proto::api::v1::desktop_request::{Open, Request};
 
-use super::centre::{CITIES, Centre, DESK, agent, principal, until};
+use super::centre::{DESK, LoadCluster, SITES, agent, principal, wait_until};
 
 /// Number of sessions at the node that dies. `quorumcall bench --lose-node` tests 10,000 in real
 /// time.
 const SESSIONS: usize = 300;
 /// Number of sessions per connection.
-const PER_CONNECTION: usize = 100;
-/// Logins that a node admits per second, after an initial burst of `AT_ONCE`, its concurrency
+const SESSIONS_PER_CONNECTION: usize = 100;
+/// Logins that a node admits per second, after an initial burst of `LOGIN_BURST`, its concurrency
 /// limit.
-const PER_SECOND: u64 = 1_000;
-const AT_ONCE: u64 = 64;
+const LOGINS_PER_SECOND: u64 = 1_000;
+const LOGIN_BURST: u64 = 64;
 const QUEUE: &str = "storm";
 /// Maximum reconnect jitter of desktops, in milliseconds. Much shorter than the time needed to
 /// admit them all.
@@ -41,12 +41,12 @@ struct Server {
 }
 
 impl Server {
-    fn new(centre: &Centre) -> Self {
+    fn new(centre: &LoadCluster) -> Self {
         let identity = centre.cluster.identity(&principal(DESK));
         let host = Host::Client(1);
         let clock = Arc::new(SimWallClock::new(&centre.world, host));
         let tls = client_config(&identity, clock).unwrap();
-        let dial = |node| Dial {
+        let dial = |node| DialConfig {
             connector: Arc::new(centre.network.connector(host)),
             address: Host::Node(node).address(7400),
             server_name: node_name(centre.cluster.cluster_id(), NodeId(node)),
@@ -56,7 +56,7 @@ impl Server {
             keep_alive: Duration::from_secs(1),
         };
         let places = (1..=3).flat_map(|node| {
-            (0..SESSIONS.div_ceil(PER_CONNECTION)).map(move |number| (node, number))
+            (0..SESSIONS.div_ceil(SESSIONS_PER_CONNECTION)).map(move |number| (node, number))
         });
         let channel = |(node, number)| ((node, number), Channel::new(dial(node), Timer::start()));
         Self { channels: places.map(channel).collect() }
@@ -64,10 +64,10 @@ impl Server {
 
     /// Opens a session at `node` and returns when it ends.
     async fn keep_session(&self, node: u64, number: usize) {
-        let channel = self.channels[&(node, number / PER_CONNECTION)].clone();
+        let channel = self.channels[&(node, number / SESSIONS_PER_CONNECTION)].clone();
         let origin = hyper::Uri::from_static("https://quorumcall");
         let mut client = DesktopClient::with_origin(channel, origin);
-        let open = Request::Open(Open { agent: who(number).as_str().to_owned() });
+        let open = Request::Open(Open { agent: agent_id(number).as_str().to_owned() });
         let open = DesktopRequest { tag: 0, request: Some(open) };
         // The desktop sends nothing more, but keeps its half of the stream open.
         let requests = stream::iter([open]).chain(stream::pending());
@@ -81,8 +81,8 @@ impl Server {
     }
 }
 
-fn who(number: usize) -> acd::ids::AgentId {
-    agent(QUEUE, CITIES[number % 3], number / 3)
+fn agent_id(number: usize) -> acd::ids::AgentId {
+    agent(QUEUE, SITES[number % 3], number / 3)
 }
 
 /// Runs a desktop that stays at its home node until that fails, then tries the others in turn.
@@ -99,16 +99,16 @@ async fn desktop(server: Arc<Server>, home: u64, number: usize) {
 
 /// Returns the numbers of agents with a session at a live node and of agents who have lost their
 /// session.
-fn counts(centre: &Centre, at: u64, dead: Option<u64>) -> (usize, usize) {
+fn counts(centre: &LoadCluster, at: u64, dead: Option<u64>) -> (usize, usize) {
     let counts = centre.cluster.read(at, |state| {
         let agents = || state.tables().agents();
         let lost = |presence: &Presence| matches!(presence, Presence::Unreachable { .. });
         let unreachable = agents().filter(|agent| lost(&agent.presence)).count();
         let has_session = |session: &acd::agent::Session| Some(session.node.0) != dead;
-        let there = agents()
+        let connected = agents()
             .filter(|agent| !lost(&agent.presence))
             .filter(|agent| agent.session.as_ref().is_some_and(has_session));
-        (there.count(), unreachable)
+        (connected.count(), unreachable)
     });
     counts.unwrap()
 }
@@ -116,7 +116,7 @@ fn counts(centre: &Centre, at: u64, dead: Option<u64>) -> (usize, usize) {
 #[test]
 fn sessions_of_dead_node_reconnect_at_bounded_rate() {
     run(12, |world: World| async move {
-        let centre = Centre::open(&world).await;
+        let centre = LoadCluster::open(&world).await;
         centre.put_queue(QUEUE, SitePolicy::Any, SESSIONS / 3).await;
         // The first node records the events, so it must not die.
         let dies = if centre.cluster.leader() == Some(3) { 2 } else { 3 };
@@ -125,16 +125,16 @@ fn sessions_of_dead_node_reconnect_at_bounded_rate() {
             let desktop = desktop(server.clone(), dies, number);
             drop(world.spawn_on(Host::Client(1), desktop));
         }
-        until("all are logged in", || counts(&centre, 1, None).0 == SESSIONS).await;
-        let before = centre.record.all().len();
+        wait_until("all are logged in", || counts(&centre, 1, None).0 == SESSIONS).await;
+        let before = centre.events.all().len();
 
         world.crash(Host::Node(dies));
-        until("all are lost", || counts(&centre, 1, Some(dies)).0 < SESSIONS / 2).await;
-        until("all are back", || counts(&centre, 1, Some(dies)).0 == SESSIONS).await;
+        wait_until("all are lost", || counts(&centre, 1, Some(dies)).0 < SESSIONS / 2).await;
+        wait_until("all are back", || counts(&centre, 1, Some(dies)).0 == SESSIONS).await;
         NodeRuntime::sleep(Duration::from_secs(10)).await;
         assert_eq!(counts(&centre, 1, Some(dies)), (SESSIONS, 0), "all sessions have moved");
 
-        let record = centre.record.all();
+        let record = centre.events.all();
         assert_rate(&record[..before], SESSIONS);
         assert_order(&record[..before]);
         assert_rate(&record[before..], SESSIONS);
@@ -143,17 +143,17 @@ fn sessions_of_dead_node_reconnect_at_bounded_rate() {
 
 /// Checks that the sessions of each connection were admitted in order.
 fn assert_order(record: &[(LogTime, Event)]) {
-    let numbers: BTreeMap<_, _> = (0..SESSIONS).map(|number| (who(number), number)).collect();
+    let numbers: BTreeMap<_, _> = (0..SESSIONS).map(|number| (agent_id(number), number)).collect();
     let logged_in = record.iter().filter_map(|(_, event)| match event {
         Event::Agent { agent, what: AgentEvent::LoggedIn { .. } } => numbers.get(agent).copied(),
         _ => None,
     });
     let mut last: BTreeMap<usize, usize> = BTreeMap::new();
     for number in logged_in {
-        let before = last.insert(number / PER_CONNECTION, number);
+        let before = last.insert(number / SESSIONS_PER_CONNECTION, number);
         assert!(before.is_none_or(|before| before < number), "{number} after {before:?}");
     }
-    assert_eq!(last.len(), SESSIONS.div_ceil(PER_CONNECTION));
+    assert_eq!(last.len(), SESSIONS.div_ceil(SESSIONS_PER_CONNECTION));
 }
 
 /// Checks that no node exceeded its login rate in any interval.
@@ -170,7 +170,7 @@ fn assert_rate(record: &[(LogTime, Event)], expected: usize) {
             for (last, to) in stamps.iter().enumerate().skip(first) {
                 let (took, within) = ((last - first) as u64 + 1, to.since(*from).0 + 1);
                 // Logins in progress may have been admitted before their entries' stamps.
-                let most = 2 * AT_ONCE + within * PER_SECOND / 1_000;
+                let most = 2 * LOGIN_BURST + within * LOGINS_PER_SECOND / 1_000;
                 assert!(took <= most, "node {node} took {took} in {within} ms");
             }
         }

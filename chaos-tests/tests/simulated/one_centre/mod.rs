@@ -1,7 +1,7 @@
 //! A cluster of bare state machines: one executes commands, and a second applies the same log. It
 //! supports injected bugs, which the checks must detect.
 
-mod play;
+mod runner;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -18,19 +18,19 @@ use chaos_tests::history::{
 };
 #[cfg(any(debug_assertions, feature = "mutations"))]
 use chaos_tests::mutation::Mutation;
-use chaos_tests::workload::{Seen, Transport, Watch};
+use chaos_tests::workload::{Transport, Watch, WatchUpdate};
 use futures::StreamExt;
 use futures::channel::{mpsc, oneshot};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
-pub use play::{play, verdicts};
+pub use runner::{run_seed, verdicts};
 use test_support::MORNING;
 
-const CITIES: [&str; 3] = ["kyiv", "lviv", "odesa"];
+const SITES: [&str; 3] = ["kyiv", "lviv", "odesa"];
 
 /// The injected bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Broken {
+pub enum InjectedBug {
     Nothing,
     /// Replies before the entry is durable, and sometimes loses the entry.
     LosesAcknowledged,
@@ -39,17 +39,17 @@ pub enum Broken {
     SkipsInWatches,
     /// The state machine part of a mutation.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    Bug(Mutation),
+    Mutation(Mutation),
 }
 
-impl Broken {
+impl InjectedBug {
     /// Injects the bug into a replica's state machine. A restored state machine starts without it.
     #[allow(unused_variables, reason = "release builds have no bugs to switch on")]
-    fn put_into(self, replica: &mut Replica) {
+    fn inject_into(self, replica: &mut Replica) {
         #[cfg(any(debug_assertions, feature = "mutations"))]
         {
-            if let Self::Bug(mutation) = self {
-                replica.centre.mutate(mutation.of_centre(replica.node));
+            if let Self::Mutation(mutation) = self {
+                replica.centre.mutate(mutation.centre_mutation(replica.node));
             }
         }
     }
@@ -63,17 +63,17 @@ struct Replica {
 }
 
 struct State {
-    broken: Broken,
-    dice: u64,
+    bug: InjectedBug,
+    rng: u64,
     index: u64,
     replicas: Vec<Replica>,
     pending: VecDeque<(Submission, oneshot::Sender<Outcome>)>,
     /// Events by index, for resuming watches.
-    told: BTreeMap<u64, Arc<Vec<Event>>>,
-    watches: Vec<(u64, mpsc::UnboundedSender<Seen>)>,
+    events: BTreeMap<u64, Arc<Vec<Event>>>,
+    watches: Vec<(u64, mpsc::UnboundedSender<WatchUpdate>)>,
     /// Unreachable nodes, with their recovery times.
     down: BTreeMap<u64, u64>,
-    over: bool,
+    is_over: bool,
 }
 
 /// The transport to the cluster.
@@ -82,11 +82,11 @@ pub struct OneCentre {
     recorder: Recorder,
 }
 
-pub struct OneWatch(mpsc::UnboundedReceiver<Seen>);
+pub struct OneWatch(mpsc::UnboundedReceiver<WatchUpdate>);
 
 impl Watch for OneWatch {
-    async fn next(&mut self) -> Seen {
-        self.0.next().await.unwrap_or(Seen::Ended)
+    async fn next(&mut self) -> WatchUpdate {
+        self.0.next().await.unwrap_or(WatchUpdate::Ended)
     }
 }
 
@@ -112,22 +112,25 @@ impl Transport for OneCentre {
             return None;
         }
         let (sender, receiver) = mpsc::unbounded();
-        let first = state.told.first_key_value().map_or(0, |(index, _)| *index);
+        let first = state.events.first_key_value().map_or(0, |(index, _)| *index);
         let send = |seen| sender.unbounded_send(seen).expect("the receiver is alive");
         match from {
             Some(token) if token.index + 1 < first => {
-                send(Seen::Compacted);
+                send(WatchUpdate::Compacted);
                 return Some(OneWatch(receiver));
             }
             Some(token) => {
-                for (index, events) in state.told.range(token.index + 1..) {
+                for (index, events) in state.events.range(token.index + 1..) {
                     let token = ResumeToken { epoch: 1, index: *index };
-                    send(Seen::Entry { token, events: events.clone() });
+                    send(WatchUpdate::Entry { token, events: events.clone() });
                 }
             }
             None => {
                 let token = ResumeToken { epoch: 1, index: state.index };
-                send(Seen::Listed { token, contacts: contacts_of(&state.replicas[0].centre) });
+                send(WatchUpdate::Listed {
+                    token,
+                    contacts: contacts_of(&state.replicas[0].centre),
+                });
             }
         }
         state.watches.push((node, sender));
@@ -137,8 +140,8 @@ impl Transport for OneCentre {
 
 impl State {
     fn roll(&mut self, n: u64) -> u64 {
-        self.dice = self.dice.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        (self.dice >> 33) % n
+        self.rng = self.rng.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        (self.rng >> 33) % n
     }
 
     fn is_down(&self, node: u64) -> bool {
@@ -156,21 +159,21 @@ impl OneCentre {
     }
 
     /// Applies an entry to all replicas and sends its events to all watches.
-    fn entry(
+    fn apply_entry(
         &self,
         state: &mut State,
         mut batch: Vec<(Submission, Option<oneshot::Sender<Outcome>>)>,
     ) {
         state.index += 1;
         let (index, stamp) = (state.index, self.stamp());
-        let submissions: Vec<Submission> = batch.iter().map(|(s, _)| through_codec(s)).collect();
+        let submissions: Vec<Submission> = batch.iter().map(|(s, _)| round_trip(s)).collect();
         let shown: Vec<Submission> = batch.iter().map(|(s, _)| s.clone()).collect();
-        let lost = state.broken == Broken::LosesAcknowledged && state.roll(40) == 0;
+        let lost = state.bug == InjectedBug::LosesAcknowledged && state.roll(40) == 0;
         if lost {
             // Compute the reply on a copy of the state. No replica applies the entry.
             let mut copy = restored(&state.replicas[0].centre);
             let (answers, ..) = apply(&mut copy, index, stamp, &submissions);
-            answer(index, &mut batch, &answers);
+            send_replies(index, &mut batch, &answers);
             return;
         }
         let mut first: Option<(Vec<Answer>, Vec<Event>)> = None;
@@ -185,32 +188,32 @@ impl OneCentre {
                 events: events.clone(),
                 hash,
             };
-            self.recorder.applied(replica.run, entry);
+            self.recorder.record_apply(replica.run, entry);
             first.get_or_insert((answers, events));
         }
         let (answers, events) = first.expect("there is a replica");
-        answer(index, &mut batch, &answers);
-        self.tell(state, index, events);
+        send_replies(index, &mut batch, &answers);
+        self.notify_watches(state, index, events);
     }
 
-    fn tell(&self, state: &mut State, index: u64, events: Vec<Event>) {
-        if events.is_empty() || state.broken == Broken::SkipsInWatches && state.roll(200) == 0 {
+    fn notify_watches(&self, state: &mut State, index: u64, events: Vec<Event>) {
+        if events.is_empty() || state.bug == InjectedBug::SkipsInWatches && state.roll(200) == 0 {
             return;
         }
         let events = Arc::new(events);
         let token = ResumeToken { epoch: 1, index };
-        state.told.insert(index, events.clone());
-        if state.told.len() > 60 {
-            state.told.pop_first();
+        state.events.insert(index, events.clone());
+        if state.events.len() > 60 {
+            state.events.pop_first();
         }
         state.watches.retain(|(_, watch)| {
-            watch.unbounded_send(Seen::Entry { token, events: events.clone() }).is_ok()
+            watch.unbounded_send(WatchUpdate::Entry { token, events: events.clone() }).is_ok()
         });
     }
 
-    fn by_node(&self, state: &mut State, command: impl Into<Command>) {
+    fn submit_as_node(&self, state: &mut State, command: impl Into<Command>) {
         let node = PrincipalId::new("node-1").expect("a slug");
-        self.entry(state, vec![(Submission::new(node, command.into()), None)]);
+        self.apply_entry(state, vec![(Submission::new(node, command.into()), None)]);
     }
 
     /// Applies submissions in order and injects faults.
@@ -219,7 +222,7 @@ impl OneCentre {
         loop {
             let wait = self.state().roll(12);
             SimRuntime::sleep(Duration::from_millis(wait)).await;
-            if self.state().over {
+            if self.state().is_over {
                 return;
             }
             if troubles && self.state().roll(1_500) == 0 {
@@ -227,14 +230,14 @@ impl OneCentre {
                 let silence = 800 + self.state().roll(3_000);
                 let from = self.recorder.now();
                 SimRuntime::sleep(Duration::from_millis(silence)).await;
-                self.recorder.leaderless(from, self.recorder.now());
+                self.recorder.record_leaderless(from, self.recorder.now());
                 let gap = Millis(silence);
                 let started = ClusterCommand::TermStarted { leader: node, gap };
-                self.by_node(&mut self.state(), started);
+                self.submit_as_node(&mut self.state(), started);
             }
             let state = &mut *self.state();
             if troubles {
-                self.trouble(state);
+                self.inject_fault(state);
             }
             let now = self.recorder.now();
             let back: Vec<u64> =
@@ -251,15 +254,15 @@ impl OneCentre {
                 batch.push((submission, Some(sender)));
             }
             if !batch.is_empty() {
-                self.entry(state, batch);
+                self.apply_entry(state, batch);
             } else if due {
-                self.by_node(state, ClusterCommand::Tick);
+                self.submit_as_node(state, ClusterCommand::Tick);
             }
         }
     }
 
-    fn trouble(&self, state: &mut State) {
-        let site = |at: u64| SiteId::new(CITIES[at as usize % 3]).expect("a slug");
+    fn inject_fault(&self, state: &mut State) {
+        let site = |at: u64| SiteId::new(SITES[at as usize % 3]).expect("a slug");
         match state.roll(3_000) {
             0..4 => {
                 // A node goes down, with its sessions and watches.
@@ -267,29 +270,32 @@ impl OneCentre {
                 let until = self.recorder.now() + 500 + state.roll(3_000);
                 state.down.insert(node, until);
                 state.watches.retain(|(at, _)| *at != node);
-                self.by_node(state, SiteCommand::NodeLost { node: NodeId(node) });
+                self.submit_as_node(state, SiteCommand::NodeLost { node: NodeId(node) });
             }
             4..7 => {
                 let site = site(state.roll(3));
-                self.by_node(state, SiteCommand::Suspect { site: site.clone() });
+                self.submit_as_node(state, SiteCommand::Suspect { site: site.clone() });
                 if state.roll(2) == 0 {
-                    self.by_node(state, SiteCommand::Lost { site: site.clone() });
-                    self.by_node(state, SiteCommand::CaughtUp { site });
+                    self.submit_as_node(state, SiteCommand::Lost { site: site.clone() });
+                    self.submit_as_node(state, SiteCommand::CaughtUp { site });
                 } else {
-                    self.by_node(state, SiteCommand::Heard { site });
+                    self.submit_as_node(state, SiteCommand::Heard { site });
                 }
             }
             7..13 => self.restart(state),
             13..20 => {
-                self.by_node(state, ClusterCommand::Checkpoint { about: 0, votes: Vec::new() });
+                self.submit_as_node(
+                    state,
+                    ClusterCommand::Checkpoint { about: 0, votes: Vec::new() },
+                );
             }
             20..23 => {
                 let to = self.stamp();
-                self.by_node(state, ClusterCommand::SetTime { to });
+                self.submit_as_node(state, ClusterCommand::SetTime { to });
             }
             _ => {}
         }
-        if state.broken == Broken::AppliesTwice && state.roll(400) == 0 {
+        if state.bug == InjectedBug::AppliesTwice && state.roll(400) == 0 {
             let replica = &mut state.replicas[1];
             let tick = Submission::new(
                 PrincipalId::new("node-1").expect("a slug"),
@@ -300,27 +306,27 @@ impl OneCentre {
                 apply(&mut replica.centre, index, stamp, std::slice::from_ref(&tick));
             let entry =
                 AppliedEntry { index, stamp, submissions: vec![tick], answers, events, hash };
-            self.recorder.applied(replica.run, entry);
+            self.recorder.record_apply(replica.run, entry);
         }
     }
 
     /// Restores one or both replicas from a snapshot.
     fn restart(&self, state: &mut State) {
-        let (at, broken) = (state.roll(3), state.broken);
+        let (at, broken) = (state.roll(3), state.bug);
         for replica in state.replicas.iter_mut() {
             if at != 2 && at + 1 != replica.node {
                 continue;
             }
             replica.centre = restored(&replica.centre);
-            broken.put_into(replica);
-            replica.run = self.recorder.started(replica.node);
-            self.recorder.restored(replica.run, replica.applied, replica.centre.state_hash());
+            broken.inject_into(replica);
+            replica.run = self.recorder.record_start(replica.node);
+            self.recorder.record_restore(replica.run, replica.applied, replica.centre.state_hash());
         }
     }
 }
 
 /// Round-trips a submission through the codec, as the log would.
-fn through_codec(submission: &Submission) -> Submission {
+fn round_trip(submission: &Submission) -> Submission {
     let bytes = codec::encode_submission(submission);
     codec::decode_submission(&bytes).expect("the encoding round-trips")
 }
@@ -338,7 +344,7 @@ fn apply(
     (answers, events, hash_after(index, centre))
 }
 
-fn answer(
+fn send_replies(
     index: u64,
     batch: &mut Vec<(Submission, Option<oneshot::Sender<Outcome>>)>,
     answers: &[Answer],

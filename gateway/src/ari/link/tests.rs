@@ -12,13 +12,18 @@ use super::*;
 use crate::ari::channels;
 
 /// A timeout that should never expire.
-const LONG: Duration = Duration::from_secs(60);
+const LONG_TIMEOUT: Duration = Duration::from_secs(60);
 /// A short timeout, for those that a test waits out.
-const SOON: Duration = Duration::from_millis(100);
-const PATIENT: Patience = Patience { connect: LONG, ping: SOON, silence: LONG, answer: LONG };
+const SHORT_TIMEOUT: Duration = Duration::from_millis(100);
+const LONG_TIMEOUTS: AriTimeouts = AriTimeouts {
+    connect: LONG_TIMEOUT,
+    ping: SHORT_TIMEOUT,
+    silence: LONG_TIMEOUT,
+    response: LONG_TIMEOUT,
+};
 
-fn login(address: String) -> Login {
-    Login {
+fn login(address: String) -> AriLogin {
+    AriLogin {
         address,
         path: "/ari".into(),
         user: "quorumcall".into(),
@@ -28,7 +33,7 @@ fn login(address: String) -> Login {
 }
 
 /// Starts a server that answers all call requests. `events` handles each event websocket.
-async fn asterisk<S>(events: impl Fn(Socket) -> S + Send + 'static) -> Login
+async fn mock_asterisk<S>(events: impl Fn(Socket) -> S + Send + 'static) -> AriLogin
 where
     S: Future<Output = ()> + Send + 'static,
 {
@@ -58,12 +63,12 @@ async fn answer(socket: Socket, answers: impl Fn(&str) -> bool) {
 async fn answer_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>) {
     while let Some(Ok(message)) = socket.next().await {
         let Message::Text(text) = message else { continue };
-        let asked: Value = serde_json::from_str(text.as_str()).expect("JSON");
-        let path = asked["uri"].as_str().expect("a path");
+        let request: Value = serde_json::from_str(text.as_str()).expect("JSON");
+        let path = request["uri"].as_str().expect("a path");
         let Some(body) = body(path) else { continue };
         let answer = json!({
             "type": "RESTResponse",
-            "request_id": asked["request_id"],
+            "request_id": request["request_id"],
             "status_code": 200,
             "message_body": body,
         });
@@ -83,16 +88,16 @@ async fn take_over(socket: &mut Socket) {
 }
 
 /// Waits until the connection has opened and been lost, and returns the reason.
-async fn until_lost(link: &mut Link) -> String {
+async fn until_lost(link: &mut AriLink) -> String {
     let lost = async {
-        while !matches!(link.next().await, Heard::Open) {}
+        while !matches!(link.next().await, AriMessage::Connected) {}
         loop {
-            if let Heard::Lost { why, .. } = link.next().await {
+            if let AriMessage::Disconnected { why, .. } = link.next().await {
                 return why;
             }
         }
     };
-    timeout(LONG, lost).await.expect("the failure is detected")
+    timeout(LONG_TIMEOUT, lost).await.expect("the failure is detected")
 }
 
 #[tokio::test]
@@ -100,14 +105,15 @@ async fn exited_asterisk_is_distinguished_from_unresponsive_one() {
     // The port is bound, but nothing listens on it yet.
     let port = TcpSocket::new_v4().expect("a socket");
     port.bind("127.0.0.1:0".parse().expect("a valid address")).expect("a free port");
-    let mut link = Link::open(login(port.local_addr().expect("a valid address").to_string()));
-    assert!(matches!(link.next().await, Heard::Lost { has_ended: true, .. }));
+    let mut link = AriLink::open(login(port.local_addr().expect("a valid address").to_string()));
+    assert!(matches!(link.next().await, AriMessage::Disconnected { has_exited: true, .. }));
     let listens = port.listen(8).expect("a free port");
     // This server closes each connection at once.
     tokio::spawn(async move { while listens.accept().await.is_ok() {} });
-    let is_silent =
-        async { while !matches!(link.next().await, Heard::Lost { has_ended: false, .. }) {} };
-    timeout(LONG, is_silent).await.expect("a listener is present");
+    let is_silent = async {
+        while !matches!(link.next().await, AriMessage::Disconnected { has_exited: false, .. }) {}
+    };
+    timeout(LONG_TIMEOUT, is_silent).await.expect("a listener is present");
 }
 
 #[tokio::test]
@@ -117,7 +123,10 @@ async fn silent_asterisk_triggers_reconnect() {
         let _socket = socket;
         pending::<()>().await
     };
-    let mut link = Link::open_with(asterisk(hangs).await, Patience { silence: SOON, ..PATIENT });
+    let mut link = AriLink::open_with(
+        mock_asterisk(hangs).await,
+        AriTimeouts { silence: SHORT_TIMEOUT, ..LONG_TIMEOUTS },
+    );
     for _ in 0..2 {
         let why = until_lost(&mut link).await;
         assert!(why.starts_with("no data from Asterisk"), "{why}");
@@ -127,12 +136,15 @@ async fn silent_asterisk_triggers_reconnect() {
 #[tokio::test]
 async fn unanswered_list_request_drops_connection() {
     let hangs = |socket: Socket| answer(socket, |path| path != "channels");
-    let mut link = Link::open_with(asterisk(hangs).await, Patience { answer: SOON, ..PATIENT });
+    let mut link = AriLink::open_with(
+        mock_asterisk(hangs).await,
+        AriTimeouts { response: SHORT_TIMEOUT, ..LONG_TIMEOUTS },
+    );
     link.request_after_pending(channels());
     // Requests made before the connection opened are discarded.
-    assert!(matches!(link.next().await, Heard::Open));
+    assert!(matches!(link.next().await, AriMessage::Connected));
     link.request_after_pending(channels());
-    let Heard::Lost { why, .. } = link.next().await else {
+    let AriMessage::Disconnected { why, .. } = link.next().await else {
         panic!("expected the link to be reported lost")
     };
     assert!(why.starts_with("no response from Asterisk"), "{why}");
@@ -142,7 +154,10 @@ async fn unanswered_list_request_drops_connection() {
 async fn stalled_event_delivery_drops_connection() {
     static ECHOES: AtomicUsize = AtomicUsize::new(0);
     let forgets = |socket: Socket| answer(socket, |_| ECHOES.fetch_add(1, Relaxed) == 0);
-    let mut link = Link::open_with(asterisk(forgets).await, Patience { answer: SOON, ..PATIENT });
+    let mut link = AriLink::open_with(
+        mock_asterisk(forgets).await,
+        AriTimeouts { response: SHORT_TIMEOUT, ..LONG_TIMEOUTS },
+    );
     let why = until_lost(&mut link).await;
     assert!(why.starts_with("no events from Asterisk"), "{why}");
     // A server that never sends echoes does not support them, and stays connected.
@@ -150,16 +165,19 @@ async fn stalled_event_delivery_drops_connection() {
         let mut pings = 0;
         while pings < 5 {
             match socket.next().await {
-                Some(said) => pings += usize::from(matches!(said, Ok(Message::Ping(_)))),
+                Some(message) => pings += usize::from(matches!(message, Ok(Message::Ping(_)))),
                 None => return,
             }
         }
         take_over(&mut socket).await;
         pending::<()>().await
     };
-    let mut link = Link::open_with(asterisk(never).await, Patience { answer: SOON, ..PATIENT });
-    assert!(matches!(link.next().await, Heard::Open));
-    assert!(matches!(link.next().await, Heard::Event(_)), "the link is still connected");
+    let mut link = AriLink::open_with(
+        mock_asterisk(never).await,
+        AriTimeouts { response: SHORT_TIMEOUT, ..LONG_TIMEOUTS },
+    );
+    assert!(matches!(link.next().await, AriMessage::Connected));
+    assert!(matches!(link.next().await, AriMessage::Event(_)), "the link is still connected");
 }
 
 #[tokio::test]
@@ -168,12 +186,14 @@ async fn list_of_40_000_channels_is_read() {
     let lists = |socket: Socket| {
         answer_with(socket, |path| Some("x".repeat(if path == "channels" { BYTES } else { 0 })))
     };
-    let mut link = Link::open_with(asterisk(lists).await, PATIENT);
-    assert!(matches!(link.next().await, Heard::Open));
-    let asked = link.request_after_pending(channels());
+    let mut link = AriLink::open_with(mock_asterisk(lists).await, LONG_TIMEOUTS);
+    assert!(matches!(link.next().await, AriMessage::Connected));
+    let request = link.request_after_pending(channels());
     match link.next().await {
-        Heard::Answered { number, body, .. } => assert_eq!((number, body.len()), (asked, BYTES)),
-        Heard::Lost { why, .. } => panic!("{why}"),
+        AriMessage::Response { number, body, .. } => {
+            assert_eq!((number, body.len()), (request, BYTES))
+        }
+        AriMessage::Disconnected { why, .. } => panic!("{why}"),
         _ => panic!("the state is otherwise unchanged"),
     }
 }
@@ -184,11 +204,11 @@ async fn oversized_or_truncated_message_only_drops_connection() {
     let too_long = [&[0x81_u8, 127][..], &(1_u64 << 30).to_be_bytes()].concat();
     let breaks_off = b"\x01\x09{\"type\":\"".to_vec();
     for bytes in [too_long, breaks_off] {
-        let says = move |mut socket: Socket| {
+        let handler = move |mut socket: Socket| {
             let bytes = bytes.clone();
             async move { socket.get_mut().write_all(&bytes).await.expect("the link listens") }
         };
-        let mut link = Link::open_with(asterisk(says).await, PATIENT);
+        let mut link = AriLink::open_with(mock_asterisk(handler).await, LONG_TIMEOUTS);
         for _ in 0..2 {
             until_lost(&mut link).await;
         }
@@ -206,7 +226,7 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
         take_over(&mut socket).await;
         answer(socket, |_| true).await;
     };
-    let goes_on = asterisk(replaced).await.address;
+    let upstream_address = mock_asterisk(replaced).await.address;
     tokio::spawn(async move {
         while let Ok((mut stream, _)) = listens.accept().await {
             if ATTEMPTS.fetch_add(1, Relaxed) == 0 {
@@ -217,20 +237,24 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
                 });
                 continue;
             }
-            let mut there = TcpStream::connect(&goes_on).await.expect("a listen address");
+            let mut upstream =
+                TcpStream::connect(&upstream_address).await.expect("a listen address");
             tokio::spawn(
-                async move { tokio::io::copy_bidirectional(&mut stream, &mut there).await },
+                async move { tokio::io::copy_bidirectional(&mut stream, &mut upstream).await },
             );
         }
     });
-    let mut link = Link::open_with(login(address), Patience { connect: 20 * SOON, ..PATIENT });
-    let Heard::Lost { why, .. } = link.next().await else {
+    let mut link = AriLink::open_with(
+        login(address),
+        AriTimeouts { connect: 20 * SHORT_TIMEOUT, ..LONG_TIMEOUTS },
+    );
+    let AriMessage::Disconnected { why, .. } = link.next().await else {
         panic!("expected the link to be reported lost")
     };
     assert_eq!(why, "Asterisk is not responding");
     let why = until_lost(&mut link).await;
     assert_eq!(why, "superseded by an earlier connection attempt");
-    assert!(matches!(link.next().await, Heard::Open));
-    let Heard::Event(event) = link.next().await else { panic!("the event is delivered") };
+    assert!(matches!(link.next().await, AriMessage::Connected));
+    let AriMessage::Event(event) = link.next().await else { panic!("the event is delivered") };
     assert_eq!(*event, Event::ApplicationReplaced {});
 }

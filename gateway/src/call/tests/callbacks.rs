@@ -4,40 +4,40 @@ use super::*;
 
 #[test]
 fn callback_dials_customer_after_agent_answers() {
-    let mut story = Story::waiting();
-    story.call.key(CALLER, "1", Duration::ZERO);
-    assert_eq!(story.wants(), ["tell request-callback"]);
-    story.happens(Happened::BecameCallback(event::BecameCallback::default()));
-    assert_eq!(story.wants(), ["DELETE moh", "POST variable", "POST continue"]);
-    story.ring(7, "anna", true);
-    story.call.started("qc-7");
-    story.call.changed("qc-7", true);
-    story.accepts(7);
+    let mut scenario = Scenario::waiting();
+    scenario.call.on_dtmf(CALLER, "1", Duration::ZERO);
+    assert_eq!(scenario.take_actions(), ["tell request-callback"]);
+    scenario.apply_event(Happened::BecameCallback(event::BecameCallback::default()));
+    assert_eq!(scenario.take_actions(), ["DELETE moh", "POST variable", "POST continue"]);
+    scenario.ring(7, "anna", true);
+    scenario.call.on_channel_started("qc-7");
+    scenario.call.on_channel_state("qc-7", true);
+    scenario.accept(7);
     // Another connector may own the callback by now.
-    assert_eq!(story.wants()[4..], ["lookupnumber(7)"]);
-    story.call.on_callback_number(7, None);
-    assert_eq!(story.wants(), ["POST create", "POST play"]);
-    story.call.started("qc-7-customer");
-    story.call.changed("qc-7-customer", true);
-    assert_eq!(story.wants().last().map(String::as_str), Some("POST addChannel"));
+    assert_eq!(scenario.take_actions()[4..], ["lookupnumber(7)"]);
+    scenario.call.on_callback_number(7, None);
+    assert_eq!(scenario.take_actions(), ["POST create", "POST play"]);
+    scenario.call.on_channel_started("qc-7-customer");
+    scenario.call.on_channel_state("qc-7-customer", true);
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("POST addChannel"));
 }
 
 #[test]
 fn callback_dials_number_from_cluster() {
     // A CRM may supply a number other than the caller ID.
-    for known in [None, Some("+380447654321")] {
-        let mut story = Story::waiting();
-        story.happens(Happened::BecameCallback(event::BecameCallback::default()));
-        story.ring(7, "anna", true);
-        story.call.started("qc-7");
-        story.call.changed("qc-7", true);
-        story.accepts(7);
-        story.wants();
-        story.call.on_callback_number(7, known.map(str::to_owned));
-        let endpoint = format!("PJSIP/{}@trunk", known.unwrap_or("+380441234567"));
-        let rings = |act: &Act| matches!(act, Act::Ask(request, Asked::Customer) if request.encode(0).contains(&endpoint));
-        let acts = story.call.acts();
-        assert!(acts.iter().any(rings), "{acts:?}");
+    for number in [None, Some("+380447654321")] {
+        let mut scenario = Scenario::waiting();
+        scenario.apply_event(Happened::BecameCallback(event::BecameCallback::default()));
+        scenario.ring(7, "anna", true);
+        scenario.call.on_channel_started("qc-7");
+        scenario.call.on_channel_state("qc-7", true);
+        scenario.accept(7);
+        scenario.take_actions();
+        scenario.call.on_callback_number(7, number.map(str::to_owned));
+        let endpoint = format!("PJSIP/{}@trunk", number.unwrap_or("+380441234567"));
+        let rings = |action: &CallAction| matches!(action, CallAction::SendRequest(request, RequestPurpose::CustomerChannel) if request.encode(0).contains(&endpoint));
+        let actions = scenario.call.take_actions();
+        assert!(actions.iter().any(rings), "{actions:?}");
     }
 }
 
@@ -49,112 +49,118 @@ fn anonymous_caller_is_called_back_at_crm_number() {
         let args = ["call".to_owned(), "support".to_owned()];
         let arrival = Arrival::new(&shared(), &args, &caller).expect("a queue");
         assert_eq!(arrival.number, "anonymous", "agents see no callable number");
-        let mut story = Story { call: Call::arrives(shared(), CALLER, &caller, arrival) };
-        assert!(!story.call.offers_callback());
-        story.call.set_callback_number(Some("+380447654321".into()));
-        assert!(story.call.offers_callback());
+        let mut scenario = Scenario { call: Call::inbound(shared(), CALLER, &caller, arrival) };
+        assert!(!scenario.call.offers_callback());
+        scenario.call.set_callback_number(Some("+380447654321".into()));
+        assert!(scenario.call.offers_callback());
     }
 }
 
-impl Story {
+impl Scenario {
     /// Converts the call to a callback and advances until the agent has answered and the customer's
     /// phone rings.
-    pub(super) fn calls_back(&mut self) {
-        self.happens(Happened::BecameCallback(event::BecameCallback::default()));
+    pub(super) fn start_callback(&mut self) {
+        self.apply_event(Happened::BecameCallback(event::BecameCallback::default()));
         assert!(self.call.is_awaiting_callback());
         self.ring(7, "anna", true);
-        self.call.started("qc-7");
-        self.call.changed("qc-7", true);
-        self.accepts(7);
+        self.call.on_channel_started("qc-7");
+        self.call.on_channel_state("qc-7", true);
+        self.accept(7);
         self.call.on_callback_number(7, None);
-        self.call.started("qc-7-customer");
-        self.wants();
+        self.call.on_channel_started("qc-7-customer");
+        self.take_actions();
         assert!(!self.call.is_awaiting_callback());
     }
 
     /// Has the called-back customer answer and talk to the agent.
-    pub(super) fn reaches_customer(&mut self) {
-        self.call.changed("qc-7-customer", true);
-        self.call.answered(Asked::Joined(7), 204);
-        self.wants();
+    pub(super) fn connect_customer(&mut self) {
+        self.call.on_channel_state("qc-7-customer", true);
+        self.call.on_response(RequestPurpose::Bridging(7), 204);
+        self.take_actions();
     }
 }
 
 /// Creates a callback in which the agent has answered and the customer's phone is ringing.
-fn calling_back() -> Story {
-    let mut story = Story::waiting();
-    story.calls_back();
-    story
+fn ringing_callback() -> Scenario {
+    let mut scenario = Scenario::waiting();
+    scenario.start_callback();
+    scenario
 }
 
 #[test]
 fn calls_back_by_reports_active_callback_offer() {
-    assert_eq!(calling_back().call.callback_token(), Some(7));
-    assert_eq!(Story::talking().call.callback_token(), None);
-    assert_eq!(Call::absent(shared(), CALLER).callback_token(), None, "the contact is waiting");
+    assert_eq!(ringing_callback().call.callback_token(), Some(7));
+    assert_eq!(Scenario::talking().call.callback_token(), None);
+    assert_eq!(
+        Call::restore_callback(shared(), CALLER).callback_token(),
+        None,
+        "the contact is waiting"
+    );
 }
 
 #[test]
 fn unconfirmed_callback_is_dropped_without_dialling() {
-    let mut story = Story { call: Call::absent(shared(), CALLER) };
-    story.ring(7, "anna", true);
-    story.call.started("qc-7");
-    story.call.changed("qc-7", true);
-    story.accepts(7);
-    assert_eq!(story.wants().last().map(String::as_str), Some("lookupnumber(7)"));
-    story.call.drop_callback(7);
-    assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
+    let mut scenario = Scenario { call: Call::restore_callback(shared(), CALLER) };
+    scenario.ring(7, "anna", true);
+    scenario.call.on_channel_started("qc-7");
+    scenario.call.on_channel_state("qc-7", true);
+    scenario.accept(7);
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("lookupnumber(7)"));
+    scenario.call.drop_callback(7);
+    assert_eq!(scenario.take_actions(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
     let why = stored::BridgeFailure::NoLine.into();
     let failed =
         stored::contact_command::BridgeFailedBecause { contact: CALLER.into(), token: 7, why };
-    story.call.on_command_result(Command::BridgeFailedBecause(failed.clone()), Err(away()));
-    assert_eq!(story.wants(), ["tell BRIDGE_FAILURE_NO_LINE"]);
-    story.call.on_command_result(Command::BridgeFailedBecause(failed), Ok(done()));
-    assert_eq!(story.wants(), ["claim"]);
-    story.call.judge(Verdict::NotYours);
-    assert_eq!(story.wants(), ["forget"]);
+    scenario
+        .call
+        .on_command_result(Command::BridgeFailedBecause(failed.clone()), Err(unavailable()));
+    assert_eq!(scenario.take_actions(), ["tell BRIDGE_FAILURE_NO_LINE"]);
+    scenario.call.on_command_result(Command::BridgeFailedBecause(failed), Ok(committed()));
+    assert_eq!(scenario.take_actions(), ["claim"]);
+    scenario.call.apply_verdict(Verdict::NotYours);
+    assert_eq!(scenario.take_actions(), ["forget"]);
 }
 
 #[test]
 fn customer_reached_during_outage_is_not_called_again() {
     let talking = || {
-        let mut story = calling_back();
-        story.reaches_customer();
-        story
+        let mut scenario = ringing_callback();
+        scenario.connect_customer();
+        scenario
     };
     // The cluster has given up on the call, but the conversation continues.
-    let mut story = talking();
-    story.call.judge(Verdict::Waiting);
-    assert_eq!(story.wants(), ["tell withdraw-callback"]);
+    let mut scenario = talking();
+    scenario.call.apply_verdict(Verdict::Waiting);
+    assert_eq!(scenario.take_actions(), ["tell withdraw-callback"]);
     let outcome = stored::Outcome::Withdrawn.into();
     let closed = stored::ContactRecord { outcome, ..Default::default() };
-    story.happens(Happened::Closed(closed));
-    assert_eq!(story.wants(), ["reportphoneinuse"]);
-    story.call.gone("qc-7-customer", 16);
-    assert_eq!(story.wants().last().map(String::as_str), Some("tell hang-up"));
+    scenario.apply_event(Happened::Closed(closed));
+    assert_eq!(scenario.take_actions(), ["reportphoneinuse"]);
+    scenario.call.on_channel_gone("qc-7-customer", 16);
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("tell hang-up"));
     let hang_up = stored::contact_command::HangUp { contact: CALLER.into() };
-    story.call.on_command_result(Command::HangUp(hang_up), Ok(done()));
-    assert_eq!(story.wants(), ["forget"]);
+    scenario.call.on_command_result(Command::HangUp(hang_up), Ok(committed()));
+    assert_eq!(scenario.take_actions(), ["forget"]);
     // The two hung up before the cluster returned.
-    let mut story = talking();
-    story.call.gone("qc-7-customer", 16);
-    story.wants();
-    story.call.judge(Verdict::Waiting);
-    assert_eq!(story.wants(), ["tell withdraw-callback"]);
+    let mut scenario = talking();
+    scenario.call.on_channel_gone("qc-7-customer", 16);
+    scenario.take_actions();
+    scenario.call.apply_verdict(Verdict::Waiting);
+    assert_eq!(scenario.take_actions(), ["tell withdraw-callback"]);
     // The cluster knows of the conversation, so the call is treated like any other.
-    let mut story = talking();
-    story.happens(Happened::Connected(event::Connected::default()));
-    story.call.judge(Verdict::Waiting);
-    assert!(story.wants().contains(&"DELETE qc-7".to_owned()));
+    let mut scenario = talking();
+    scenario.apply_event(Happened::Connected(event::Connected::default()));
+    scenario.call.apply_verdict(Verdict::Waiting);
+    assert!(scenario.take_actions().contains(&"DELETE qc-7".to_owned()));
 }
 
 #[test]
 fn missed_callback_offer_does_not_count_as_attempt() {
-    let mut story = Story { call: Call::absent(shared(), CALLER) };
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["wake unheard"]);
-    story.call.on_timer(Alarm::Unheard(7));
-    assert_eq!(story.wants(), ["tell BRIDGE_FAILURE_NO_LINE"]);
+    let mut scenario = Scenario { call: Call::restore_callback(shared(), CALLER) };
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    assert_eq!(scenario.take_actions(), ["wake unheard"]);
+    scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
+    assert_eq!(scenario.take_actions(), ["tell BRIDGE_FAILURE_NO_LINE"]);
 }
 
 #[test]
@@ -162,81 +168,87 @@ fn callback_is_not_promised_without_dialable_number() {
     let mut caller = caller();
     caller.caller.number = "anonymous".into();
     let args = ["call".to_owned(), "support".to_owned()];
-    for (asked, says) in [("", "closed"), ("0441234567", "callback")] {
-        caller.channelvars.insert("QC_CALLBACK".into(), asked.into());
+    for (number, expected) in [("", "closed"), ("0441234567", "callback")] {
+        caller.channelvars.insert("QC_CALLBACK".into(), number.into());
         let arrival = Arrival::new(&shared(), &args, &caller).expect("a queue");
-        let mut story = Story { call: Call::arrives(shared(), CALLER, &caller, arrival) };
-        story.enqueued(Ok(in_queue()));
-        story.wants();
-        story.happens(Happened::BecameCallback(event::BecameCallback::default()));
-        let outcome = Act::Ask(Request::set(CALLER, "QC_OUTCOME", says), Asked::Nothing);
-        assert!(story.call.acts().contains(&outcome), "{says}");
+        let mut scenario = Scenario { call: Call::inbound(shared(), CALLER, &caller, arrival) };
+        scenario.on_enqueued(Ok(in_queue()));
+        scenario.take_actions();
+        scenario.apply_event(Happened::BecameCallback(event::BecameCallback::default()));
+        let outcome = CallAction::SendRequest(
+            Request::set_variable(CALLER, "QC_OUTCOME", expected),
+            RequestPurpose::Ignored,
+        );
+        assert!(scenario.call.take_actions().contains(&outcome), "{expected}");
     }
 }
 
 #[test]
 fn customer_who_answers_too_late_is_released() {
-    let mut story = calling_back();
-    story.call.changed("qc-7-customer", true);
-    story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
-    story.happens(Happened::ScheduledUntilMs(60_000));
-    assert_eq!(story.wants().last().map(String::as_str), Some("POST continue"));
-    assert!(story.call.is_awaiting_callback());
+    let mut scenario = ringing_callback();
+    scenario.call.on_channel_state("qc-7-customer", true);
+    scenario.apply_event(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
+    scenario.apply_event(Happened::ScheduledUntilMs(60_000));
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("POST continue"));
+    assert!(scenario.call.is_awaiting_callback());
 }
 
 #[test]
 fn callback_is_cancelled_when_agent_is_gone() {
-    let mut story = calling_back();
-    story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
+    let mut scenario = ringing_callback();
+    scenario.apply_event(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
     let counts = "tell BRIDGE_FAILURE_CUSTOMER_NO_ANSWER";
-    assert_eq!(story.wants(), ["DELETE qc-7-customer", "DELETE qc-7", counts]);
+    assert_eq!(scenario.take_actions(), ["DELETE qc-7-customer", "DELETE qc-7", counts]);
     // A channel lost while Asterisk was unreachable does not count as a failed attempt.
-    let mut story = calling_back();
-    story.call.gone("qc-7-customer", CAUSE_UNOBSERVED);
-    assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
+    let mut scenario = ringing_callback();
+    scenario.call.on_channel_gone("qc-7-customer", CAUSE_UNOBSERVED);
+    assert_eq!(scenario.take_actions(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
 }
 
 #[test]
 fn caller_can_request_callback_while_agent_phone_rings() {
-    let mut story = Story::waiting();
-    story.ring(7, "anna", true);
-    story.wants();
-    story.call.key(CALLER, "1", Duration::ZERO);
-    assert_eq!(story.wants(), ["tell request-callback"]);
+    let mut scenario = Scenario::waiting();
+    scenario.ring(7, "anna", true);
+    scenario.take_actions();
+    scenario.call.on_dtmf(CALLER, "1", Duration::ZERO);
+    assert_eq!(scenario.take_actions(), ["tell request-callback"]);
     let request = stored::contact_command::RequestCallback::default();
-    story.call.on_command_result(Command::RequestCallback(request), Err(away()));
+    scenario.call.on_command_result(Command::RequestCallback(request), Err(unavailable()));
     assert_eq!(
-        story.wants(),
+        scenario.take_actions(),
         ["tell request-callback"],
         "the cluster has not received the request"
     );
-    story.happens(Happened::BecameCallback(event::BecameCallback::default()));
-    assert_eq!(story.wants(), ["DELETE qc-7", "DELETE moh", "POST variable", "POST continue"]);
-    let mut story = Story::talking();
-    story.call.key(CALLER, "1", Duration::ZERO);
-    assert!(story.wants().is_empty(), "the call is connected");
+    scenario.apply_event(Happened::BecameCallback(event::BecameCallback::default()));
+    assert_eq!(
+        scenario.take_actions(),
+        ["DELETE qc-7", "DELETE moh", "POST variable", "POST continue"]
+    );
+    let mut scenario = Scenario::talking();
+    scenario.call.on_dtmf(CALLER, "1", Duration::ZERO);
+    assert!(scenario.take_actions().is_empty(), "the call is connected");
 }
 
 #[test]
 fn callback_rejected_by_queue_is_not_offered_again() {
-    let mut story = Story::waiting();
-    assert!(story.call.offers_callback());
+    let mut scenario = Scenario::waiting();
+    assert!(scenario.call.offers_callback());
     let no = ClientError::Refused { code: "channel-not-taken".into(), message: String::new() };
     let request = stored::contact_command::RequestCallback::default();
-    story.call.on_command_result(Command::RequestCallback(request), Err(no));
-    assert!(!story.call.offers_callback());
+    scenario.call.on_command_result(Command::RequestCallback(request), Err(no));
+    assert!(!scenario.call.offers_callback());
     // Another queue may offer callbacks.
     let queue = "sales".to_owned();
-    story.happens(Happened::Offered(Offered { queue, ..Offered::default() }));
-    assert!(story.call.offers_callback());
+    scenario.apply_event(Happened::Offered(Offered { queue, ..Offered::default() }));
+    assert!(scenario.call.offers_callback());
 }
 
 #[test]
 fn site_without_trunk_does_not_ring_agent_for_callback() {
     let mut config = shared().config.clone();
     config.phones.outside = None;
-    let shared = Arc::new(Shared { config, begun: 1_000 });
-    let mut story = Story { call: Call::absent(shared, CALLER) };
-    story.ring(7, "anna", true);
-    assert_eq!(story.wants(), ["tell BRIDGE_FAILURE_NO_LINE"]);
+    let shared = Arc::new(CallContext { config, started_at: 1_000 });
+    let mut scenario = Scenario { call: Call::restore_callback(shared, CALLER) };
+    scenario.ring(7, "anna", true);
+    assert_eq!(scenario.take_actions(), ["tell BRIDGE_FAILURE_NO_LINE"]);
 }

@@ -11,58 +11,63 @@ fn unanswered_phone_is_reported_with_reason() {
         (false, true, 19, "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"),
         (false, true, 27, "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"),
     ] {
-        let mut story = Story::waiting();
-        story.ring(7, "anna", answers);
-        story.call.started("qc-7");
+        let mut scenario = Scenario::waiting();
+        scenario.ring(7, "anna", answers);
+        scenario.call.on_channel_started("qc-7");
         if rings {
-            story.call.changed("qc-7", false);
+            scenario.call.on_channel_state("qc-7", false);
         }
-        story.wants();
-        story.call.gone("qc-7", cause);
-        assert_eq!(story.wants(), [why], "{cause}");
+        scenario.take_actions();
+        scenario.call.on_channel_gone("qc-7", cause);
+        assert_eq!(scenario.take_actions(), [why], "{cause}");
     }
-    let mut story = Story::waiting();
-    story.ring(7, "anna", true);
-    story.wants();
-    story.call.answered(Asked::Line(7), 500);
-    assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"]);
+    let mut scenario = Scenario::waiting();
+    scenario.ring(7, "anna", true);
+    scenario.take_actions();
+    scenario.call.on_response(RequestPurpose::AgentChannel(7), 500);
+    assert_eq!(scenario.take_actions(), ["DELETE qc-7", "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"]);
 }
 
 #[test]
 fn ringing_stops_when_agent_is_in_another_call() {
-    let mut story = Story::waiting();
-    story.ring(7, "anna", true);
-    story.call.started("qc-7");
-    story.call.changed("qc-7", false);
-    story.wants();
-    assert_eq!(story.call.ringing("anna").collect::<Vec<_>>(), [("qc-7", CALLER, 7)]);
-    assert_eq!(story.call.ringing("borys").next(), None);
-    assert_eq!(story.call.give_back("qc-7"), Some(7));
-    assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
-    assert_eq!(story.call.give_back("qc-7"), None);
+    let mut scenario = Scenario::waiting();
+    scenario.ring(7, "anna", true);
+    scenario.call.on_channel_started("qc-7");
+    scenario.call.on_channel_state("qc-7", false);
+    scenario.take_actions();
+    assert_eq!(scenario.call.ringing_legs("anna").collect::<Vec<_>>(), [("qc-7", CALLER, 7)]);
+    assert_eq!(scenario.call.ringing_legs("borys").next(), None);
+    assert_eq!(scenario.call.fail_busy_offer("qc-7"), Some(7));
+    assert_eq!(scenario.take_actions(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
+    assert_eq!(scenario.call.fail_busy_offer("qc-7"), None);
 
     // An agent who has answered keeps the customer.
-    let mut story = Story::talking();
-    assert_eq!(story.call.ringing("anna").next(), None);
-    assert_eq!(story.call.give_back("qc-7"), None);
+    let mut scenario = Scenario::talking();
+    assert_eq!(scenario.call.ringing_legs("anna").next(), None);
+    assert_eq!(scenario.call.fail_busy_offer("qc-7"), None);
 }
 
 /// Returns the report to the cluster when the channel to `phone` ends with `cause`, or cannot be
 /// created.
-fn blames(phone: &str, site: &str, cause: Option<u32>) -> String {
-    let mut story = Story::waiting();
+fn reported_failure(phone: &str, site: &str, cause: Option<u32>) -> String {
+    let mut scenario = Scenario::waiting();
     let phone = Some(stored::Phone { name: phone.into(), site: site.into() });
-    story.happens(Happened::Ring(Ring { token: 7, agent: "lena".into(), phone, answers: true }));
-    story.wants();
+    scenario.apply_event(Happened::Ring(Ring {
+        token: 7,
+        agent: "lena".into(),
+        phone,
+        answers: true,
+    }));
+    scenario.take_actions();
     match cause {
         Some(cause) => {
-            story.call.started("qc-7");
-            story.wants();
-            story.call.gone("qc-7", cause);
+            scenario.call.on_channel_started("qc-7");
+            scenario.take_actions();
+            scenario.call.on_channel_gone("qc-7", cause);
         }
-        None => story.call.answered(Asked::Line(7), 500),
+        None => scenario.call.on_response(RequestPurpose::AgentChannel(7), 500),
     }
-    story.wants().pop().unwrap_or_default()
+    scenario.take_actions().pop().unwrap_or_default()
 }
 
 #[test]
@@ -76,7 +81,7 @@ fn single_phone_failure_does_not_mark_site_unreachable() {
         // The phone and Asterisk have no codec in common.
         (Some(58), "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"),
     ] {
-        assert_eq!(blames("lena", "kyiv", cause), why, "{cause:?}");
+        assert_eq!(reported_failure("lena", "kyiv", cause), why, "{cause:?}");
     }
 }
 
@@ -91,7 +96,7 @@ fn full_trunk_is_not_blamed_on_remote_agent_or_site() {
             (Some(19), "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"),
             (Some(1), "tell BRIDGE_FAILURE_AGENT_PHONE_OFF"),
         ] {
-            assert_eq!(blames("+380441234567", site, cause), why, "{site} {cause:?}");
+            assert_eq!(reported_failure("+380441234567", site, cause), why, "{site} {cause:?}");
         }
     }
 }
@@ -100,33 +105,34 @@ fn full_trunk_is_not_blamed_on_remote_agent_or_site() {
 fn only_rona_shows_as_missed_call() {
     use stored::OfferEnd as E;
     for (end, cause) in [(E::Rona, 19), (E::Abandoned, 26), (E::Withdrawn, 26)] {
-        let mut story = Story::waiting();
-        story.ring(7, "anna", true);
-        story.call.started("qc-7");
-        story.call.changed("qc-7", false);
-        story.wants();
+        let mut scenario = Scenario::waiting();
+        scenario.ring(7, "anna", true);
+        scenario.call.on_channel_started("qc-7");
+        scenario.call.on_channel_state("qc-7", false);
+        scenario.take_actions();
         let ended = OfferEnded { token: 7, end: end.into(), ..OfferEnded::default() };
-        story.happens(Happened::OfferEnded(ended));
-        let cancelled = Act::Ask(Request::cancel("qc-7", cause), Asked::Nothing);
-        assert!(story.call.acts().contains(&cancelled), "{end:?}");
+        scenario.apply_event(Happened::OfferEnded(ended));
+        let cancelled =
+            CallAction::SendRequest(Request::cancel("qc-7", cause), RequestPurpose::Ignored);
+        assert!(scenario.call.take_actions().contains(&cancelled), "{end:?}");
     }
 }
 
 #[test]
 fn call_is_found_by_agent_phone_or_trunk() {
     for (site, endpoint) in [("lviv", "anna"), ("kyiv", "kyiv")] {
-        let mut story = Story::waiting();
+        let mut scenario = Scenario::waiting();
         let phone = Some(stored::Phone { name: "anna".into(), site: site.into() });
         let ring = Ring { token: 7, agent: "anna".into(), phone, answers: true };
-        story.happens(Happened::Ring(ring));
-        story.call.started("qc-7");
-        story.call.changed("qc-7", true);
-        story.accepts(7);
-        story.wants();
-        assert_eq!(story.call.talks_at(endpoint), Some(("qc-7", false)));
-        story.happens(Happened::Held(nothing()));
-        assert_eq!(story.call.talks_at(endpoint), Some(("qc-7", true)));
-        assert_eq!(story.call.talks_at("borys"), None);
-        assert_eq!(story.call.is_remote_phone("qc-7"), site == "kyiv");
+        scenario.apply_event(Happened::Ring(ring));
+        scenario.call.on_channel_started("qc-7");
+        scenario.call.on_channel_state("qc-7", true);
+        scenario.accept(7);
+        scenario.take_actions();
+        assert_eq!(scenario.call.agent_channel_at(endpoint), Some(("qc-7", false)));
+        scenario.apply_event(Happened::Held(nothing()));
+        assert_eq!(scenario.call.agent_channel_at(endpoint), Some(("qc-7", true)));
+        assert_eq!(scenario.call.agent_channel_at("borys"), None);
+        assert_eq!(scenario.call.is_remote_phone("qc-7"), site == "kyiv");
     }
 }

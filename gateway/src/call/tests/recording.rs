@@ -4,83 +4,83 @@ use super::*;
 
 #[test]
 fn agent_starts_and_pauses_recording_by_dtmf() {
-    let mut story = Story::talking();
+    let mut scenario = Scenario::talking();
     let place = || Some("2026-12-21/pbx1-1.0".to_owned());
-    story.press("12*2");
-    let part = story.part().expect("the call is connected");
-    assert!(part.is_wanted && part.place.is_none());
-    story.call.ruled(part, place());
-    assert_eq!(story.wants(), ["POST record", "POST variable"]);
-    story.call.answered(Asked::Recording, 201);
-    assert_eq!(story.wants(), ["tell set-recording", "beep"]);
-    story.press("*3");
-    assert_eq!(story.wants(), ["POST mute", "POST variable", "beep"]);
-    story.press("*3");
-    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "beep"]);
+    scenario.press("12*2");
+    let part = scenario.take_new_part().expect("the call is connected");
+    assert!(part.is_wanted && part.prefix.is_none());
+    scenario.call.on_recording_decision(part, place());
+    assert_eq!(scenario.take_actions(), ["POST record", "POST variable"]);
+    scenario.call.on_response(RequestPurpose::Recording, 201);
+    assert_eq!(scenario.take_actions(), ["tell set-recording", "beep"]);
+    scenario.press("*3");
+    assert_eq!(scenario.take_actions(), ["POST mute", "POST variable", "beep"]);
+    scenario.press("*3");
+    assert_eq!(scenario.take_actions(), ["DELETE mute", "POST variable", "beep"]);
     // Recording stops during a hold, then continues in a new file unless paused.
     for is_paused in [false, true] {
-        story.happens(Happened::Held(nothing()));
-        assert_eq!(story.wants()[0], "POST stop");
+        scenario.apply_event(Happened::Held(nothing()));
+        assert_eq!(scenario.take_actions()[0], "POST stop");
         if is_paused {
-            story.press("*3");
+            scenario.press("*3");
         }
-        story.happens(Happened::Retrieved(nothing()));
-        let part = story.part();
+        scenario.apply_event(Happened::Retrieved(nothing()));
+        let part = scenario.take_new_part();
         assert_eq!(part.is_none(), is_paused);
         if let Some(part) = part {
-            assert!(part.is_wanted && part.place == place());
-            story.call.ruled(part, place());
-            story.wants();
+            assert!(part.is_wanted && part.prefix == place());
+            scenario.call.on_recording_decision(part, place());
+            scenario.take_actions();
         }
     }
-    story.press("*3");
-    assert!(story.part().is_some(), "the operation continues");
+    scenario.press("*3");
+    assert!(scenario.take_new_part().is_some(), "the operation continues");
 }
 
 #[test]
 fn agent_controls_recording_from_workspace() {
-    let mut story = Story::talking();
-    story.happens(Happened::RecordingAsked(true));
-    let part = story.part().expect("the call is connected");
+    let mut scenario = Scenario::talking();
+    scenario.apply_event(Happened::RecordingAsked(true));
+    let part = scenario.take_new_part().expect("the call is connected");
     assert!(part.is_wanted);
-    story.call.ruled(part, Some("2026-12-21/pbx1-1.0".to_owned()));
-    story.wants();
-    story.call.answered(Asked::Recording, 201);
-    assert_eq!(story.wants(), ["tell set-recording", "beep"]);
-    story.happens(Happened::RecordingAsked(false));
-    assert_eq!(story.wants(), ["POST mute", "POST variable", "beep"]);
+    scenario.call.on_recording_decision(part, Some("2026-12-21/pbx1-1.0".to_owned()));
+    scenario.take_actions();
+    scenario.call.on_response(RequestPurpose::Recording, 201);
+    assert_eq!(scenario.take_actions(), ["tell set-recording", "beep"]);
+    scenario.apply_event(Happened::RecordingAsked(false));
+    assert_eq!(scenario.take_actions(), ["POST mute", "POST variable", "beep"]);
     // The phone and the workspace share one pause state.
-    story.press("*3");
-    assert_eq!(story.wants(), ["DELETE mute", "POST variable", "beep"]);
-    story.happens(Happened::RecordingAsked(true));
-    assert_eq!(story.wants(), ["POST variable", "beep"], "recording is already on");
+    scenario.press("*3");
+    assert_eq!(scenario.take_actions(), ["DELETE mute", "POST variable", "beep"]);
+    scenario.apply_event(Happened::RecordingAsked(true));
+    assert_eq!(scenario.take_actions(), ["POST variable", "beep"], "recording is already on");
 }
 
 #[test]
 fn denied_recording_beeps_only_if_agent_requested_it() {
-    let mut story = Story::talking();
-    let part = |story: &mut Story, keys| {
-        story.press(keys);
-        story.part()
+    let mut scenario = Scenario::talking();
+    let part = |scenario: &mut Scenario, keys| {
+        scenario.press(keys);
+        scenario.take_new_part()
     };
-    let wanted = part(&mut story, "*2").expect("the call is connected");
-    story.call.ruled(Part { is_wanted: false, ..wanted.clone() }, None);
-    assert!(story.wants().is_empty(), "the request was already sent");
-    story.call.ruled(wanted, None);
-    assert_eq!(story.wants(), ["beep"]);
-    assert_eq!(part(&mut story, "2*"), None);
+    let wanted = part(&mut scenario, "*2").expect("the call is connected");
+    scenario.call.on_recording_decision(NewPart { is_wanted: false, ..wanted.clone() }, None);
+    assert!(scenario.take_actions().is_empty(), "the request was already sent");
+    scenario.call.on_recording_decision(wanted, None);
+    assert_eq!(scenario.take_actions(), ["beep"]);
+    assert_eq!(part(&mut scenario, "2*"), None);
 }
 
 #[test]
 fn beeps_wait_for_last_dtmf_tone_to_end() {
-    let mut story = Story::talking();
-    let wake = |ms, count| Act::Wake(Duration::from_millis(ms), Alarm::Beep(count));
-    story.press("*3");
-    assert!(story.call.acts().contains(&wake(150, 2)));
-    story.call.key("qc-7", "5", Duration::from_millis(250));
-    assert_eq!(story.call.acts(), [wake(320, 3)]);
+    let mut scenario = Scenario::talking();
+    let wake = |ms, count| CallAction::SetTimer(Duration::from_millis(ms), CallTimer::Beep(count));
+    scenario.press("*3");
+    assert!(scenario.call.take_actions().contains(&wake(150, 2)));
+    scenario.call.on_dtmf("qc-7", "5", Duration::from_millis(250));
+    assert_eq!(scenario.call.take_actions(), [wake(320, 3)]);
     for (count, wanted) in [(2, &[][..]), (3, &["POST play"]), (3, &[])] {
-        story.call.on_timer(Alarm::Beep(count));
-        assert_eq!(story.wants(), wanted, "after key {count}");
+        scenario.call.on_timer(CallTimer::Beep(count));
+        assert_eq!(scenario.take_actions(), wanted, "after key {count}");
     }
 }

@@ -9,22 +9,23 @@ fn held_customer_stays_held_after_restart() {
     let customer = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let caller = customer.1.clone();
     let agent = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
-    let there = Inventory {
+    let inventory = Inventory {
         channels: BTreeMap::from([customer, agent]),
         bridges: vec![bridge("qc-talk-pbx1-1.0-2", &["qc-7"])],
     };
-    let mut story = Story { call: Call::found(shared(), &caller, &there).expect("a customer") };
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["POST moh", "tell bridged"]);
-    story.happens(Happened::Retrieved(nothing()));
-    assert!(story.connects());
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &caller, &inventory).expect("a customer") };
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    assert_eq!(scenario.take_actions(), ["POST moh", "tell bridged"]);
+    scenario.apply_event(Happened::Retrieved(nothing()));
+    assert!(scenario.ends_bridged());
 }
 
 #[test]
 fn channel_with_contact_of_another_site_is_not_resumed() {
-    let (_, mut passed_on) = line(CALLER, "Up", "quorumcall,call,support", "pbx2-1.0");
-    passed_on.channelvars.insert("QC_TOKEN".into(), "7".into());
-    assert!(Call::found(shared(), &passed_on, &Inventory::default()).is_none());
+    let (_, mut transferred) = line(CALLER, "Up", "quorumcall,call,support", "pbx2-1.0");
+    transferred.channelvars.insert("QC_TOKEN".into(), "7".into());
+    assert!(Call::restore(shared(), &transferred, &Inventory::default()).is_none());
 }
 
 #[test]
@@ -33,12 +34,12 @@ fn replaced_caller_channel_is_resumed_after_restart() {
     for data in ["quorumcall,call,support", "quorumcall"] {
         let (id, oleh) = line("pbx1-9.0", "Up", data, CALLER);
         let anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna,,support", CALLER);
-        let there = Inventory {
+        let inventory = Inventory {
             channels: BTreeMap::from([(id, oleh.clone()), anna]),
             bridges: vec![bridge("qc-talk-pbx1-1.0-2", &["pbx1-9.0", "qc-7"])],
         };
-        let call = Call::found(shared(), &oleh, &there).expect("a customer");
-        assert_eq!((call.contact(), call.talks_by()), (CALLER, Some(7)), "{data}");
+        let call = Call::restore(shared(), &oleh, &inventory).expect("a customer");
+        assert_eq!((call.contact(), call.bridged_token()), (CALLER, Some(7)), "{data}");
     }
 }
 
@@ -46,65 +47,70 @@ fn replaced_caller_channel_is_resumed_after_restart() {
 fn caller_is_recovered_if_agent_hung_up_during_restart() {
     let customer = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let caller = customer.1.clone();
-    let there = Inventory {
+    let inventory = Inventory {
         channels: BTreeMap::from([customer]),
         bridges: vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER])],
     };
-    let mut story = Story { call: Call::found(shared(), &caller, &there).expect("a customer") };
-    assert_eq!(story.wants(), ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce"]);
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &caller, &inventory).expect("a customer") };
+    assert_eq!(scenario.take_actions(), ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce"]);
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
     // Unless it knows of the conversation, the cluster would look for another agent.
-    assert_eq!(story.wants(), ["tell bridged", "lookupagentlesshandling(7)"]);
-    story.call.on_agentless_customer(7, None);
-    assert_eq!(story.wants(), ["wake unheard"]);
-    story.call.on_timer(Alarm::Unheard(7));
-    assert_eq!(story.wants(), ["tell bridge-failed"]);
+    assert_eq!(scenario.take_actions(), ["tell bridged", "lookupagentlesshandling(7)"]);
+    scenario.call.on_agentless_customer(7, None);
+    assert_eq!(scenario.take_actions(), ["wake unheard"]);
+    scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
+    assert_eq!(scenario.take_actions(), ["tell bridge-failed"]);
     let failed = stored::contact_command::BridgeFailed { contact: CALLER.into(), token: 7 };
-    story.call.on_command_result(Command::BridgeFailed(failed), Err(refused()));
-    assert_eq!(story.wants(), ["work end"]);
+    scenario.call.on_command_result(Command::BridgeFailed(failed), Err(refused()));
+    assert_eq!(scenario.take_actions(), ["work end"]);
     let end = work::End { contact: CALLER.into(), token: 7 };
-    story.call.worked(WorkCommand::End(end), Ok(done()));
-    assert_eq!(story.wants(), ["DELETE moh", "POST variable", "POST continue"]);
+    scenario.call.on_work_result(WorkCommand::End(end), Ok(committed()));
+    assert_eq!(scenario.take_actions(), ["DELETE moh", "POST variable", "POST continue"]);
 }
 
 #[test]
 fn held_caller_is_requeued_if_agent_left_during_restart() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     // Asterisk failed to join the phone's two channels, and hung them up.
-    let there = Inventory {
+    let inventory = Inventory {
         channels: BTreeMap::from([(id, customer.clone())]),
         bridges: vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER])],
     };
-    let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    story.wants();
-    story.call.on_agentless_customer(7, Some(Target::Queue("sales".into())));
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") };
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    scenario.take_actions();
+    scenario.call.on_agentless_customer(7, Some(Target::Queue("sales".into())));
     let to = Some(Target::Queue("sales".into()));
     let to = Some(stored::TransferTarget { target: to });
     let transfer = work::Transfer { contact: CALLER.into(), token: 7, to };
-    assert_eq!(story.call.acts(), [Act::Work(WorkCommand::Transfer(transfer))]);
-    story.happens(Happened::Transferred(Transferred::default()));
-    story.ring(8, "borys", true);
-    assert_eq!(story.wants(), ["POST create"], "the hold music continues");
+    assert_eq!(
+        scenario.call.take_actions(),
+        [CallAction::SubmitWork(WorkCommand::Transfer(transfer))]
+    );
+    scenario.apply_event(Happened::Transferred(Transferred::default()));
+    scenario.ring(8, "borys", true);
+    assert_eq!(scenario.take_actions(), ["POST create"], "the hold music continues");
     // If the caller hangs up first, there is nothing to requeue.
-    story.call.left(CALLER);
-    story.wants();
-    story.call.on_agentless_customer(7, Some(Target::Queue("sales".into())));
-    assert_eq!(story.wants(), ["tell hang-up"]);
+    scenario.call.left(CALLER);
+    scenario.take_actions();
+    scenario.call.on_agentless_customer(7, Some(Target::Queue("sales".into())));
+    assert_eq!(scenario.take_actions(), ["tell hang-up"]);
 }
 
 #[test]
 fn conversation_ended_during_restart_is_not_requeued() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     for (talked, last) in [(true, "forget"), (false, "reenqueue")] {
-        let there = Inventory {
+        let inventory = Inventory {
             channels: BTreeMap::from([(id.clone(), customer.clone())]),
             bridges: talked.then(|| bridge("qc-talk-pbx1-1.0-2", &[CALLER])).into_iter().collect(),
         };
-        let call = Call::found(shared(), &customer, &there).expect("a customer");
-        let mut story = Story { call };
-        story.call.judge(Verdict::Closed);
-        let wants = story.wants();
+        let call = Call::restore(shared(), &customer, &inventory).expect("a customer");
+        let mut scenario = Scenario { call };
+        scenario.call.apply_verdict(Verdict::Closed);
+        let wants = scenario.take_actions();
         assert!(wants.last().is_some_and(|want| want.starts_with(last)), "{wants:?}");
     }
 }
@@ -112,44 +118,51 @@ fn conversation_ended_during_restart_is_not_requeued() {
 #[test]
 fn unanswered_caller_hears_music_when_enqueued_after_restart() {
     let (id, customer) = line(CALLER, "Ring", "quorumcall,call,support", CALLER);
-    let there =
+    let inventory =
         Inventory { channels: BTreeMap::from([(id, customer.clone())]), bridges: Vec::new() };
-    let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    assert!(story.wants().is_empty(), "the phone keeps ringing until the cluster responds");
-    story.call.judge(Verdict::Closed);
-    let wants = story.wants();
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") };
+    assert!(
+        scenario.take_actions().is_empty(),
+        "the phone keeps ringing until the cluster responds"
+    );
+    scenario.call.apply_verdict(Verdict::Closed);
+    let wants = scenario.take_actions();
     assert_eq!(wants[0], "POST answer");
     assert!(wants[1].starts_with("reenqueue"), "{wants:?}");
 }
 
 #[test]
 fn phone_rings_when_offer_event_follows_verdict() {
-    let mut story = Story::waiting();
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    story.wants();
-    story.call.on_agentless_customer(7, None);
-    assert_eq!(story.wants(), ["wake unheard"]);
-    story.ring(7, "anna", true);
-    assert_eq!(story.wants(), ["POST create"]);
-    story.call.on_timer(Alarm::Unheard(7));
-    assert!(story.wants().is_empty());
+    let mut scenario = Scenario::waiting();
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    scenario.take_actions();
+    scenario.call.on_agentless_customer(7, None);
+    assert_eq!(scenario.take_actions(), ["wake unheard"]);
+    scenario.ring(7, "anna", true);
+    assert_eq!(scenario.take_actions(), ["POST create"]);
+    scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
+    assert!(scenario.take_actions().is_empty());
 }
 
 #[test]
 fn pending_alone_lookup_keeps_music_and_next_offer() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
     let line = Channel { state: "Up".into(), ..caller() };
-    let mut story = Story { call: Call::arrives(shared(), CALLER, &line, arrival) };
-    story.wants();
+    let mut scenario = Scenario { call: Call::inbound(shared(), CALLER, &line, arrival) };
+    scenario.take_actions();
     // The enqueue response was lost with a stream, so the verdict arrives before the events.
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["POST moh", "wake announce", "lookupagentlesshandling(7)"]);
-    story.ring(7, "anna", true);
-    story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
-    story.ring(8, "borys", true);
-    story.wants();
-    story.call.on_agentless_customer(7, None);
-    assert!(story.wants().is_empty(), "Borys's phone keeps ringing");
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    assert_eq!(
+        scenario.take_actions(),
+        ["POST moh", "wake announce", "lookupagentlesshandling(7)"]
+    );
+    scenario.ring(7, "anna", true);
+    scenario.apply_event(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
+    scenario.ring(8, "borys", true);
+    scenario.take_actions();
+    scenario.call.on_agentless_customer(7, None);
+    assert!(scenario.take_actions().is_empty(), "Borys's phone keeps ringing");
 }
 
 #[test]
@@ -157,19 +170,20 @@ fn ringing_callback_is_bridged_after_restart() {
     let customer = line("qc-7-customer", "Ringing", "quorumcall,customer,pbx1-1.0", CALLER);
     let agent = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
     let rings = customer.1.clone();
-    let there =
+    let inventory =
         Inventory { channels: BTreeMap::from([customer.clone(), agent]), bridges: Vec::new() };
-    let mut story = Story { call: Call::found(shared(), &rings, &there).expect("a customer") };
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["work accept"], "a ringing phone must not be bridged");
-    story.accepts(7);
-    story.call.changed("qc-7-customer", true);
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &rings, &inventory).expect("a customer") };
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    assert_eq!(scenario.take_actions(), ["work accept"], "a ringing phone must not be bridged");
+    scenario.accept(7);
+    scenario.call.on_channel_state("qc-7-customer", true);
     // The agent's ringback would block all other requests for the channel.
     let connects = ["DELETE qc-7-tone", "POST qc-talk-pbx1-1.0-1001", "POST addChannel"];
-    assert_eq!(story.wants(), connects);
+    assert_eq!(scenario.take_actions(), connects);
     // Without the agent, the ringing callback is not resumed.
-    let there = Inventory { channels: BTreeMap::from([customer]), bridges: Vec::new() };
-    assert!(Call::found(shared(), &rings, &there).is_none());
+    let inventory = Inventory { channels: BTreeMap::from([customer]), bridges: Vec::new() };
+    assert!(Call::restore(shared(), &rings, &inventory).is_none());
 }
 
 /// Creates an Asterisk channel, paired with its id.
@@ -187,7 +201,7 @@ pub(super) fn bridge(id: &str, channels: &[&str]) -> crate::ari::Bridge {
 
 #[test]
 fn conversation_resumes_after_restart() {
-    let there = Inventory {
+    let inventory = Inventory {
         channels: BTreeMap::from([
             line(CALLER, "Up", "quorumcall,call,support", CALLER),
             line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER),
@@ -197,120 +211,124 @@ fn conversation_resumes_after_restart() {
             channels: vec![CALLER.into(), "qc-7".into()],
         }],
     };
-    let call = Call::found(shared(), &there.channels[CALLER], &there).expect("a customer");
-    assert_eq!(call.talks_by(), Some(7));
-    let mut story = Story { call };
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["tell bridged"], "the call is connected");
+    let call =
+        Call::restore(shared(), &inventory.channels[CALLER], &inventory).expect("a customer");
+    assert_eq!(call.bridged_token(), Some(7));
+    let mut scenario = Scenario { call };
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    assert_eq!(scenario.take_actions(), ["tell bridged"], "the call is connected");
     // The agent hung up during the outage.
-    let lines = story.call.lines();
-    story.call.compare(
+    let lines = scenario.call.expected_channels();
+    scenario.call.catch_up(
         &lines,
         &Inventory {
             channels: BTreeMap::from([line(CALLER, "Up", "", CALLER)]),
             bridges: Vec::new(),
         },
     );
-    assert_eq!(story.wants(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
 }
 
 /// Resumes a conversation after a restart, with `recording` as the stored recording state.
-fn noted(recording: &str) -> Story {
+fn resumed_with(recording: &str) -> Scenario {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let mut anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
     anna.1.channelvars.insert("QC_RECORDING".into(), recording.into());
-    let there = Inventory {
+    let inventory = Inventory {
         channels: BTreeMap::from([(id, customer.clone()), anna]),
         bridges: vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER, "qc-7"])],
     };
-    Story { call: Call::found(shared(), &customer, &there).expect("a customer") }
+    Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") }
 }
 
 #[test]
 fn recording_can_be_paused_after_restart() {
-    let mut story = noted("a/b-2@support,");
-    assert_eq!(story.part(), None, "the call is already being recorded");
-    story.press("*3");
-    assert_eq!(story.wants()[0], "POST mute");
+    let mut scenario = resumed_with("a/b-2@support,");
+    assert_eq!(scenario.take_new_part(), None, "the call is already being recorded");
+    scenario.press("*3");
+    assert_eq!(scenario.take_actions()[0], "POST mute");
     // The previous release stores only the name.
-    let mut story = noted("a/b-2@support");
-    assert_eq!(story.part(), None, "the call is already being recorded");
-    story.press("*3");
-    assert_eq!(story.wants()[0], "POST mute");
-    let mut story = noted("a/b-1@support");
-    assert_eq!(story.part(), None, "the recording is paused");
-    story.press("*3");
-    assert!(story.part().is_some(), "the operation continues");
+    let mut scenario = resumed_with("a/b-2@support");
+    assert_eq!(scenario.take_new_part(), None, "the call is already being recorded");
+    scenario.press("*3");
+    assert_eq!(scenario.take_actions()[0], "POST mute");
+    let mut scenario = resumed_with("a/b-1@support");
+    assert_eq!(scenario.take_new_part(), None, "the recording is paused");
+    scenario.press("*3");
+    assert!(scenario.take_new_part().is_some(), "the operation continues");
 }
 
 #[test]
 fn recorded_hold_ended_during_restart_stops_music() {
     let found = || {
-        let mut story = noted("a/b-2@support,");
+        let mut scenario = resumed_with("a/b-2@support,");
         let phones = ["lookupphonehold(\"qc-7\")", "lookupphonehold(\"pbx1-1.0\")"];
-        assert_eq!(story.wants(), phones);
-        story
+        assert_eq!(scenario.take_actions(), phones);
+        scenario
     };
-    let mut story = found();
-    story.call.on_phone_hold_state("qc-7", false);
-    assert_eq!(story.wants(), ["DELETE moh", "work something else"]);
-    story.call.on_phone_hold_state(CALLER, false);
-    assert_eq!(story.wants(), ["DELETE moh"]);
+    let mut scenario = found();
+    scenario.call.on_phone_hold_state("qc-7", false);
+    assert_eq!(scenario.take_actions(), ["DELETE moh", "work something else"]);
+    scenario.call.on_phone_hold_state(CALLER, false);
+    assert_eq!(scenario.take_actions(), ["DELETE moh"]);
     // The hold continues, or started during the restart.
-    let mut story = found();
-    story.call.on_phone_hold_state("qc-7", true);
-    assert_eq!(story.wants(), ["POST moh", "work hold"]);
+    let mut scenario = found();
+    scenario.call.on_phone_hold_state("qc-7", true);
+    assert_eq!(scenario.take_actions(), ["POST moh", "work hold"]);
     // The phone's event arrives before the response.
-    let mut story = found();
-    story.call.on_phone_hold("qc-7", true);
-    story.wants();
-    story.call.on_phone_hold_state("qc-7", false);
-    assert!(story.wants().is_empty());
+    let mut scenario = found();
+    scenario.call.on_phone_hold("qc-7", true);
+    scenario.take_actions();
+    scenario.call.on_phone_hold_state("qc-7", false);
+    assert!(scenario.take_actions().is_empty());
     // The desktop's hold arrives before the response.
-    let mut story = found();
-    story.happens(Happened::Held(nothing()));
-    story.wants();
-    story.call.on_phone_hold_state("qc-7", false);
-    assert!(story.wants().is_empty());
+    let mut scenario = found();
+    scenario.apply_event(Happened::Held(nothing()));
+    scenario.take_actions();
+    scenario.call.on_phone_hold_state("qc-7", false);
+    assert!(scenario.take_actions().is_empty());
 }
 
 /// Holds and retrieves the customer, and returns the new part if it may be recorded.
-fn next_part(story: &mut Story) -> Option<Part> {
-    story.happens(Happened::Held(nothing()));
-    story.wants();
-    story.happens(Happened::Retrieved(nothing()));
-    story.part()
+fn next_part(scenario: &mut Scenario) -> Option<NewPart> {
+    scenario.apply_event(Happened::Held(nothing()));
+    scenario.take_actions();
+    scenario.apply_event(Happened::Retrieved(nothing()));
+    scenario.take_new_part()
 }
 
 #[test]
 fn recording_pause_survives_restart_and_hold() {
-    let mut story = Story::talking();
-    story.press("*3");
-    let paused = Act::Ask(Request::set("qc-7", "QC_RECORDING", ",paused"), Asked::Nothing);
-    assert!(story.call.acts().contains(&paused));
+    let mut scenario = Scenario::talking();
+    scenario.press("*3");
+    let paused = CallAction::SendRequest(
+        Request::set_variable("qc-7", "QC_RECORDING", ",paused"),
+        RequestPurpose::Ignored,
+    );
+    assert!(scenario.call.take_actions().contains(&paused));
     for recording in [",paused", "a/b-2@support,paused", "a/b-1@support,wanted paused"] {
-        let mut story = noted(recording);
-        assert_eq!(next_part(&mut story), None, "{recording}");
-        story.press("*3");
-        assert!(story.part().is_some(), "{recording}: the recording continues");
+        let mut scenario = resumed_with(recording);
+        assert_eq!(next_part(&mut scenario), None, "{recording}");
+        scenario.press("*3");
+        assert!(scenario.take_new_part().is_some(), "{recording}: the recording continues");
     }
     // Without a hold, the same keys end the pause.
-    let mut story = noted("a/b-2@support,paused");
-    story.wants();
-    story.press("*3");
-    assert!(story.wants().contains(&"DELETE mute".to_owned()));
+    let mut scenario = resumed_with("a/b-2@support,paused");
+    scenario.take_actions();
+    scenario.press("*3");
+    assert!(scenario.take_actions().contains(&"DELETE mute".to_owned()));
 }
 
 #[test]
 fn agent_request_to_record_survives_restart() {
-    let mut story = noted("a/b-2@support,wanted");
-    let part = next_part(&mut story).expect("the recording is not paused");
+    let mut scenario = resumed_with("a/b-2@support,wanted");
+    let part = next_part(&mut scenario).expect("the recording is not paused");
     assert!(part.is_wanted);
-    assert_eq!(part.place.as_deref(), Some("a/b"));
+    assert_eq!(part.prefix.as_deref(), Some("a/b"));
 }
 
 /// Returns Asterisk's state while Anna consults Borys and the customer hears music.
-fn asking() -> (Channel, Inventory) {
+fn consulting() -> (Channel, Inventory) {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
     let borys = line("qc-8", "Up", "quorumcall,agent,question,8,borys,pbx1-1.0", "question");
@@ -323,72 +341,81 @@ fn asking() -> (Channel, Inventory) {
 
 #[test]
 fn consultation_survives_restart() {
-    let (customer, there) = asking();
-    let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    assert!(story.call.owns_channel("qc-8"));
-    assert!(story.call.acts().contains(&Act::RouteContactEvents("question".into())));
+    let (customer, inventory) = consulting();
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") };
+    assert!(scenario.call.owns_channel("qc-8"));
+    assert!(
+        scenario.call.take_actions().contains(&CallAction::RouteContactEvents("question".into()))
+    );
     let with = |token| Verdict::WithAgent(acd::ids::OfferToken(token));
-    story.call.judge(with(7));
-    story.call.apply_consult_verdict("question", with(8));
-    assert_eq!(story.wants(), ["tell bridged", "tell bridged"], "no channel is moved");
+    scenario.call.apply_verdict(with(7));
+    scenario.call.apply_consult_verdict("question", with(8));
+    assert_eq!(scenario.take_actions(), ["tell bridged", "tell bridged"], "no channel is moved");
     // When the consultation ends, the agent returns to the customer.
-    story.call.happened("question", Happened::Closed(Default::default()));
-    assert!(story.connects());
+    scenario.call.happened("question", Happened::Closed(Default::default()));
+    assert!(scenario.ends_bridged());
 }
 
 #[test]
 fn conferenced_colleague_keeps_customer_if_agent_leaves_after_restart() {
-    let (customer, mut there) = asking();
-    there.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &[CALLER, "qc-7", "qc-8"])];
-    let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
+    let (customer, mut inventory) = consulting();
+    inventory.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &[CALLER, "qc-7", "qc-8"])];
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") };
     let with = |token| Verdict::WithAgent(acd::ids::OfferToken(token));
-    story.call.judge(with(7));
-    story.call.apply_consult_verdict("question", with(8));
-    story.wants();
-    story.call.gone("qc-7", 16);
-    assert_eq!(story.wants(), ["work end", "wake parted"]);
-    story.happens(Happened::Transferred(Transferred::default()));
-    let wants = story.wants();
+    scenario.call.apply_verdict(with(7));
+    scenario.call.apply_consult_verdict("question", with(8));
+    scenario.take_actions();
+    scenario.call.on_channel_gone("qc-7", 16);
+    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    scenario.apply_event(Happened::Transferred(Transferred::default()));
+    let wants = scenario.take_actions();
     assert!(wants.is_empty(), "no hold music is played: {wants:?}");
 }
 
 #[test]
 fn colleague_gets_customer_held_in_conference_during_restart() {
-    let (customer, mut there) = asking();
-    there.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &["qc-7", "qc-8"])];
-    let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    story.happens(Happened::Transferred(Transferred::default()));
-    story.wants();
-    story.ring(9, "borys", true);
-    story.happens(Happened::Accepted(event::Accepted { token: 9, agent: "borys".into() }));
-    assert!(story.connects());
+    let (customer, mut inventory) = consulting();
+    inventory.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &["qc-7", "qc-8"])];
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") };
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    scenario.apply_event(Happened::Transferred(Transferred::default()));
+    scenario.take_actions();
+    scenario.ring(9, "borys", true);
+    scenario.apply_event(Happened::Accepted(event::Accepted { token: 9, agent: "borys".into() }));
+    assert!(scenario.ends_bridged());
 }
 
 #[test]
 fn colleague_ringing_during_restart_accepts_by_answering() {
-    let (customer, mut there) = asking();
-    there.channels.get_mut("qc-8").expect("Borys").state = "Ringing".into();
-    there.bridges = vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER, "qc-7"])];
-    let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    story.wants();
-    story.call.changed("qc-8", true);
-    assert_eq!(story.wants(), ["work accept"]);
+    let (customer, mut inventory) = consulting();
+    inventory.channels.get_mut("qc-8").expect("Borys").state = "Ringing".into();
+    inventory.bridges = vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER, "qc-7"])];
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") };
+    scenario.take_actions();
+    scenario.call.on_channel_state("qc-8", true);
+    assert_eq!(scenario.take_actions(), ["work accept"]);
     let accept = work::Accept { contact: "question".into(), token: 8 };
-    story.call.worked(WorkCommand::Accept(accept), Ok(done()));
-    assert_eq!(story.wants()[1..], ["POST addChannel", "DELETE qc-talk-pbx1-1.0-2", "POST moh"]);
+    scenario.call.on_work_result(WorkCommand::Accept(accept), Ok(committed()));
+    assert_eq!(
+        scenario.take_actions()[1..],
+        ["POST addChannel", "DELETE qc-talk-pbx1-1.0-2", "POST moh"]
+    );
 }
 
 #[test]
 fn colleague_keeps_transferred_customer_after_restart() {
-    let (customer, mut there) = asking();
-    there.channels.remove("qc-7");
-    let borys = there.channels.get_mut("qc-8").expect("Borys");
+    let (customer, mut inventory) = consulting();
+    inventory.channels.remove("qc-7");
+    let borys = inventory.channels.get_mut("qc-8").expect("Borys");
     borys.channelvars.insert("QC_CONTACT".into(), CALLER.into());
     borys.channelvars.insert("QC_TOKEN".into(), "9".into());
-    there.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &[CALLER, "qc-8"])];
-    let call = Call::found(shared(), &customer, &there).expect("a customer");
-    assert_eq!(call.talks_by(), Some(9));
+    inventory.bridges = vec![bridge("qc-talk-pbx1-1.0-4", &[CALLER, "qc-8"])];
+    let call = Call::restore(shared(), &customer, &inventory).expect("a customer");
+    assert_eq!(call.bridged_token(), Some(9));
 }
 
 #[test]
@@ -396,21 +423,21 @@ fn pending_outbound_call_is_dialled_after_restart() {
     for (state, picks_up) in [("Ringing", true), ("Up", false)] {
         let anna = line("qc-7", state, "quorumcall,agent,to-ann,7,anna", "to-ann");
         let phone = anna.1.clone();
-        let there = Inventory { channels: BTreeMap::from([anna]), bridges: Vec::new() };
-        let call = Call::recover_with_caller(shared(), &phone, &there).expect("an agent");
-        let mut story = Story { call };
-        story.wants();
-        story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
+        let inventory = Inventory { channels: BTreeMap::from([anna]), bridges: Vec::new() };
+        let call = Call::recover_with_caller(shared(), &phone, &inventory).expect("an agent");
+        let mut scenario = Scenario { call };
+        scenario.take_actions();
+        scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
         if picks_up {
-            assert!(story.wants().is_empty());
-            story.call.changed("qc-7", true);
+            assert!(scenario.take_actions().is_empty());
+            scenario.call.on_channel_state("qc-7", true);
         }
-        assert_eq!(story.wants(), ["work accept"]);
+        assert_eq!(scenario.take_actions(), ["work accept"]);
         let accept = work::Accept { contact: "to-ann".into(), token: 7 };
-        story.call.worked(WorkCommand::Accept(accept), Ok(done()));
-        assert_eq!(story.wants(), ["lookupnumber(7)"]);
-        story.call.on_callback_number(7, Some("+380441234567".into()));
-        let wants = story.wants();
+        scenario.call.on_work_result(WorkCommand::Accept(accept), Ok(committed()));
+        assert_eq!(scenario.take_actions(), ["lookupnumber(7)"]);
+        scenario.call.on_callback_number(7, Some("+380441234567".into()));
+        let wants = scenario.take_actions();
         assert_eq!(wants.last().map(String::as_str), Some("POST play"));
         assert_eq!(wants.contains(&"DELETE qc-7-tone".to_owned()), !picks_up);
     }
@@ -422,13 +449,14 @@ fn dialling_phone_is_bridged_after_restart() {
     let mut anna = line(CALLER, "Ring", "quorumcall,dial,support,0441234567", CALLER);
     anna.1.channelvars.insert("QC_TOKEN".into(), "7".into());
     let rings = customer.1.clone();
-    let there = Inventory { channels: BTreeMap::from([customer, anna]), bridges: Vec::new() };
-    let mut story = Story { call: Call::found(shared(), &rings, &there).expect("a customer") };
-    story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    story.accepts(7);
-    story.wants();
-    story.call.changed("qc-7-customer", true);
-    let wants = story.wants();
+    let inventory = Inventory { channels: BTreeMap::from([customer, anna]), bridges: Vec::new() };
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &rings, &inventory).expect("a customer") };
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+    scenario.accept(7);
+    scenario.take_actions();
+    scenario.call.on_channel_state("qc-7-customer", true);
+    let wants = scenario.take_actions();
     assert!(wants.contains(&"POST answer".to_owned()), "{wants:?}");
     assert_eq!(wants.last().map(String::as_str), Some("POST addChannel"));
 }
@@ -436,7 +464,7 @@ fn dialling_phone_is_bridged_after_restart() {
 #[test]
 fn transferred_call_keeps_new_queue_after_restart() {
     let anna = |args: &str| line("qc-7", "Up", &format!("quorumcall,{args}"), CALLER);
-    let talk = |customer: &str| vec![bridge("qc-talk-pbx1-1.0-2", &[customer, "qc-7"])];
+    let talk_bridges = |customer: &str| vec![bridge("qc-talk-pbx1-1.0-2", &[customer, "qc-7"])];
     for (customer, args, queue) in [
         (line(CALLER, "Up", "quorumcall,call,support", CALLER), "7,anna,,sales", "sales"),
         // A channel created by the previous release.
@@ -454,11 +482,11 @@ fn transferred_call_keeps_new_queue_after_restart() {
         ),
     ] {
         let caller = customer.1.clone();
-        let bridges = talk(&caller.id);
+        let bridges = talk_bridges(&caller.id);
         let channels = BTreeMap::from([customer, anna(&format!("agent,{CALLER},{args}"))]);
-        let call = Call::found(shared(), &caller, &Inventory { channels, bridges });
-        let mut story = Story { call: call.expect("a customer") };
-        assert_eq!(story.part().expect("the call is connected").queue, queue, "{args}");
+        let call = Call::restore(shared(), &caller, &Inventory { channels, bridges });
+        let mut scenario = Scenario { call: call.expect("a customer") };
+        assert_eq!(scenario.take_new_part().expect("the call is connected").queue, queue, "{args}");
     }
 }
 
@@ -466,13 +494,17 @@ fn transferred_call_keeps_new_queue_after_restart() {
 fn phone_retrieves_customer_held_before_restart() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
-    let there = Inventory {
+    let inventory = Inventory {
         channels: BTreeMap::from([(id, customer.clone()), anna]),
         bridges: vec![bridge("qc-talk-pbx1-1.0-2", &[CALLER, "qc-7"])],
     };
-    let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    story.wants();
-    story.call.on_phone_hold("qc-7", false);
+    let mut scenario =
+        Scenario { call: Call::restore(shared(), &customer, &inventory).expect("a customer") };
+    scenario.take_actions();
+    scenario.call.on_phone_hold("qc-7", false);
     let retrieve = work::Retrieve { contact: CALLER.into(), token: 7 };
-    assert_eq!(story.call.acts(), [Act::Work(WorkCommand::Retrieve(retrieve))]);
+    assert_eq!(
+        scenario.call.take_actions(),
+        [CallAction::SubmitWork(WorkCommand::Retrieve(retrieve))]
+    );
 }

@@ -38,10 +38,10 @@ impl QueryTime {
     /// Parses the parameter `name`, if present.
     fn parse(query: &Query, name: &str) -> Result<Option<Self>, Problem> {
         let Some(text) = query.text(name) else { return Ok(None) };
-        let moment = text.parse::<Timestamp>().map(Self::At);
-        let moment = moment.or_else(|_| Date::strptime("%Y-%m-%d", text).map(Self::Day));
+        let time = text.parse::<Timestamp>().map(Self::At);
+        let time = time.or_else(|_| Date::strptime("%Y-%m-%d", text).map(Self::Day));
         let form = "a day (2026-12-21) or a time (2026-12-21T08:00:00Z); in a URL a + is %2B";
-        moment.map(Some).map_err(|_| wrong(name, text, form))
+        time.map(Some).map_err(|_| invalid_parameter(name, text, form))
     }
 
     fn ms(self, zone: &TimeZone) -> u64 {
@@ -85,7 +85,7 @@ impl Period {
     }
 }
 
-fn wrong(name: &str, text: &str, form: &str) -> Problem {
+fn invalid_parameter(name: &str, text: &str, form: &str) -> Problem {
     Problem::bad_request(format!("invalid value {text:?} for parameter {name:?}: expected {form}"))
 }
 
@@ -101,14 +101,15 @@ fn parse_interval(text: &str) -> Result<u64, Problem> {
         |length: &Millis| length.0.is_multiple_of(INTERVAL.0) && DAY.0.is_multiple_of(length.0);
     let fits = |length: &Millis| *length == WEEK || divides_days(length);
     let form = "week, day, or an interval that divides 24 hours evenly (15m, 30m, 1h …)";
-    length.filter(fits).map(|length| length.0).ok_or_else(|| wrong("by", text, form))
+    length.filter(fits).map(|length| length.0).ok_or_else(|| invalid_parameter("by", text, form))
 }
 
 /// Parses the parameter `name` as a number of days, if present.
 fn parse_days(query: &Query, name: &str, max: u32) -> Result<Option<u32>, Problem> {
     let Some(text) = query.text(name) else { return Ok(None) };
     let days = text.parse::<u32>().ok().filter(|days| (1..=max).contains(days));
-    days.map(Some).ok_or_else(|| wrong(name, text, &format!("a number of days from 1 to {max}")))
+    days.map(Some)
+        .ok_or_else(|| invalid_parameter(name, text, &format!("a number of days from 1 to {max}")))
 }
 
 /// Parses `text`, the value of the parameter `name`, as the enum value with that label.
@@ -117,15 +118,15 @@ fn parse_enum<T: Copy + TryFrom<i32>, W: Into<String>>(
     text: &str,
     word: impl Fn(T) -> W,
 ) -> Result<T, Problem> {
-    let mut words = Vec::new();
+    let mut labels = Vec::new();
     for value in all() {
-        let known: String = word(value).into();
-        if known == text {
+        let label: String = word(value).into();
+        if label == text {
             return Ok(value);
         }
-        words.push(known);
+        labels.push(label);
     }
-    Err(wrong(name, text, &format!("one of {}", words.join(", "))))
+    Err(invalid_parameter(name, text, &format!("one of {}", labels.join(", "))))
 }
 
 fn parse_channel(text: &str) -> Result<i32, Problem> {
@@ -154,7 +155,7 @@ fn parse_id<T>(
 }
 
 /// Builds the report request for a query, without its period.
-pub(super) fn asked(
+pub(super) fn report_request(
     subject: api::ReportSubject,
     query: &Query,
 ) -> Result<api::GetReportRequest, Problem> {
@@ -169,7 +170,7 @@ pub(super) fn asked(
 }
 
 /// Builds the closed-contact request for a query, without its period.
-pub(super) fn wanted(query: &Query) -> Result<api::ListRecordsRequest, Problem> {
+pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, Problem> {
     let page_size = query.number::<u32>("limit")?;
     if page_size > CONTACTS_MAX {
         let why = format!("parameter \"limit\" must be at most {CONTACTS_MAX}");
@@ -202,11 +203,12 @@ pub(super) fn wanted(query: &Query) -> Result<api::ListRecordsRequest, Problem> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::http::routes::own;
+    use crate::http::routes::internal_parameter;
 
     /// Resolves a query's period at 14:00 on 2026-12-21 in Kyiv.
     fn range(query: &str) -> Result<(u64, Option<u64>), Problem> {
-        let query = Query::parse(Some(query), &["from", "to"].map(own)).expect("parameters");
+        let query =
+            Query::parse(Some(query), &["from", "to"].map(internal_parameter)).expect("parameters");
         let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         let now = Timestamp::from_millisecond(1_797_854_400_000).expect("a time");
         Period::parse(&query)?.range(&zone, now)
@@ -222,7 +224,7 @@ mod tests {
         assert_eq!(range("from=2026-12-20T22:00:00Z"), Ok((today, None)));
         assert_eq!(range("from=1912-01-01"), Ok((0, None)), "dates before the epoch clamp to zero");
         assert!(range("to=9999-12-31").is_ok_and(|(_, to)| to > Some(today)));
-        for (wrong, name) in [
+        for (invalid, name) in [
             ("from=yesterday", "from"),
             ("from=", "from"),
             ("from=2026-12-21T08:00", "from"),
@@ -230,8 +232,8 @@ mod tests {
             ("to=2026-13-01", "to"),
             ("to=2026-12-20", "to"),
         ] {
-            let refused = format!("{:?}", range(wrong).expect_err(wrong));
-            assert!(refused.contains(&format!("\\\"{name}\\\"")), "{wrong}: {refused}");
+            let refused = format!("{:?}", range(invalid).expect_err(invalid));
+            assert!(refused.contains(&format!("\\\"{name}\\\"")), "{invalid}: {refused}");
         }
     }
 
@@ -242,8 +244,8 @@ mod tests {
         {
             assert_eq!(parse_interval(text), Ok(minutes * 60_000), "{text}");
         }
-        for wrong in ["0m", "5m", "20m", "7h", "48h", "30", "m", "often", ""] {
-            assert!(parse_interval(wrong).is_err(), "{wrong}");
+        for invalid in ["0m", "5m", "20m", "7h", "48h", "30", "m", "often", ""] {
+            assert!(parse_interval(invalid).is_err(), "{invalid}");
         }
     }
 
@@ -260,8 +262,9 @@ mod tests {
     fn call_back_filter_defaults_to_abandoned() {
         let wanted = |query| {
             let query =
-                Query::parse(Some(query), &["call_back", "outcome"].map(own)).expect("parameters");
-            wanted(&query).map(|wanted| (wanted.unreached, wanted.outcomes))
+                Query::parse(Some(query), &["call_back", "outcome"].map(internal_parameter))
+                    .expect("parameters");
+            records_request(&query).map(|wanted| (wanted.unreached, wanted.outcomes))
         };
         assert_eq!(wanted(""), Ok((false, vec![])));
         let (abandoned, flushed) = (stored::Outcome::Abandoned, stored::Outcome::Flushed);
@@ -273,13 +276,15 @@ mod tests {
     #[test]
     fn day_counts_are_bounded_by_node_limits() {
         let days = |query| {
-            let query = Query::parse(Some(query), &["compare_days"].map(own)).expect("parameters");
+            let query = Query::parse(Some(query), &["compare_days"].map(internal_parameter))
+                .expect("parameters");
             parse_days(&query, "compare_days", COMPARE_DAYS_MAX)
         };
         assert_eq!((days(""), days("compare_days=7")), (Ok(None), Ok(Some(7))));
         assert_eq!(days("compare_days=400"), Ok(Some(400)));
-        for wrong in ["compare_days=0", "compare_days=401", "compare_days=", "compare_days=week"] {
-            let refused = format!("{:?}", days(wrong).expect_err(wrong));
+        for invalid in ["compare_days=0", "compare_days=401", "compare_days=", "compare_days=week"]
+        {
+            let refused = format!("{:?}", days(invalid).expect_err(invalid));
             assert!(refused.contains("compare_days") && refused.contains("400"), "{refused}");
         }
     }

@@ -10,11 +10,11 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::Period;
-use crate::http::answer::{Body, ok};
 use crate::http::problem::Problem;
 use crate::http::query::Query;
+use crate::http::request_context::RequestContext;
+use crate::http::responses::{Body, ok};
 use crate::http::views::{self, ReasonKind, Time};
-use crate::http::visit::Visit;
 
 /// A page of agent states.
 #[derive(Serialize, JsonSchema)]
@@ -52,7 +52,7 @@ struct AgentState {
 impl AgentState {
     /// Converts a state record, counting the part of it that falls within `time` (log time in
     /// milliseconds).
-    fn of(record: &stored::AgentRecord, time: &Range<u64>, goes_on: bool) -> Self {
+    fn of(record: &stored::AgentRecord, time: &Range<u64>, is_ongoing: bool) -> Self {
         let (state, why) = match record.state.as_ref().and_then(|state| state.state.as_ref()) {
             Some(State::Ready(_)) => ("ready", None),
             Some(State::NotReady(why)) => ("not-ready", Some(views::reason(why))),
@@ -69,13 +69,13 @@ impl AgentState {
             set_by: record.set_by.clone(),
             site: record.site.clone(),
             began_at: views::time(record.began_ms),
-            ended_at: if goes_on { None } else { views::time(record.ended_ms) },
+            ended_at: if is_ongoing { None } else { views::time(record.ended_ms) },
             counted_ms: ended.saturating_sub(began),
         }
     }
 }
 
-impl Visit {
+impl RequestContext {
     /// Lists an agent's states, oldest first.
     pub async fn list_agent_states(
         &self,
@@ -83,7 +83,7 @@ impl Visit {
         query: Query,
     ) -> Result<Response<Body>, Problem> {
         let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
-        let ask = api::ListAgentStatesRequest {
+        let request = api::ListAgentStatesRequest {
             linearizable: false,
             agent: id.to_owned(),
             from_ms,
@@ -91,7 +91,7 @@ impl Visit {
             page_size: query.number("limit")?,
             after: query.text("after").map(str::to_owned),
         };
-        let page = self.ask(ask).await?;
+        let page = self.query(request).await?;
         let time = from_ms..to_ms.unwrap_or(u64::MAX);
         let over = page.states.iter().map(|record| AgentState::of(record, &time, false));
         let present = page.present.iter().map(|record| AgentState::of(record, &time, true));

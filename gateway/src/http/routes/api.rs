@@ -5,16 +5,16 @@ use proto::api::v1::{CountedAs, ReportSubject};
 use proto::stored::v1 as stored;
 use serde_json::{Map, Value, json};
 
-use super::{Asks, Does, Parameter, Route, Supervises, route, text};
-use crate::http::answer::Done;
+use super::{ApiOperation, Handler, Parameter, Route, SupervisorAction, route, text};
 use crate::http::centre::NewState;
 use crate::http::contacts::{NewContact, PutIn};
-use crate::http::curves::{Curves, HOURS, HOURS_MAX};
 use crate::http::reports::parameters::{
     COMPARE_DAYS_MAX, CONTACTS_MAX, REPEAT_DAYS, REPEAT_DAYS_MAX,
 };
 use crate::http::reports::{ClosedContacts, Report, States};
+use crate::http::responses::Done;
 use crate::http::supervision::{Ear, EarlyEnd, Move};
+use crate::http::time_series::{Curves, HOURS_DEFAULT, HOURS_MAX};
 use crate::http::views::{
     Agent, Agents, AsOf, Contact, Contacts, Offers, Queue, Queues, Records, Site, Sites, channel,
     outcome,
@@ -60,60 +60,65 @@ const BY: Parameter = text(
 const NEXT: Parameter = text("after", "The `next` cursor of the previous page.");
 const SKIP: Parameter = Parameter {
     name: "skip",
-    about: "Number of items to skip.",
+    description: "Number of items to skip.",
     schema: || json!({ "type": "integer", "minimum": 0 }),
 };
 const LIMIT: Parameter = Parameter {
     name: "limit",
-    about: "Maximum number of items per page.",
+    description: "Maximum number of items per page.",
     schema: || json!({ "type": "integer", "minimum": 1, "maximum": CONTACTS_MAX, "default": 100 }),
 };
 const CHANNEL: Parameter = Parameter {
     name: "channel",
-    about: "Only contacts of this kind at the time they closed.",
+    description: "Only contacts of this kind at the time they closed.",
     schema: || one_of(all::<stored::Channel>().map(channel)),
 };
 const COMPARE_DAYS: Parameter = Parameter {
     name: "compare_days",
-    about: "Offset in days of a comparison period, returned as `earlier` in each row: 7 for the \
+    description: "Offset in days of a comparison period, returned as `earlier` in each row: 7 for the \
             previous week.",
     schema: || json!({ "type": "integer", "minimum": 1, "maximum": COMPARE_DAYS_MAX }),
 };
 
-fn one_of(words: impl Iterator<Item = impl Into<Value>>) -> Value {
-    json!({ "type": "string", "enum": words.map(Into::into).collect::<Vec<Value>>() })
+fn one_of(labels: impl Iterator<Item = impl Into<Value>>) -> Value {
+    json!({ "type": "string", "enum": labels.map(Into::into).collect::<Vec<Value>>() })
 }
 
 const fn api_route(
     method: &'static str,
     path: &'static str,
     calls: &'static str,
-    what: Asks,
+    what: ApiOperation,
 ) -> Route {
-    route(method, path, Some(calls), Does::Asks(what))
+    route(method, path, Some(calls), Handler::Api(what))
 }
 
-const fn supervisor_route(path: &'static str, calls: &'static str, what: Supervises) -> Route {
-    api_route("POST", path, calls, Asks::Supervises(what)).answers::<Done>(&[(200, "Success.")])
+const fn supervisor_route(
+    path: &'static str,
+    calls: &'static str,
+    what: SupervisorAction,
+) -> Route {
+    api_route("POST", path, calls, ApiOperation::Supervisor(what))
+        .with_response::<Done>(&[(200, "Success.")])
 }
 
 const fn report_route(path: &'static str, subject: ReportSubject) -> Route {
-    api_route("GET", path, "Reads/GetReport", Asks::GetReport(subject))
-        .with(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS])
-        .answers::<Report>(REPORT_STATUSES)
+    api_route("GET", path, "Reads/GetReport", ApiOperation::GetReport(subject))
+        .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS])
+        .with_response::<Report>(REPORT_STATUSES)
 }
 
 /// All routes of the API.
 pub const ROUTES: &[Route] = &[
-    route("GET", "/v1/openapi.json", None, Does::OpenApi)
-        .says("describe", "Get this OpenAPI document", "")
-        .answers::<Map<String, Value>>(&[(200, "OpenAPI 3.1.")]),
-    route("GET", "/v1/errors/{code}", None, Does::Explain)
-        .says("explainError", "Explain an error code", "")
-        .answers::<String>(&[(200, "A page.")]),
-    api_route("GET", "/v1/contacts", "Reads/ListContacts", Asks::ListContacts)
-        .says("listContacts", "List waiting and active contacts in queue order", READER_ROLES)
-        .with(&[
+    route("GET", "/v1/openapi.json", None, Handler::OpenApi)
+        .with_docs("describe", "Get this OpenAPI document", "")
+        .with_response::<Map<String, Value>>(&[(200, "OpenAPI 3.1.")]),
+    route("GET", "/v1/errors/{code}", None, Handler::ErrorHelp)
+        .with_docs("explainError", "Explain an error code", "")
+        .with_response::<String>(&[(200, "A page.")]),
+    api_route("GET", "/v1/contacts", "Reads/ListContacts", ApiOperation::ListContacts)
+        .with_docs("listContacts", "List waiting and active contacts in queue order", READER_ROLES)
+        .with_parameters(&[
             text("queue", "Filter by queue."),
             text("site", "Filter by site."),
             text("state", "Filter by state."),
@@ -122,72 +127,72 @@ pub const ROUTES: &[Route] = &[
             SKIP,
             LIMIT,
         ])
-        .answers::<AsOf<Contacts>>(LIVE_STATUSES),
-    api_route("POST", "/v1/contacts", "Contacts/Enqueue", Asks::AddContact)
-        .says("addContact", "Enqueue a contact with a generated ID", INGRESS_ROLES)
-        .body::<NewContact>()
-        .answers::<PutIn>(&[(
+        .with_response::<AsOf<Contacts>>(LIVE_STATUSES),
+    api_route("POST", "/v1/contacts", "Contacts/Enqueue", ApiOperation::AddContact)
+        .with_docs("addContact", "Enqueue a contact with a generated ID", INGRESS_ROLES)
+        .with_body::<NewContact>()
+        .with_response::<PutIn>(&[(
             201,
             "The contact is enqueued and persisted on a quorum of nodes. `Location` contains its \
              URL.",
         )]),
-    api_route("PUT", "/v1/contacts/{contact}", "Contacts/Enqueue", Asks::PutContact)
-        .says("putContact", "Enqueue a contact with the given ID (idempotent)", INGRESS_ROLES)
-        .body::<NewContact>()
-        .answers::<PutIn>(&[(200, "The contact is enqueued and persisted on a quorum of nodes.")]),
-    api_route("GET", "/v1/contacts/{contact}", "Reads/GetContact", Asks::GetContact)
-        .says("getContact", "A live or closed contact", READER_ROLES)
-        .answers::<AsOf<Contact>>(LIVE_STATUSES),
-    api_route("DELETE", "/v1/contacts/{contact}", "Contacts/HangUp", Asks::WithdrawContact)
-        .says("withdrawContact", "Withdraw a contact or end its conversation", INGRESS_ROLES)
-        .ends(&[(204, "The contact is withdrawn, or already was.")]),
-    api_route("GET", "/v1/contacts/{contact}/records", "Reads/GetContact", Asks::ListRecords)
-        .says("listRecords", "List the records of a closed contact, newest first", READER_ROLES)
-        .answers::<AsOf<Records>>(LIVE_STATUSES),
+    api_route("PUT", "/v1/contacts/{contact}", "Contacts/Enqueue", ApiOperation::PutContact)
+        .with_docs("putContact", "Enqueue a contact with the given ID (idempotent)", INGRESS_ROLES)
+        .with_body::<NewContact>()
+        .with_response::<PutIn>(&[(200, "The contact is enqueued and persisted on a quorum of nodes.")]),
+    api_route("GET", "/v1/contacts/{contact}", "Reads/GetContact", ApiOperation::GetContact)
+        .with_docs("getContact", "A live or closed contact", READER_ROLES)
+        .with_response::<AsOf<Contact>>(LIVE_STATUSES),
+    api_route("DELETE", "/v1/contacts/{contact}", "Contacts/HangUp", ApiOperation::WithdrawContact)
+        .with_docs("withdrawContact", "Withdraw a contact or end its conversation", INGRESS_ROLES)
+        .with_statuses(&[(204, "The contact is withdrawn, or already was.")]),
+    api_route("GET", "/v1/contacts/{contact}/records", "Reads/GetContact", ApiOperation::ListRecords)
+        .with_docs("listRecords", "List the records of a closed contact, newest first", READER_ROLES)
+        .with_response::<AsOf<Records>>(LIVE_STATUSES),
     supervisor_route(
         "/v1/contacts/{contact}/listen",
         "Administration/SteerContact",
-        Supervises::Overhear,
+        SupervisorAction::Monitor,
     )
-    .says("listen", "Monitor a conversation from a supervisor's phone", SUPERVISOR_ROLES)
-    .body::<Ear>(),
+    .with_docs("listen", "Monitor a conversation from a supervisor's phone", SUPERVISOR_ROLES)
+    .with_body::<Ear>(),
     supervisor_route(
         "/v1/contacts/{contact}/move",
         "Administration/SteerContact",
-        Supervises::MoveContact,
+        SupervisorAction::MoveContact,
     )
-    .says(
+    .with_docs(
         "moveContact",
         "Move an unanswered contact to another queue",
         SUPERVISOR_ROLES,
     )
-    .body::<NewQueue>(),
+    .with_body::<NewQueue>(),
     supervisor_route(
         "/v1/contacts/{contact}/remove",
         "Administration/SteerContact",
-        Supervises::RemoveContact,
+        SupervisorAction::RemoveContact,
     )
-    .says("removeContact", "Reject an unanswered contact and remove it from its queue", SUPERVISOR_ROLES)
-    .body::<Removal>(),
-    api_route("GET", "/v1/offers", "Reads/ListContacts", Asks::ListOffers)
-        .says("listOffers", "List current offers to agents", READER_ROLES)
-        .with(&[text("queue", "Filter by queue."), SKIP, LIMIT])
-        .answers::<AsOf<Offers>>(LIVE_STATUSES),
-    api_route("GET", "/v1/queues", "Reads/ListQueues", Asks::ListQueues)
-        .says("listQueues", "All queues", COUNTERS)
-        .answers::<AsOf<Queues>>(LIVE_STATUSES),
-    api_route("GET", "/v1/queues/{queue}", "Reads/ListQueues", Asks::GetQueue)
-        .says("getQueue", "Get a queue", COUNTERS)
-        .answers::<AsOf<Queue>>(LIVE_STATUSES),
-    supervisor_route("/v1/queues/{queue}/close", "Administration/Configure", Supervises::CloseQueue)
-        .says("closeQueue", "Close a queue until a given time, overriding its opening hours", CLOSE_ROLES)
-        .body::<Closure>(),
-    supervisor_route("/v1/queues/{queue}/reopen", "Administration/Configure", Supervises::ReopenQueue)
-        .says("reopenQueue", "Reopen a closed queue early", CLOSE_ROLES)
-        .body::<EarlyEnd>(),
-    api_route("GET", "/v1/agents", "Reads/ListAgents", Asks::ListAgents)
-        .says("listAgents", "List agents, sorted by ID", COUNTERS)
-        .with(&[
+    .with_docs("removeContact", "Reject an unanswered contact and remove it from its queue", SUPERVISOR_ROLES)
+    .with_body::<Removal>(),
+    api_route("GET", "/v1/offers", "Reads/ListContacts", ApiOperation::ListOffers)
+        .with_docs("listOffers", "List current offers to agents", READER_ROLES)
+        .with_parameters(&[text("queue", "Filter by queue."), SKIP, LIMIT])
+        .with_response::<AsOf<Offers>>(LIVE_STATUSES),
+    api_route("GET", "/v1/queues", "Reads/ListQueues", ApiOperation::ListQueues)
+        .with_docs("listQueues", "All queues", COUNTERS)
+        .with_response::<AsOf<Queues>>(LIVE_STATUSES),
+    api_route("GET", "/v1/queues/{queue}", "Reads/ListQueues", ApiOperation::GetQueue)
+        .with_docs("getQueue", "Get a queue", COUNTERS)
+        .with_response::<AsOf<Queue>>(LIVE_STATUSES),
+    supervisor_route("/v1/queues/{queue}/close", "Administration/Configure", SupervisorAction::CloseQueue)
+        .with_docs("closeQueue", "Close a queue until a given time, overriding its opening hours", CLOSE_ROLES)
+        .with_body::<Closure>(),
+    supervisor_route("/v1/queues/{queue}/reopen", "Administration/Configure", SupervisorAction::ReopenQueue)
+        .with_docs("reopenQueue", "Reopen a closed queue early", CLOSE_ROLES)
+        .with_body::<EarlyEnd>(),
+    api_route("GET", "/v1/agents", "Reads/ListAgents", ApiOperation::ListAgents)
+        .with_docs("listAgents", "List agents, sorted by ID", COUNTERS)
+        .with_parameters(&[
             text("queue", "Only agents who currently serve this queue."),
             text("site", "Only agents working at this site, and offline agents whose home site it is."),
             text("skill", "Only agents with this skill."),
@@ -195,39 +200,39 @@ pub const ROUTES: &[Route] = &[
             text("after", "Only agents after this ID: the last ID of the previous page."),
             LIMIT,
         ])
-        .answers::<AsOf<Agents>>(LIVE_STATUSES),
-    api_route("GET", "/v1/agents/{agent}", "Reads/GetAgent", Asks::GetAgent)
-        .says("getAgent", "Get an agent", READER_ROLES)
-        .answers::<AsOf<Agent>>(LIVE_STATUSES),
-    api_route("GET", "/v1/agents/{agent}/states", "Reads/ListAgentStates", Asks::ListAgentStates)
-        .says("listAgentStates", "List an agent's state history with reasons, oldest first", READER_ROLES)
-        .with(&[FROM, TO, NEXT, LIMIT])
-        .answers::<AsOf<States>>(&[(
+        .with_response::<AsOf<Agents>>(LIVE_STATUSES),
+    api_route("GET", "/v1/agents/{agent}", "Reads/GetAgent", ApiOperation::GetAgent)
+        .with_docs("getAgent", "Get an agent", READER_ROLES)
+        .with_response::<AsOf<Agent>>(LIVE_STATUSES),
+    api_route("GET", "/v1/agents/{agent}/states", "Reads/ListAgentStates", ApiOperation::ListAgentStates)
+        .with_docs("listAgentStates", "List an agent's state history with reasons, oldest first", READER_ROLES)
+        .with_parameters(&[FROM, TO, NEXT, LIMIT])
+        .with_response::<AsOf<States>>(&[(
             200,
             "The states in the period. Time spent logged out has no entries.",
         )]),
-    supervisor_route("/v1/agents/{agent}/state", "Administration/SteerAgent", Supervises::SteerAgent)
-        .says("steerAgent", "Set an agent to ready or not ready, or log the agent out", SUPERVISOR_ROLES)
-        .body::<NewState>(),
-    supervisor_route("/v1/agents/{agent}/move", "Administration/Configure", Supervises::MoveAgent)
-        .says("moveAgent", "Move an agent to other queues, temporarily or permanently", SUPERVISOR_ROLES)
-        .body::<Move>(),
+    supervisor_route("/v1/agents/{agent}/state", "Administration/SteerAgent", SupervisorAction::SetAgentState)
+        .with_docs("steerAgent", "Set an agent to ready or not ready, or log the agent out", SUPERVISOR_ROLES)
+        .with_body::<NewState>(),
+    supervisor_route("/v1/agents/{agent}/move", "Administration/Configure", SupervisorAction::MoveAgent)
+        .with_docs("moveAgent", "Move an agent to other queues, temporarily or permanently", SUPERVISOR_ROLES)
+        .with_body::<Move>(),
     supervisor_route(
         "/v1/agents/{agent}/move-back",
         "Administration/Configure",
-        Supervises::EndAgentMove,
+        SupervisorAction::EndAgentMove,
     )
-    .says("moveAgentBack", "End an agent's temporary move early", SUPERVISOR_ROLES)
-    .body::<EarlyEnd>(),
-    api_route("GET", "/v1/sites", "Reads/GetCluster", Asks::ListSites)
-        .says("listSites", "All sites", COUNTERS)
-        .answers::<AsOf<Sites>>(LIVE_STATUSES),
-    api_route("GET", "/v1/sites/{site}", "Reads/GetCluster", Asks::GetSite)
-        .says("getSite", "Get a site", COUNTERS)
-        .answers::<AsOf<Site>>(LIVE_STATUSES),
+    .with_docs("moveAgentBack", "End an agent's temporary move early", SUPERVISOR_ROLES)
+    .with_body::<EarlyEnd>(),
+    api_route("GET", "/v1/sites", "Reads/GetCluster", ApiOperation::ListSites)
+        .with_docs("listSites", "All sites", COUNTERS)
+        .with_response::<AsOf<Sites>>(LIVE_STATUSES),
+    api_route("GET", "/v1/sites/{site}", "Reads/GetCluster", ApiOperation::GetSite)
+        .with_docs("getSite", "Get a site", COUNTERS)
+        .with_response::<AsOf<Site>>(LIVE_STATUSES),
     report_route("/v1/reports/queues", ReportSubject::Queues)
-        .says("reportQueues", "Report contact statistics by queue", REPORT_DESCRIPTION)
-        .with(&[
+        .with_docs("reportQueues", "Report contact statistics by queue", REPORT_DESCRIPTION)
+        .with_parameters(&[
             FROM,
             TO,
             BY,
@@ -236,29 +241,29 @@ pub const ROUTES: &[Route] = &[
             // Repeat contacts are counted for queues only.
             Parameter {
                 name: "repeat_days",
-                about: "Window in days after an answered contact for counting repeat contacts, \
+                description: "Window in days after an answered contact for counting repeat contacts, \
                         returned as `repeats` in each row. Requires contact records from that \
                         many days before `from`.",
                 schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX }),
             },
         ]),
-    report_route("/v1/reports/agents", ReportSubject::Agents).says(
+    report_route("/v1/reports/agents", ReportSubject::Agents).with_docs(
         "reportAgents",
         "Report activity and state times by agent",
         REPORT_DESCRIPTION,
     ),
-    report_route("/v1/reports/sites", ReportSubject::Sites).says(
+    report_route("/v1/reports/sites", ReportSubject::Sites).with_docs(
         "reportSites",
         "Report statistics by site",
         REPORT_DESCRIPTION,
     ),
-    api_route("GET", "/v1/reports/contacts", "Reads/ListRecords", Asks::ListClosedContacts)
-        .says(
+    api_route("GET", "/v1/reports/contacts", "Reads/ListRecords", ApiOperation::ListClosedContacts)
+        .with_docs(
             "reportContacts",
             "Search closed contacts, or list those behind a report figure",
             READER_ROLES,
         )
-        .with(&[
+        .with_parameters(&[
             FROM,
             TO,
             text("queue", "Only contacts that were in this queue."),
@@ -267,25 +272,25 @@ pub const ROUTES: &[Route] = &[
             CHANNEL,
             Parameter {
                 name: "outcome",
-                about: "Filter by outcome.",
+                description: "Filter by outcome.",
                 schema: || one_of(all::<stored::Outcome>().map(outcome)),
             },
             Parameter {
                 name: "counted_as",
-                about: "Only contacts counted in this report figure. `queue`, `agent` and `site` \
+                description: "Only contacts counted in this report figure. `queue`, `agent` and `site` \
                         then select the figure's row, and `from` and `to` its period; the \
                         contacts may have closed later.",
                 schema: || one_of(all::<CountedAs>().map(counted_as)),
             },
             Parameter {
                 name: "repeat_days",
-                about: "Window in days after an answered contact, for `repeat`, `first-contact`, \
+                description: "Window in days after an answered contact, for `repeat`, `first-contact`, \
                         `resolved`, `too-early` and `unknown-customer`.",
                 schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX, "default": REPEAT_DAYS }),
             },
             Parameter {
                 name: "call_back",
-                about: "Only customers to call back: those who abandoned (or whose contact ended \
+                description: "Only customers to call back: those who abandoned (or whose contact ended \
                         with `outcome`), have not been answered since, and have a known number \
                         or ID. Each customer appears once, with their latest such contact.",
                 schema: || json!({ "type": "boolean", "default": false }),
@@ -299,72 +304,72 @@ pub const ROUTES: &[Route] = &[
             EXPORT,
             Parameter {
                 name: "newest_first",
-                about: "Whether to sort newest first and page backwards in time. The default is \
+                description: "Whether to sort newest first and page backwards in time. The default is \
                         oldest first.",
                 schema: || json!({ "type": "boolean", "default": false }),
             },
             NEXT,
             LIMIT,
         ])
-        .answers::<AsOf<ClosedContacts>>(&[(
+        .with_response::<AsOf<ClosedContacts>>(&[(
             200,
             "Contacts closed in the period, or counted in the given figure.",
         )]),
-    api_route("GET", "/v1/curves", "History/GetScreen", Asks::GetTimeSeries)
-        .says("getCurves", "Recent time series of each queue", COUNTERS)
-        .with(&[Parameter {
+    api_route("GET", "/v1/curves", "History/GetScreen", ApiOperation::GetTimeSeries)
+        .with_docs("getCurves", "Recent time series of each queue", COUNTERS)
+        .with_parameters(&[Parameter {
             name: "hours",
-            about: "Number of hours to return.",
-            schema: || json!({ "type": "integer", "minimum": 1, "maximum": HOURS_MAX, "default": HOURS }),
+            description: "Number of hours to return.",
+            schema: || json!({ "type": "integer", "minimum": 1, "maximum": HOURS_MAX, "default": HOURS_DEFAULT }),
         }])
-        .answers::<Curves>(&[(
+        .with_response::<Curves>(&[(
             200,
             "One point at the end of each 15-minute interval. The last point is the current time.",
         )]),
-    api_route("GET", "/v1/events", "Watches/Watch", Asks::Watch)
-        .says(
+    api_route("GET", "/v1/events", "Watches/Watch", ApiOperation::Watch)
+        .with_docs(
             "watch",
             "Stream contact and agent events as server-sent events in CloudEvents 1.0 format",
             READER_ROLES,
         )
-        .with(&[Parameter {
+        .with_parameters(&[Parameter {
             name: "about",
-            about: "Filter by event subject.",
+            description: "Filter by event subject.",
             schema: || one_of(["contact", "agent"].into_iter()),
         }])
-        .answers::<String>(&[(
+        .with_response::<String>(&[(
             200,
             "The stream stays open until the client disconnects, for at most one hour. Reconnect \
              to any gateway with `Last-Event-ID`. Each `data` field is a `CloudEvent`.",
         )]),
-    api_route("GET", "/v1/webhooks", "Reads/ListWebhooks", Asks::ListWebhooks)
-        .says("listWebhooks", "List webhooks and their delivery progress", WEBHOOK_READER_ROLES)
-        .answers::<AsOf<Webhooks>>(LIVE_STATUSES),
-    api_route("GET", "/v1/webhooks/{webhook}", "Reads/ListWebhooks", Asks::GetWebhook)
-        .says("getWebhook", "Get a webhook", WEBHOOK_READER_ROLES)
-        .answers::<AsOf<Webhook>>(LIVE_STATUSES),
-    api_route("PUT", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::PutWebhook)
-        .says(
+    api_route("GET", "/v1/webhooks", "Reads/ListWebhooks", ApiOperation::ListWebhooks)
+        .with_docs("listWebhooks", "List webhooks and their delivery progress", WEBHOOK_READER_ROLES)
+        .with_response::<AsOf<Webhooks>>(LIVE_STATUSES),
+    api_route("GET", "/v1/webhooks/{webhook}", "Reads/ListWebhooks", ApiOperation::GetWebhook)
+        .with_docs("getWebhook", "Get a webhook", WEBHOOK_READER_ROLES)
+        .with_response::<AsOf<Webhook>>(LIVE_STATUSES),
+    api_route("PUT", "/v1/webhooks/{webhook}", "Administration/Configure", ApiOperation::PutWebhook)
+        .with_docs(
             "putWebhook",
             "Create or update a webhook",
             "Requires the admin role. A test event is sent to the webhook. An existing webhook \
              resumes from its current position. Recorded in the audit log.",
         )
-        .body::<NewWebhook>()
-        .answers::<Registered>(&[(200, "The webhook was updated."), (201, "The webhook was created.")]),
-    api_route("DELETE", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::DeleteWebhook)
-        .says(
+        .with_body::<NewWebhook>()
+        .with_response::<Registered>(&[(200, "The webhook was updated."), (201, "The webhook was created.")]),
+    api_route("DELETE", "/v1/webhooks/{webhook}", "Administration/Configure", ApiOperation::DeleteWebhook)
+        .with_docs(
             "deleteWebhook",
             "Remove a webhook",
             "Requires the admin role. Recorded in the audit log.",
         )
-        .with(&[text("reason", "Reason for the audit log.")])
-        .ends(&[(204, "Success.")]),
+        .with_parameters(&[text("reason", "Reason for the audit log.")])
+        .with_statuses(&[(204, "Success.")]),
 ];
 
 const EXPORT: Parameter = Parameter {
     name: "export",
-    about: "Whether the result will be saved to a file or printed, so that the audit log records \
+    description: "Whether the result will be saved to a file or printed, so that the audit log records \
             an export.",
     schema: || json!({ "type": "boolean", "default": false }),
 };

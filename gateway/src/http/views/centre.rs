@@ -188,7 +188,7 @@ pub(in crate::http) fn service_level(counters: stored::QueueCounters) -> Option<
 }
 
 /// Returns the combined service level of the current and previous intervals.
-fn level_of_both(metrics: &stored::QueueMetrics) -> Option<f64> {
+fn combined_service_level(metrics: &stored::QueueMetrics) -> Option<f64> {
     let [running, mut both] = [&metrics.interval, &metrics.previous]
         .map(|counters| *QueueCounters::of(counters.clone()).sums());
     both.merge(&running);
@@ -207,7 +207,7 @@ pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
         longest_wait_ms: queue.oldest_wait_ms,
         expected_wait_ms: queue.expected_head_of_line_ms,
         target: config.target.map(Into::into),
-        service_level: queue.metrics.as_ref().and_then(level_of_both),
+        service_level: queue.metrics.as_ref().and_then(combined_service_level),
         now: queue.into(),
     }
 }
@@ -233,7 +233,7 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
         state: work.stage.clone(),
     };
     let moved = |moved: &stored::TemporaryMove| Moved {
-        queues: served(&moved.queues),
+        queues: queue_grades(&moved.queues),
         home_site: moved.home_site.clone(),
         until: time(moved.until_ms),
     };
@@ -253,14 +253,14 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
 }
 
 /// Returns the agent's grade for each queue.
-fn served(queues: &[stored::Assignment]) -> BTreeMap<String, Grade> {
+fn queue_grades(queues: &[stored::Assignment]) -> BTreeMap<String, Grade> {
     queues.iter().map(|served| (served.queue.clone(), Grade(served.grade))).collect()
 }
 
 /// Returns the detailed view of an agent, with the data needed to plan moves.
 pub(in crate::http) fn agent_detail(status: &api::AgentStatus) -> Agent {
     let usual = status.config.as_ref().map_or(&[][..], |config| &config.queues[..]);
-    let details = Details { revision: status.revision, usual_queues: served(usual) };
+    let details = Details { revision: status.revision, usual_queues: queue_grades(usual) };
     Agent { details: Some(details), ..agent(status) }
 }
 
@@ -519,7 +519,7 @@ mod tests {
     fn reason_kinds_keep_their_labels() {
         use stored::not_ready_reason::{LoggedIn, OtherCall, PhoneOff, Rona};
         let text = || "training".to_owned();
-        for (reason, kind, said) in [
+        for (reason, kind, expected) in [
             (Some(Reason::LoggedIn(LoggedIn {})), "logged-in", None),
             (Some(Reason::Rona(Rona {})), "rona", None),
             (Some(Reason::Said(text())), "said", Some("training")),
@@ -529,7 +529,7 @@ mod tests {
             (None, "other", None),
         ] {
             let why = stored::NotReadyReason { reason };
-            assert_eq!(json!(super::reason(&why)), json!([kind, said]));
+            assert_eq!(json!(super::reason(&why)), json!([kind, expected]));
         }
     }
 

@@ -8,7 +8,7 @@ use serde::ser::Error as _;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-use super::{Attributes, Time, attributes, merged, outcome, time};
+use super::{Attributes, Time, attributes, merge_variants, outcome, time};
 
 /// A page of contacts.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -44,7 +44,7 @@ pub(in crate::http) struct Records {
 /// A live or closed contact.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(untagged)]
-#[schemars(transform = merged)]
+#[schemars(transform = merge_variants)]
 pub(in crate::http) enum Contact {
     Live(Live),
     Recorded {
@@ -198,16 +198,16 @@ pub(in crate::http) fn never_null(all: &mut Schema) {
 
 /// Returns the list view of a live contact.
 pub(in crate::http) fn contact(contact: &api::ContactStatus) -> Contact {
-    Contact::Live(live(contact, None))
+    Contact::Live(live_contact(contact, None))
 }
 
 /// Returns the detailed view of a live contact.
 pub(in crate::http) fn contact_detail(contact: &api::ContactStatus) -> Contact {
     let notes = Some(contact.notes.clone()).filter(|notes| !notes.is_empty());
-    Contact::Live(live(contact, Some(Details { ahead: contact.ahead, notes })))
+    Contact::Live(live_contact(contact, Some(Details { ahead: contact.ahead, notes })))
 }
 
-fn live(contact: &api::ContactStatus, details: Option<Details>) -> Live {
+fn live_contact(contact: &api::ContactStatus, details: Option<Details>) -> Live {
     Live {
         contact: contact.id.clone(),
         state: contact.stage.clone(),
@@ -238,7 +238,7 @@ pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
 
 /// Returns the view of a closed contact from its record.
 pub(in crate::http) fn closed_contact(record: &stored::ContactRecord) -> Contact {
-    Contact::Recorded { state: "closed".to_owned(), record: whole_record(record) }
+    Contact::Recorded { state: "closed".to_owned(), record: full_record(record) }
 }
 
 /// Returns a contact's offer, with the same field names as its event, or `None` if the contact has
@@ -282,14 +282,14 @@ pub(in crate::http) fn record(record: &stored::ContactRecord) -> Record {
 }
 
 /// Like `record`, with the history and the agents' notes.
-pub(in crate::http) fn whole_record(record: &stored::ContactRecord) -> Record {
-    let way = record.way.iter().filter_map(Moment::of).collect();
-    let written = Some(Written { notes: record.notes.clone(), way });
+pub(in crate::http) fn full_record(record: &stored::ContactRecord) -> Record {
+    let history = record.way.iter().filter_map(Moment::of).collect();
+    let written = Some(Written { notes: record.notes.clone(), way: history });
     Record { written, ..self::record(record) }
 }
 
 /// Returns the view of an amendment, which is empty if the record's history already contains it.
-pub(in crate::http) fn later(amendment: &stored::Amendment) -> Later {
+pub(in crate::http) fn amendment_view(amendment: &stored::Amendment) -> Later {
     let mut known = Amendment::of(amendment).unwrap_or_default();
     Later { passed_out_to: known.passed_out.take(), known }
 }
@@ -354,25 +354,25 @@ mod tests {
     #[test]
     fn record_includes_history_but_event_does_not() {
         use stored::moment::{Offered, What};
-        let moment = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
+        let entry = |after_ms, what| stored::Moment { after_ms, what: Some(what) };
         let offered = Offered { agent: "anna".to_owned(), site: "lviv".to_owned() };
         let closed = stored::ContactRecord {
             way: vec![
-                moment(0, What::Enqueued("support".to_owned())),
-                moment(2_000, What::Offered(offered)),
-                moment(5_000, What::OfferEnded(stored::OfferEnd::BridgeFailed.into())),
-                moment(30_000, What::Plain(stored::Plain::HungUp.into())),
+                entry(0, What::Enqueued("support".to_owned())),
+                entry(2_000, What::Offered(offered)),
+                entry(5_000, What::OfferEnded(stored::OfferEnd::BridgeFailed.into())),
+                entry(30_000, What::Plain(stored::Plain::HungUp.into())),
                 stored::Moment { after_ms: 31_000, what: None },
             ],
             ..stored::ContactRecord::default()
         };
-        let way = json!([
+        let history = json!([
             { "after_ms": 0, "what": "enqueued", "queue": "support" },
             { "after_ms": 2_000, "what": "offered", "agent": "anna", "site": "lviv" },
             { "after_ms": 5_000, "what": "offer-ended", "cause": "bridge-failed" },
             { "after_ms": 30_000, "what": "hung-up" },
         ]);
-        assert_eq!(json!(whole_record(&closed))["way"], way);
+        assert_eq!(json!(full_record(&closed))["way"], history);
         assert_eq!(json!(record(&closed)).get("way"), None);
     }
 

@@ -25,11 +25,11 @@ use proto::stored::v1 as stored;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 
-use super::lanes::{Lanes, Letter, Pace};
-use super::reading::Read;
-use super::receiver::{Receiver, Refusal, message_id};
+use super::event_reader::EntryEvents;
+use super::lanes::{Backoff, Lanes, PendingEvent};
+use super::receiver::{DeliveryError, WebhookReceiver, message_id};
 use crate::http::events::{CloudEvent, Data};
-use crate::http::limits::Share;
+use crate::http::limits::RequestClass;
 use crate::http::nodes::Nodes;
 use crate::http::views::now_ms;
 
@@ -54,32 +54,32 @@ enum InFlightMessage {
     Test,
 }
 
-type DeliveryResult = (InFlightMessage, Result<(), Refusal>);
+type DeliveryResult = (InFlightMessage, Result<(), DeliveryError>);
 
 pub(super) struct Delivery {
     nodes: Arc<Nodes>,
-    receiver: Arc<Receiver>,
+    receiver: Arc<WebhookReceiver>,
     /// The CloudEvents source, which names the cluster.
     source: String,
     webhook: String,
     revision: u64,
     lanes: Lanes,
-    on_the_way: FuturesUnordered<BoxFuture<'static, DeliveryResult>>,
+    in_flight: FuturesUnordered<BoxFuture<'static, DeliveryResult>>,
     /// The position up to which the log has been read, and its log time.
-    read: (api::Token, u64),
+    read_position: (api::Token, u64),
     progress: stored::WebhookProgress,
-    told: watch::Sender<stored::WebhookProgress>,
-    next_look: Instant,
+    published: watch::Sender<stored::WebhookProgress>,
+    next_check: Instant,
 }
 
 impl Delivery {
     /// Creates a delivery that publishes its progress to `told`.
     pub fn new(
         nodes: Arc<Nodes>,
-        receiver: Receiver,
+        receiver: WebhookReceiver,
         webhook: &stored::Webhook,
-        pace: Pace,
-        told: watch::Sender<stored::WebhookProgress>,
+        pace: Backoff,
+        published: watch::Sender<stored::WebhookProgress>,
     ) -> Self {
         let progress = webhook.progress.clone().unwrap_or_default();
         let token = api::Token { epoch: progress.epoch, index: progress.index };
@@ -90,33 +90,33 @@ impl Delivery {
             webhook: webhook.config.as_ref().map(|config| config.id.clone()).unwrap_or_default(),
             revision: webhook.revision,
             lanes: Lanes::new(pace),
-            on_the_way: FuturesUnordered::new(),
-            read: (token, progress.upto_ms),
+            in_flight: FuturesUnordered::new(),
+            read_position: (token, progress.upto_ms),
             progress,
-            told,
-            next_look: Instant::now(),
+            published,
+            next_check: Instant::now(),
         }
     }
 
     /// Delivers events for as long as the reader runs. Once the receiver has responded with 410,
     /// stays idle.
-    pub async fn run(mut self, mut reads: mpsc::Receiver<Read>) {
+    pub async fn run(mut self, mut reads: mpsc::Receiver<EntryEvents>) {
         if self.progress.tested != self.revision {
             let id = format!("test-{}-{}", self.webhook, self.revision);
             let (id, body) = self.meta_event(&id, "webhook.test", Data::Nothing {});
             self.send(InFlightMessage::Test, id, body);
         }
         while !self.progress.gone {
-            if self.next_look <= Instant::now() {
+            if self.next_check <= Instant::now() {
                 self.expire_events();
             }
             while let Some(letter) = self.lanes.next(Instant::now()) {
                 self.send_event(letter);
             }
             self.publish_progress();
-            let due = self.lanes.due().map_or(self.next_look, |due| due.min(self.next_look));
+            let due = self.lanes.next_due().map_or(self.next_check, |due| due.min(self.next_check));
             tokio::select! {
-                Some((sent, answer)) = self.on_the_way.next() => self.on_response(sent, answer),
+                Some((sent, answer)) = self.in_flight.next() => self.on_response(sent, answer),
                 read = reads.recv(), if !self.lanes.is_full() => match read {
                     Some(read) => self.on_read(read),
                     None => return,
@@ -128,20 +128,20 @@ impl Delivery {
         pending().await
     }
 
-    fn send_event(&self, letter: Letter) {
-        let Letter { subject, id, stamp_ms, names, body, .. } = letter;
+    fn send_event(&self, letter: PendingEvent) {
+        let PendingEvent { subject, id, stamp_ms, contact_seq, body, .. } = letter;
         let has_waited = now_ms().abs_diff(stamp_ms) > FRESH_AGE_MS_MAX;
-        let Some(contact) = names.filter(|_| has_waited) else {
+        let Some(contact) = contact_seq.filter(|_| has_waited) else {
             return self.send(InFlightMessage::Event(subject), id, body);
         };
         let withheld = stored::MissedEvents { from_ms: stamp_ms, to_ms: stamp_ms, told_ms: None };
         let (notice_id, notice) = self.missed_notice(withheld);
         let (nodes, receiver) = (self.nodes.clone(), self.receiver.clone());
-        self.on_the_way.push(Box::pin(async move {
+        self.in_flight.push(Box::pin(async move {
             let answer = match is_recorded(&nodes, &subject, contact).await {
-                Ok(true) => receiver.take(&id, body).await,
-                Ok(false) => receiver.take(&notice_id, notice).await,
-                Err(why) => Err(Refusal::Failed(why)),
+                Ok(true) => receiver.deliver(&id, body).await,
+                Ok(false) => receiver.deliver(&notice_id, notice).await,
+                Err(why) => Err(DeliveryError::Failed(why)),
             };
             (InFlightMessage::Event(subject), answer)
         }));
@@ -149,8 +149,8 @@ impl Delivery {
 
     fn send(&self, sent: InFlightMessage, id: String, body: Bytes) {
         let receiver = self.receiver.clone();
-        self.on_the_way.push(Box::pin(async move {
-            let answer = receiver.take(&id, body).await;
+        self.in_flight.push(Box::pin(async move {
+            let answer = receiver.deliver(&id, body).await;
             (sent, answer)
         }));
     }
@@ -170,7 +170,8 @@ impl Delivery {
     /// Drops expired events, and notifies the receiver of those that it missed.
     fn expire_events(&mut self) {
         let now = now_ms();
-        if let Some((from_ms, to_ms)) = self.lanes.give_up(now.saturating_sub(DELIVERY_TIMEOUT_MS))
+        if let Some((from_ms, to_ms)) =
+            self.lanes.drop_expired(now.saturating_sub(DELIVERY_TIMEOUT_MS))
         {
             self.record_missed_range(from_ms, to_ms);
         }
@@ -179,14 +180,14 @@ impl Delivery {
                 let (id, body) = self.missed_notice(missed);
                 self.send(InFlightMessage::Missed(missed), id, body);
             }
-            Some(stored::MissedEvents { told_ms: Some(told), .. })
-                if now > told.saturating_add(MISSED_RETENTION_MS) =>
+            Some(stored::MissedEvents { told_ms: Some(published), .. })
+                if now > published.saturating_add(MISSED_RETENTION_MS) =>
             {
                 self.progress.missed = None;
             }
             _ => {}
         }
-        self.next_look = Instant::now() + EXPIRY_INTERVAL;
+        self.next_check = Instant::now() + EXPIRY_INTERVAL;
     }
 
     /// Records that the receiver misses the events between these log times.
@@ -202,36 +203,37 @@ impl Delivery {
     fn record_missed_event(&mut self, at_ms: Option<u64>) {
         let Some(at_ms) = at_ms else { return };
         self.record_missed_range(at_ms, at_ms);
-        self.next_look = Instant::now();
+        self.next_check = Instant::now();
     }
 
-    fn on_read(&mut self, read: Read) {
-        if read.is_torn {
-            self.record_missed_range(self.read.1, read.stamp_ms);
-            self.next_look = Instant::now();
+    fn on_read(&mut self, read: EntryEvents) {
+        if read.has_gap {
+            self.record_missed_range(self.read_position.1, read.stamp_ms);
+            self.next_check = Instant::now();
         }
-        self.read = (read.token, read.stamp_ms);
-        read.letters.into_iter().for_each(|letter| self.lanes.push(letter));
+        self.read_position = (read.token, read.stamp_ms);
+        read.events.into_iter().for_each(|letter| self.lanes.push(letter));
     }
 
     /// Handles the receiver's response.
-    fn on_response(&mut self, sent: InFlightMessage, answer: Result<(), Refusal>) {
-        let failure = answer.err().map(|refusal| match refusal {
-            Refusal::Gone => {
+    fn on_response(&mut self, sent: InFlightMessage, answer: Result<(), DeliveryError>) {
+        let failure = answer.err().map(|rejection| match rejection {
+            DeliveryError::Gone => {
                 self.progress.gone = true;
                 "the receiver unsubscribed with status 410".to_owned()
             }
-            Refusal::Failed(why) => label(&why),
+            DeliveryError::Failed(why) => label(&why),
         });
         match (sent, failure.is_none()) {
-            (InFlightMessage::Event(subject), true) => self.lanes.taken(&subject),
+            (InFlightMessage::Event(subject), true) => self.lanes.on_accepted(&subject),
             (InFlightMessage::Event(subject), false) => {
                 let missed = self.lanes.refused(&subject, Instant::now());
                 self.record_missed_event(missed);
             }
             (InFlightMessage::Missed(missed), true) if self.progress.missed == Some(missed) => {
-                let told_ms = Some(now_ms());
-                self.progress.missed = Some(stored::MissedEvents { told_ms, ..missed });
+                let notified_ms = Some(now_ms());
+                self.progress.missed =
+                    Some(stored::MissedEvents { told_ms: notified_ms, ..missed });
             }
             // More events were missed in the meantime, or the notice will be retried.
             (InFlightMessage::Missed(_), _) => {}
@@ -248,13 +250,13 @@ impl Delivery {
     /// Publishes the progress, up to the first undelivered event.
     fn publish_progress(&mut self) {
         let oldest = self.lanes.oldest().map(|letter| (letter.after, letter.stamp_ms));
-        let (api::Token { epoch, index }, upto_ms) = oldest.unwrap_or(self.read);
+        let (api::Token { epoch, index }, upto_ms) = oldest.unwrap_or(self.read_position);
         let waiting = u32::try_from(self.lanes.waiting()).unwrap_or(u32::MAX);
         let before = std::mem::take(&mut self.progress);
         self.progress = stored::WebhookProgress { epoch, index, upto_ms, waiting, ..before };
-        self.told.send_if_modified(|told| {
-            let is_new = *told != self.progress;
-            told.clone_from(&self.progress);
+        self.published.send_if_modified(|published| {
+            let is_new = *published != self.progress;
+            published.clone_from(&self.progress);
             is_new
         });
     }
@@ -263,10 +265,10 @@ impl Delivery {
 /// Returns whether a closed contact's record still exists. It is gone once the customer is erased
 /// or its retention has expired.
 async fn is_recorded(nodes: &Nodes, contact: &str, seq: u64) -> Result<bool, String> {
-    let client = nodes.client(Share::Reads);
+    let client = nodes.client(RequestClass::Reads);
     // A lagging node may not know of an erasure.
-    let ask = api::GetContactRequest { linearizable: true, contact: contact.to_owned() };
-    match client.ask(ask).await {
+    let request = api::GetContactRequest { linearizable: true, contact: contact.to_owned() };
+    match client.ask(request).await {
         Ok(found) if found.records.iter().any(|record| record.seq == seq) => Ok(true),
         Ok(found) if found.incomplete => {
             Err("cannot check whether the customer was erased: records are missing".to_owned())

@@ -37,32 +37,32 @@ const POISON_BACKOFF_PERIODS: u32 = 6;
 
 /// The retry backoff.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Pace {
+pub(super) struct Backoff {
     /// The initial backoff, which triples with each retry. Also the probe interval while the
     /// receiver is down.
-    pub first: Duration,
+    pub initial: Duration,
     /// The maximum backoff.
-    pub most: Duration,
+    pub max: Duration,
 }
 
-impl Default for Pace {
+impl Default for Backoff {
     /// 5 s, 15 s, 45 s, 2 min, 7 min, then every 10 min, so that a repaired receiver catches up
     /// soon.
     fn default() -> Self {
-        Self { first: Duration::from_secs(5), most: Duration::from_secs(600) }
+        Self { initial: Duration::from_secs(5), max: Duration::from_secs(600) }
     }
 }
 
-impl Pace {
-    fn after(self, tries: u32) -> Duration {
+impl Backoff {
+    fn delay(self, tries: u32) -> Duration {
         let growth = 3_u32.saturating_pow(tries.saturating_sub(1));
-        self.first.saturating_mul(growth).min(self.most)
+        self.initial.saturating_mul(growth).min(self.max)
     }
 }
 
 /// An event to be delivered.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Letter {
+pub(super) struct PendingEvent {
     /// The contact or the agent.
     pub subject: String,
     /// The message id, which is the same on every attempt.
@@ -73,70 +73,70 @@ pub(super) struct Letter {
     pub stamp_ms: u64,
     /// The sequence number of the contact whose customer data the event contains, or `None` if it
     /// contains none.
-    pub names: Option<u64>,
+    pub contact_seq: Option<u64>,
     pub body: Bytes,
 }
 
 #[derive(Default)]
-struct Lane {
+struct SubjectLane {
     /// The events with their sequence numbers. The first may be in flight.
-    letters: VecDeque<(u64, Letter)>,
-    is_on_its_way: bool,
+    events: VecDeque<(u64, PendingEvent)>,
+    is_in_flight: bool,
     /// Failed attempts for the first event.
-    tries: u32,
+    attempts: u32,
     /// The time of the last failed attempt.
-    refused_at: Option<Instant>,
+    rejected_at: Option<Instant>,
     /// The time of the next attempt, or `None` for immediately.
     due: Option<Instant>,
     /// Attempts that failed after the receiver had accepted other events.
-    vain: u32,
+    isolated_failures: u32,
     /// The total backoff before those attempts.
-    vain_for: Duration,
+    isolated_backoff: Duration,
     /// The receiver's count of accepted events at the last rejection.
-    taken: u64,
+    accepted_at_rejection: u64,
 }
 
 pub(super) struct Lanes {
-    pace: Pace,
-    lanes: HashMap<String, Lane>,
+    backoff: Backoff,
+    lanes: HashMap<String, SubjectLane>,
     /// Each lane's subject by the number of its first event, oldest first.
     order: BTreeMap<u64, String>,
     next_number: u64,
     bytes: usize,
-    on_the_way: usize,
+    in_flight: usize,
     /// The number of events that the receiver has accepted.
-    taken: u64,
+    accepted: u64,
     /// Subjects rejected since the receiver last accepted an event, up to `DOWN_THRESHOLD`.
-    refused: Vec<String>,
+    rejected: Vec<String>,
     /// The time of the last rejection.
-    refused_at: Option<Instant>,
+    rejected_at: Option<Instant>,
 }
 
 impl Lanes {
-    pub fn new(pace: Pace) -> Self {
+    pub fn new(backoff: Backoff) -> Self {
         Self {
-            pace,
+            backoff,
             lanes: HashMap::new(),
             order: BTreeMap::new(),
             next_number: 0,
             bytes: 0,
-            on_the_way: 0,
-            taken: 0,
-            refused: Vec::new(),
-            refused_at: None,
+            in_flight: 0,
+            accepted: 0,
+            rejected: Vec::new(),
+            rejected_at: None,
         }
     }
 
-    pub fn push(&mut self, letter: Letter) {
+    pub fn push(&mut self, letter: PendingEvent) {
         let number = self.next_number;
         self.next_number += 1;
         self.bytes += letter.body.len() + EVENT_OVERHEAD_BYTES;
         let subject = letter.subject.clone();
         let lane = self.lanes.entry(subject.clone()).or_default();
-        if lane.letters.is_empty() {
+        if lane.events.is_empty() {
             self.order.insert(number, subject);
         }
-        lane.letters.push_back((number, letter));
+        lane.events.push_back((number, letter));
     }
 
     pub fn is_full(&self) -> bool {
@@ -145,111 +145,113 @@ impl Lanes {
 
     /// Returns the number of undelivered events.
     pub fn waiting(&self) -> usize {
-        self.lanes.values().map(|lane| lane.letters.len()).sum()
+        self.lanes.values().map(|lane| lane.events.len()).sum()
     }
 
     /// Returns whether a rejected event is still waiting.
     pub fn has_rejected(&self) -> bool {
-        self.lanes.values().any(|lane| lane.tries > 0)
+        self.lanes.values().any(|lane| lane.attempts > 0)
     }
 
     /// Returns the oldest undelivered event.
-    pub fn oldest(&self) -> Option<&Letter> {
+    pub fn oldest(&self) -> Option<&PendingEvent> {
         let (_, subject) = self.order.first_key_value()?;
-        self.lanes.get(subject)?.letters.front().map(|(_, letter)| letter)
+        self.lanes.get(subject)?.events.front().map(|(_, letter)| letter)
     }
 
     pub fn is_down(&self) -> bool {
-        self.refused.len() >= DOWN_THRESHOLD
+        self.rejected.len() >= DOWN_THRESHOLD
     }
 
     /// Returns the next event to send, or `None` if none is due or the in-flight limit is reached.
-    pub fn next(&mut self, now: Instant) -> Option<Letter> {
-        if !self.has_room() || self.pause().is_some_and(|until| now < until) {
+    pub fn next(&mut self, now: Instant) -> Option<PendingEvent> {
+        if !self.has_room() || self.next_probe().is_some_and(|until| now < until) {
             return None;
         }
-        let is_due = |lane: &Lane| !lane.is_on_its_way && lane.due.is_none_or(|due| due <= now);
+        let is_due =
+            |lane: &SubjectLane| !lane.is_in_flight && lane.due.is_none_or(|due| due <= now);
         let mut due = self.order.values().filter_map(|subject| {
             let lane = self.lanes.get(subject).filter(|lane| is_due(lane))?;
-            Some((lane.tries, subject))
+            Some((lane.attempts, subject))
         });
         // Probe a down receiver with a different event each time, since it may reject one
         // permanently.
         let first = if self.is_down() { due.min_by_key(|(tries, _)| *tries) } else { due.next() };
         let subject = first?.1.clone();
         let lane = self.lanes.get_mut(&subject)?;
-        let (_, letter) = lane.letters.front()?;
-        lane.is_on_its_way = true;
-        self.on_the_way += 1;
+        let (_, letter) = lane.events.front()?;
+        lane.is_in_flight = true;
+        self.in_flight += 1;
         Some(letter.clone())
     }
 
     /// Returns when an event may next be due, or `None` if that depends on a response or a new
     /// event.
-    pub fn due(&self) -> Option<Instant> {
-        let pause = self.pause();
-        let waiting = self.lanes.values().filter(|lane| !lane.is_on_its_way && self.has_room());
+    pub fn next_due(&self) -> Option<Instant> {
+        let pause = self.next_probe();
+        let waiting = self.lanes.values().filter(|lane| !lane.is_in_flight && self.has_room());
         waiting.map(|lane| lane.due.max(pause)).min().flatten()
     }
 
     fn has_room(&self) -> bool {
-        self.on_the_way < if self.is_down() { 1 } else { IN_FLIGHT_MAX }
+        self.in_flight < if self.is_down() { 1 } else { IN_FLIGHT_MAX }
     }
 
     /// Returns the time before which a down receiver is not probed.
-    fn pause(&self) -> Option<Instant> {
-        self.refused_at.filter(|_| self.is_down()).map(|at| at + self.pace.first)
+    fn next_probe(&self) -> Option<Instant> {
+        self.rejected_at.filter(|_| self.is_down()).map(|at| at + self.backoff.initial)
     }
 
     /// Records that the receiver accepted the in-flight event of `subject`.
-    pub fn taken(&mut self, subject: &str) {
-        self.on_the_way = self.on_the_way.saturating_sub(1);
+    pub fn on_accepted(&mut self, subject: &str) {
+        self.in_flight = self.in_flight.saturating_sub(1);
         if self.is_down() {
             // The other events were rejected because of the same outage.
             self.lanes.values_mut().for_each(|lane| lane.due = None);
         }
-        self.refused.clear();
-        self.taken += 1;
+        self.rejected.clear();
+        self.accepted += 1;
         self.drop_first(subject);
     }
 
     /// Records that the receiver rejected the in-flight event of `subject`. Returns the event's log
     /// time if it is dropped.
     pub fn refused(&mut self, subject: &str, now: Instant) -> Option<u64> {
-        self.on_the_way = self.on_the_way.saturating_sub(1);
-        self.refused_at = Some(now);
-        if !self.is_down() && !self.refused.iter().any(|known| known == subject) {
-            self.refused.push(subject.to_owned());
+        self.in_flight = self.in_flight.saturating_sub(1);
+        self.rejected_at = Some(now);
+        if !self.is_down() && !self.rejected.iter().any(|rejected| rejected == subject) {
+            self.rejected.push(subject.to_owned());
         }
         let lane = self.lanes.get_mut(subject)?;
-        lane.is_on_its_way = false;
-        lane.tries += 1;
-        lane.due = Some(now + self.pace.after(lane.tries));
-        let before = lane.refused_at.replace(now).unwrap_or(now);
-        if lane.taken < self.taken {
-            (lane.vain, lane.taken) = (lane.vain + 1, self.taken);
+        lane.is_in_flight = false;
+        lane.attempts += 1;
+        lane.due = Some(now + self.backoff.delay(lane.attempts));
+        let before = lane.rejected_at.replace(now).unwrap_or(now);
+        if lane.accepted_at_rejection < self.accepted {
+            (lane.isolated_failures, lane.accepted_at_rejection) =
+                (lane.isolated_failures + 1, self.accepted);
             // Cap the gap: anything longer was downtime, not backoff.
-            lane.vain_for += now.duration_since(before).min(self.pace.most);
+            lane.isolated_backoff += now.duration_since(before).min(self.backoff.max);
         }
-        if lane.vain < POISON_REJECTIONS_MAX
-            || lane.vain_for < self.pace.most * POISON_BACKOFF_PERIODS
+        if lane.isolated_failures < POISON_REJECTIONS_MAX
+            || lane.isolated_backoff < self.backoff.max * POISON_BACKOFF_PERIODS
         {
             return None;
         }
-        let stamp_ms = lane.letters.front()?.1.stamp_ms;
+        let stamp_ms = lane.events.front()?.1.stamp_ms;
         self.drop_first(subject);
         Some(stamp_ms)
     }
 
     /// Drops the events older than `before_ms` that are not in flight. Returns the log times of the
     /// first and last one.
-    pub fn give_up(&mut self, before_ms: u64) -> Option<(u64, u64)> {
+    pub fn drop_expired(&mut self, before_ms: u64) -> Option<(u64, u64)> {
         let mut given_up: Option<(u64, u64)> = None;
         let subjects: Vec<String> = self.order.values().cloned().collect();
         for subject in subjects {
             while let Some(lane) = self.lanes.get(&subject)
-                && let Some((_, letter)) = lane.letters.front()
-                && !lane.is_on_its_way
+                && let Some((_, letter)) = lane.events.front()
+                && !lane.is_in_flight
                 && letter.stamp_ms < before_ms
             {
                 let (first, last) = given_up.unwrap_or((letter.stamp_ms, letter.stamp_ms));
@@ -263,13 +265,14 @@ impl Lanes {
     /// Removes the first event of a lane, and the lane itself once it is empty.
     fn drop_first(&mut self, subject: &str) {
         let Some(lane) = self.lanes.get_mut(subject) else { return };
-        if let Some((number, letter)) = lane.letters.pop_front() {
+        if let Some((number, letter)) = lane.events.pop_front() {
             self.order.remove(&number);
             self.bytes = self.bytes.saturating_sub(letter.body.len() + EVENT_OVERHEAD_BYTES);
         }
-        (lane.is_on_its_way, lane.tries, lane.due) = (false, 0, None);
-        (lane.refused_at, lane.vain, lane.vain_for) = (None, 0, Duration::ZERO);
-        match lane.letters.front() {
+        (lane.is_in_flight, lane.attempts, lane.due) = (false, 0, None);
+        (lane.rejected_at, lane.isolated_failures, lane.isolated_backoff) =
+            (None, 0, Duration::ZERO);
+        match lane.events.front() {
             Some((number, _)) => _ = self.order.insert(*number, subject.to_owned()),
             None => _ = self.lanes.remove(subject),
         }
@@ -280,22 +283,23 @@ impl Lanes {
 mod tests {
     use super::*;
 
-    const PACE: Pace = Pace { first: Duration::from_secs(5), most: Duration::from_secs(600) };
+    const BACKOFF: Backoff =
+        Backoff { initial: Duration::from_secs(5), max: Duration::from_secs(600) };
 
     /// Creates lanes from events named by contact and number, such as `a1` and `a2`.
     fn lanes(letters: &[&str]) -> Lanes {
-        let mut lanes = Lanes::new(PACE);
-        (1..).zip(letters).for_each(|(index, id)| lanes.push(letter(index, id)));
+        let mut lanes = Lanes::new(BACKOFF);
+        (1..).zip(letters).for_each(|(index, id)| lanes.push(pending_event(index, id)));
         lanes
     }
 
-    fn letter(index: u64, id: &str) -> Letter {
-        Letter {
+    fn pending_event(index: u64, id: &str) -> PendingEvent {
+        PendingEvent {
             subject: id[..1].to_owned(),
             id: id.to_owned(),
             after: Token { epoch: 1, index },
             stamp_ms: 1_000 * index,
-            names: None,
+            contact_seq: None,
             body: Bytes::from_static(b"{}"),
         }
     }
@@ -309,16 +313,16 @@ mod tests {
         let mut lanes = lanes(&["a1", "b1", "a2", "b2", "c1"]);
         let now = Instant::now();
         assert_eq!(sent(&mut lanes, now), ["a1", "b1", "c1"]);
-        assert_eq!(lanes.due(), None, "nothing is due until an event arrives");
-        lanes.taken("b");
+        assert_eq!(lanes.next_due(), None, "nothing is due until an event arrives");
+        lanes.on_accepted("b");
         assert_eq!(sent(&mut lanes, now), ["b2"]);
         assert_eq!(lanes.oldest().map(|letter| &*letter.id), Some("a1"));
-        lanes.taken("a");
+        lanes.on_accepted("a");
         assert_eq!(sent(&mut lanes, now), ["a2"]);
         for subject in ["a", "b", "c"] {
-            lanes.taken(subject);
+            lanes.on_accepted(subject);
         }
-        assert_eq!((lanes.waiting(), lanes.bytes, lanes.on_the_way), (0, 0, 0));
+        assert_eq!((lanes.waiting(), lanes.bytes, lanes.in_flight), (0, 0, 0));
         assert!(lanes.oldest().is_none() && lanes.order.is_empty() && lanes.lanes.is_empty());
     }
 
@@ -328,18 +332,18 @@ mod tests {
         let mut now = Instant::now();
         assert_eq!(sent(&mut lanes, now), ["a1", "b1", "c1"]);
         lanes.refused("a", now);
-        lanes.taken("b");
+        lanes.on_accepted("b");
         assert_eq!(sent(&mut lanes, now), ["b2"]);
         for seconds in [5, 15, 45, 135, 405, 600, 600] {
-            assert_eq!(lanes.due(), Some(now + Duration::from_secs(seconds)));
+            assert_eq!(lanes.next_due(), Some(now + Duration::from_secs(seconds)));
             now += Duration::from_secs(seconds);
             assert_eq!(sent(&mut lanes, now), ["a1"]);
             lanes.refused("a", now);
             assert!(!lanes.is_down() && lanes.has_rejected());
         }
-        now += PACE.most;
+        now += BACKOFF.max;
         assert_eq!(sent(&mut lanes, now), ["a1"]);
-        lanes.taken("a");
+        lanes.on_accepted("a");
         assert_eq!(sent(&mut lanes, now), ["a2"]);
         assert!(!lanes.has_rejected());
     }
@@ -351,15 +355,15 @@ mod tests {
         for _ in 0..2 * POISON_REJECTIONS_MAX {
             assert_eq!(sent(&mut lanes, now), ["a1"]);
             assert_eq!(lanes.refused("a", now), None, "the receiver may be at fault");
-            now += PACE.most;
+            now += BACKOFF.max;
         }
         for round in 1..=POISON_REJECTIONS_MAX {
-            lanes.push(letter(3, "b1"));
+            lanes.push(pending_event(3, "b1"));
             assert_eq!(sent(&mut lanes, now), ["a1", "b1"]);
-            lanes.taken("b");
+            lanes.on_accepted("b");
             let given_up = (round == POISON_REJECTIONS_MAX).then_some(1_000);
             assert_eq!(lanes.refused("a", now), given_up);
-            now += PACE.most;
+            now += BACKOFF.max;
         }
         assert_eq!(sent(&mut lanes, now), ["a2"]);
         assert!(!lanes.has_rejected());
@@ -375,14 +379,14 @@ mod tests {
         }
         assert!(lanes.is_down());
         for expected in ["a1", "b1", "c1"] {
-            now += PACE.first;
+            now += BACKOFF.initial;
             assert_eq!(sent(&mut lanes, now), [expected], "a different event is sent each time");
             lanes.refused(&expected[..1], now);
-            assert_eq!(lanes.due(), Some(now + PACE.first));
+            assert_eq!(lanes.next_due(), Some(now + BACKOFF.initial));
         }
-        now += PACE.first;
+        now += BACKOFF.initial;
         assert_eq!(sent(&mut lanes, now), ["d1"]);
-        lanes.taken("d");
+        lanes.on_accepted("d");
         assert_eq!(sent(&mut lanes, now), ["a1", "b1", "c1", "e1"]);
     }
 
@@ -391,7 +395,7 @@ mod tests {
         let mut lanes = lanes(&["d1", "a1", "b1", "c1"]);
         let mut now = Instant::now();
         assert_eq!(sent(&mut lanes, now).len(), 4);
-        lanes.taken("d");
+        lanes.on_accepted("d");
         let refuse = |lanes: &mut Lanes, now| {
             for subject in ["a", "b", "c"] {
                 assert_eq!(lanes.refused(subject, now), None);
@@ -401,12 +405,12 @@ mod tests {
         now += Duration::from_secs(86_400);
         for _ in 0..3 * POISON_REJECTIONS_MAX {
             // The receiver accepts one event at a time and rejects concurrent ones.
-            lanes.push(letter(9, "d2"));
+            lanes.push(pending_event(9, "d2"));
             assert_eq!(sent(&mut lanes, now), ["d2"]);
-            lanes.taken("d");
+            lanes.on_accepted("d");
             assert_eq!(sent(&mut lanes, now), ["a1", "b1", "c1"]);
             refuse(&mut lanes, now);
-            now += PACE.first;
+            now += BACKOFF.initial;
         }
     }
 
@@ -416,8 +420,8 @@ mod tests {
         let now = Instant::now();
         assert_eq!(sent(&mut lanes, now), ["a1", "b1"]);
         lanes.refused("a", now);
-        assert_eq!(lanes.give_up(4_500), Some((1_000, 3_000)));
-        assert_eq!(lanes.give_up(4_500), None);
+        assert_eq!(lanes.drop_expired(4_500), Some((1_000, 3_000)));
+        assert_eq!(lanes.drop_expired(4_500), None);
         assert_eq!(lanes.oldest().map(|letter| &*letter.id), Some("b1"));
         assert_eq!(sent(&mut lanes, now), ["a3"]);
     }

@@ -11,8 +11,8 @@
 //! same ids.
 
 mod delivery;
+mod event_reader;
 mod lanes;
-mod reading;
 mod receiver;
 mod registry;
 #[cfg(test)]
@@ -34,19 +34,19 @@ use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use self::delivery::{Delivery, label};
-use self::lanes::Pace;
-use self::reading::Reader;
-use self::receiver::Receiver;
+use self::event_reader::Reader;
+use self::lanes::Backoff;
+use self::receiver::WebhookReceiver;
 pub(super) use self::registry::{NewWebhook, Registered, Webhook, Webhooks};
-use super::limits::Share;
+use super::limits::RequestClass;
 use super::nodes::Nodes;
-use super::source::Source;
-use crate::outbound::Outbound;
+use super::watch_source::WatchSource;
+use crate::outbound::OutboundClient;
 
 /// Polling interval for the cluster's webhooks.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Polling interval for a gateway that is not permitted to send webhooks.
-const LOOK_AGAIN: Duration = Duration::from_secs(60);
+const DENIED_POLL_INTERVAL: Duration = Duration::from_secs(60);
 /// Minimum interval between progress reports, each of which is a log entry.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum interval between progress reports. The lease lasts several times as long.
@@ -55,28 +55,28 @@ const RENEW_INTERVAL: Duration = Duration::from_secs(5);
 const READ_CHANNEL_CAPACITY: usize = 64;
 
 /// Sends the events of this gateway's webhooks.
-struct Sender {
+struct WebhookSender {
     nodes: Arc<Nodes>,
     /// The sender's name in the cluster, which changes on each start.
     name: String,
-    outbound: Arc<Outbound>,
+    outbound: Arc<OutboundClient>,
 }
 
 /// A webhook whose lease this gateway holds or is acquiring.
-struct Held {
+struct LeasedWebhook {
     revision: u64,
     task: AbortHandle,
 }
 
 /// Sends the events of every webhook that no other gateway holds. Never returns.
-pub(super) async fn send(nodes: Arc<Nodes>) {
+pub(super) async fn run_webhooks(nodes: Arc<Nodes>) {
     let name = format!("{} {:08x}", nodes.principal(), rand::random::<u32>());
-    let outbound = Arc::new(Outbound::new());
-    let sender = Arc::new(Sender { nodes, name, outbound });
+    let outbound = Arc::new(OutboundClient::new());
+    let sender = Arc::new(WebhookSender { nodes, name, outbound });
     let (mut held, mut epoch) = (HashMap::new(), 0);
     // Dropping the set aborts the tasks.
     let mut tasks = JoinSet::new();
-    let mut pause = LOOK_EVERY;
+    let mut pause = POLL_INTERVAL;
     loop {
         sleep(pause).await;
         while tasks.try_join_next().is_some() {}
@@ -84,35 +84,35 @@ pub(super) async fn send(nodes: Arc<Nodes>) {
         if sender.nodes.check_keys_enforced().is_err() {
             continue;
         }
-        pause = match sender.nodes.client(Share::Reads).webhooks(false).await {
+        pause = match sender.nodes.client(RequestClass::Reads).webhooks(false).await {
             Ok(found) => {
                 let token = found.freshness.as_ref().and_then(|freshness| freshness.token);
                 let now = token.map_or(epoch, |token| token.epoch);
                 // A restore resets webhooks to their backed-up state, with older revisions.
                 if std::mem::replace(&mut epoch, now) != now {
-                    held.drain().for_each(|(_, Held { task, .. })| task.abort());
+                    held.drain().for_each(|(_, LeasedWebhook { task, .. })| task.abort());
                 }
-                sender.arrange(found, &mut held, &mut tasks);
-                LOOK_EVERY
+                sender.reconcile(found, &mut held, &mut tasks);
+                POLL_INTERVAL
             }
             Err(ClientError::NotPermitted { message }) => {
                 tracing::debug!(message, "webhook delivery is unavailable on this gateway");
-                LOOK_AGAIN
+                DENIED_POLL_INTERVAL
             }
             Err(error) => {
                 tracing::debug!(%error, "failed to list webhooks");
-                LOOK_EVERY
+                POLL_INTERVAL
             }
         };
     }
 }
 
-impl Sender {
+impl WebhookSender {
     /// Starts tasks for unleased webhooks, restarts changed ones, and stops removed ones.
-    fn arrange(
+    fn reconcile(
         self: &Arc<Self>,
         found: api::ListWebhooksResponse,
-        held: &mut HashMap<String, Held>,
+        held: &mut HashMap<String, LeasedWebhook>,
         tasks: &mut JoinSet<()>,
     ) {
         let now_ms = found.freshness.map_or(0, |freshness| freshness.now_ms);
@@ -121,7 +121,7 @@ impl Sender {
             Some((id, webhook))
         });
         let webhooks: HashMap<_, _> = webhooks.collect();
-        held.retain(|id, Held { revision, task }| {
+        held.retain(|id, LeasedWebhook { revision, task }| {
             let is_as_it_was = webhooks.get(id).is_some_and(|now| now.revision <= *revision);
             if !is_as_it_was {
                 task.abort();
@@ -134,31 +134,32 @@ impl Sender {
             let is_gone = webhook.progress.is_some_and(|progress| progress.gone);
             if is_free && !is_gone && !held.contains_key(&id) {
                 let (sender, webhook_id) = (self.clone(), id.clone());
-                let task = tasks.spawn(async move { sender.hold(&webhook_id).await });
-                held.insert(id, Held { revision: webhook.revision, task });
+                let task = tasks.spawn(async move { sender.hold_lease(&webhook_id).await });
+                held.insert(id, LeasedWebhook { revision: webhook.revision, task });
             }
         }
     }
 
     /// Acquires a webhook's lease and sends its events, until the lease is lost or the cluster
     /// stops responding.
-    async fn hold(&self, id: &str) {
-        let begun = Instant::now();
+    async fn hold_lease(&self, id: &str) {
+        let start = Instant::now();
         if let Err(error) = self.report(id, None).await {
             return tracing::debug!(id, %error, "webhook is delivered by another gateway");
         }
         // The previous holder may have made progress since the last poll.
-        let found = match self.nodes.client(Share::Reads).webhooks(true).await {
+        let found = match self.nodes.client(RequestClass::Reads).webhooks(true).await {
             Ok(found) => found,
             Err(error) => return tracing::debug!(id, %error, "failed to look up webhook"),
         };
-        let is_it = |webhook: &stored::Webhook| webhook.config.as_ref().is_some_and(|c| c.id == id);
-        let Some(webhook) = found.webhooks.into_iter().find(is_it) else { return };
+        let has_id =
+            |webhook: &stored::Webhook| webhook.config.as_ref().is_some_and(|c| c.id == id);
+        let Some(webhook) = found.webhooks.into_iter().find(has_id) else { return };
         tracing::info!(id, "webhook delivery started");
-        let (told, progress) = watch::channel(webhook.progress.clone().unwrap_or_default());
+        let (published, progress) = watch::channel(webhook.progress.clone().unwrap_or_default());
         tokio::select! {
-            () = self.deliver(webhook, told) => {}
-            why = self.renew(id, begun, progress) => {
+            () = self.deliver(webhook, published) => {}
+            why = self.renew_lease(id, start, progress) => {
                 tracing::info!(id, why, "webhook delivery stopped");
             }
         }
@@ -167,14 +168,14 @@ impl Sender {
     async fn deliver(
         &self,
         webhook: stored::Webhook,
-        told: watch::Sender<stored::WebhookProgress>,
+        published: watch::Sender<stored::WebhookProgress>,
     ) {
         let Some(config) = &webhook.config else { return };
-        let receiver = match Receiver::new(&webhook, self.outbound.clone()) {
+        let receiver = match WebhookReceiver::new(&webhook, self.outbound.clone()) {
             Ok(receiver) => receiver,
             // Report the failure and idle until the webhook is changed.
             Err(why) => {
-                told.send_modify(|progress| {
+                published.send_modify(|progress| {
                     progress.failure = Some(label(&why));
                     progress.tested = webhook.revision;
                     progress.test_failure = Some(label(&why));
@@ -182,10 +183,11 @@ impl Sender {
                 return pending().await;
             }
         };
-        let stored::WebhookProgress { epoch, index, .. } = *told.borrow();
-        let source = Source { nodes: self.nodes.clone(), owner: None, kinds: Vec::new() };
+        let stored::WebhookProgress { epoch, index, .. } = *published.borrow();
+        let source = WatchSource { nodes: self.nodes.clone(), owner: None, kinds: Vec::new() };
         let reader = Reader::new(source, config);
-        let delivery = Delivery::new(self.nodes.clone(), receiver, &webhook, Pace::default(), told);
+        let delivery =
+            Delivery::new(self.nodes.clone(), receiver, &webhook, Backoff::default(), published);
         let (reads, read) = mpsc::channel(READ_CHANNEL_CAPACITY);
         let reading = reader.run(api::Token { epoch, index }, reads);
         tokio::join!(reading, delivery.run(read));
@@ -193,7 +195,7 @@ impl Sender {
 
     /// Reports a webhook's progress, which renews its lease. Returns the reason once the lease is
     /// lost.
-    async fn renew(
+    async fn renew_lease(
         &self,
         id: &str,
         mut renewed: Instant,
@@ -206,10 +208,10 @@ impl Sender {
             let _ = timeout(RENEW_INTERVAL, progress.changed()).await;
             let now = progress.borrow_and_update().clone();
             let is_gone = now.gone;
-            let begun = Instant::now();
+            let start = Instant::now();
             match timeout_at(renewed + reserved_for, self.report(id, Some(now))).await {
                 Ok(Ok(_)) if is_gone => return "the receiver unsubscribed".to_owned(),
-                Ok(Ok(_)) => renewed = begun,
+                Ok(Ok(_)) => renewed = start,
                 Ok(Err(
                     error @ (ClientError::Refused { .. } | ClientError::NotPermitted { .. }),
                 )) => return error.to_string(),
@@ -233,7 +235,7 @@ impl Sender {
             command: Some(stored::submission::Command::Config(command)),
             ..Default::default()
         };
-        let client = self.nodes.client(Share::Writes);
+        let client = self.nodes.client(RequestClass::Writes);
         client.submit(submission.encode_to_vec().into()).await
     }
 }

@@ -11,35 +11,35 @@ use hyper::header::{CONTENT_TYPE, HeaderValue};
 use proto::stored::v1 as stored;
 use ring::digest::{SHA256, digest};
 
-use crate::outbound::{Outbound, Post, Secret};
+use crate::outbound::{OutboundClient, Post, Secret};
 
 /// Timeout for a receiver's response. Standard Webhooks suggests 15 to 30 s.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The reason why a receiver did not accept an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Refusal {
+pub(super) enum DeliveryError {
     /// The receiver responded with 410 and wants no more events.
     Gone,
     /// Any other failure, with a description.
     Failed(String),
 }
 
-pub(super) struct Receiver {
-    outbound: Arc<Outbound>,
+pub(super) struct WebhookReceiver {
+    outbound: Arc<OutboundClient>,
     url: String,
     secret: Secret,
     /// The private addresses that may be called.
-    private: Vec<IpAddr>,
+    private_allowlist: Vec<IpAddr>,
 }
 
-impl Receiver {
+impl WebhookReceiver {
     /// Creates the receiver of a webhook.
     ///
     /// # Errors
     ///
     /// Fails if the webhook has no configuration or an invalid secret.
-    pub fn new(webhook: &stored::Webhook, outbound: Arc<Outbound>) -> Result<Self, String> {
+    pub fn new(webhook: &stored::Webhook, outbound: Arc<OutboundClient>) -> Result<Self, String> {
         let stored::WebhookConfig { url, addresses, .. } =
             webhook.config.as_ref().ok_or("the webhook has no configuration")?;
         let private = addresses.iter().filter_map(|address| address.parse().ok());
@@ -47,26 +47,28 @@ impl Receiver {
             outbound,
             url: url.clone(),
             secret: Secret::new(&webhook.secret).ok_or("the webhook's secret is invalid")?,
-            private: private.collect(),
+            private_allowlist: private.collect(),
         })
     }
 
     /// Posts an event. Retries carry the same id, so the receiver can deduplicate them.
-    pub async fn take(&self, id: &str, body: Bytes) -> Result<(), Refusal> {
+    pub async fn deliver(&self, id: &str, body: Bytes) -> Result<(), DeliveryError> {
         let mut headers = self.secret.sign(id, SystemTime::now(), &body);
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/cloudevents+json"));
         let answer = self.outbound.post(Post {
             url: &self.url,
-            private: &self.private,
+            private_allowlist: &self.private_allowlist,
             headers: &headers,
             body: &body,
-            within: RESPONSE_TIMEOUT,
-            answer_bytes_max: None,
+            timeout: RESPONSE_TIMEOUT,
+            response_bytes_max: None,
         });
-        match answer.await.map_err(|error| Refusal::Failed(error.to_string()))?.status {
+        match answer.await.map_err(|error| DeliveryError::Failed(error.to_string()))?.status {
             status if status.is_success() => Ok(()),
-            StatusCode::GONE => Err(Refusal::Gone),
-            status => Err(Refusal::Failed(format!("the receiver responded with status {status}"))),
+            StatusCode::GONE => Err(DeliveryError::Gone),
+            status => {
+                Err(DeliveryError::Failed(format!("the receiver responded with status {status}")))
+            }
         }
     }
 }

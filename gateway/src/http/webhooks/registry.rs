@@ -10,12 +10,12 @@ use proto::stored::v1::config_command::{Command, DeleteWebhook, PutWebhook};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::http::administration::{Made, Once, of_config};
-use crate::http::answer::{Body, json_with_status, no_content, ok};
+use crate::http::administration::{CommittedChange, Idempotency, wrap_config_command};
 use crate::http::events::{self, Missed};
 use crate::http::problem::Problem;
+use crate::http::request_context::RequestContext;
+use crate::http::responses::{Body, json_with_status, no_content, ok};
 use crate::http::views::{self, Time, time};
-use crate::http::visit::Visit;
 
 /// The desired configuration of a webhook.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -106,7 +106,7 @@ impl NewWebhook {
     }
 }
 
-impl Visit {
+impl RequestContext {
     pub async fn list_webhooks(&self) -> Result<Response<Body>, Problem> {
         let api::ListWebhooksResponse { freshness, webhooks } = self.webhooks(false).await?;
         let now_ms = freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
@@ -132,15 +132,15 @@ impl Visit {
     pub async fn put_webhook(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         new: NewWebhook,
     ) -> Result<Response<Body>, Problem> {
         // Answer a retry first, since the read below may no longer succeed.
-        if let Some(first) = self.first_answer(once).await? {
+        if let Some(first) = self.first_outcome(once).await? {
             return Ok(registration_response(id, &first, None));
         }
-        let known = self.webhooks(true).await?;
-        let old = find(&known, id);
+        let existing = self.webhooks(true).await?;
+        let old = find(&existing, id);
         let NewWebhook { url, events, queues, addresses, new_secret: renews, reason } = new;
         let secret = (old.is_none() || renews).then(|| new_secret().reveal().to_owned());
         let config =
@@ -148,44 +148,50 @@ impl Visit {
         // Guard against concurrent registrations, one of which would get an unused secret.
         let expected = Some(old.map_or(0, |old| old.revision));
         let put = PutWebhook { config, secret: secret.clone(), expected };
-        let made = self.make(once, reason, of_config(Command::PutWebhook(put))).await?;
-        Ok(registration_response(id, &made, secret.as_deref()))
+        let change =
+            self.commit(once, reason, wrap_config_command(Command::PutWebhook(put))).await?;
+        Ok(registration_response(id, &change, secret.as_deref()))
     }
 
     /// Deletes a webhook.
     pub async fn delete_webhook(
         &self,
         id: &str,
-        once: &Once,
+        once: &Idempotency,
         reason: Option<&str>,
     ) -> Result<Response<Body>, Problem> {
         let delete =
             Command::DeleteWebhook(DeleteWebhook { webhook: id.to_owned(), expected: None });
-        let made = self.make(once, reason.map(str::to_owned), of_config(delete)).await;
-        made.map_err(Problem::for_removal_error)?;
+        let change =
+            self.commit(once, reason.map(str::to_owned), wrap_config_command(delete)).await;
+        change.map_err(Problem::for_removal_error)?;
         Ok(no_content())
     }
 
     async fn webhooks(&self, linearizable: bool) -> Result<api::ListWebhooksResponse, ClientError> {
-        self.ask(api::ListWebhooksRequest { linearizable }).await
+        self.query(api::ListWebhooksRequest { linearizable }).await
     }
 }
 
 fn find<'a>(answer: &'a api::ListWebhooksResponse, id: &str) -> Option<&'a stored::Webhook> {
-    let is_it =
+    let has_id =
         |webhook: &&stored::Webhook| webhook.config.as_ref().is_some_and(|config| config.id == id);
-    answer.webhooks.iter().find(is_it)
+    answer.webhooks.iter().find(has_id)
 }
 
 /// Builds the response to a registration or update. This is the only time that a secret is shown.
-fn registration_response(id: &str, made: &Made, secret: Option<&str>) -> Response<Body> {
-    let revision = match made.reply {
+fn registration_response(
+    id: &str,
+    change: &CommittedChange,
+    secret: Option<&str>,
+) -> Response<Body> {
+    let revision = match change.reply {
         Reply::Revised { revision } => Some(revision.0),
         _ => None,
     };
     let status = if revision == Some(1) { StatusCode::CREATED } else { StatusCode::OK };
     // The secret generated for a retry is not in use.
-    let secret = secret.filter(|_| !made.is_repeat).map(str::to_owned);
+    let secret = secret.filter(|_| !change.is_repeat).map(str::to_owned);
     json_with_status(status, &Registered { webhook: id.to_owned(), revision, secret })
 }
 
@@ -226,8 +232,8 @@ mod tests {
         };
         let names = parse(r#"["quorumcall.contact.closed","agent"]"#);
         assert_eq!(names, Ok(vec!["contact.closed".to_owned(), "agent".to_owned()]));
-        for wrong in [r#"["contacts"]"#, r#"[""]"#, r#""agent""#] {
-            assert_eq!(parse(wrong).unwrap_err().code(), "bad-request", "{wrong}");
+        for invalid in [r#"["contacts"]"#, r#"[""]"#, r#""agent""#] {
+            assert_eq!(parse(invalid).unwrap_err().code(), "bad-request", "{invalid}");
         }
         assert!(NewWebhook::parse(br#"{"url":"https://crm.example","event":"agent"}"#).is_err());
     }

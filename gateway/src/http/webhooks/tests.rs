@@ -16,44 +16,45 @@ use serde_json::{Value, json};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::oneshot;
 
-use super::lanes::Letter;
-use super::reading::Read;
+use super::event_reader::EntryEvents;
+use super::lanes::PendingEvent;
 use super::*;
-use crate::http::seat::tests::node::Node;
 use crate::http::tests::identity;
 use crate::http::views::now_ms;
+use crate::http::workspace::tests::node::MockNode;
 use crate::outbound::Secret;
 
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
-const PACE: Pace = Pace { first: Duration::from_millis(5), most: Duration::from_millis(20) };
+const BACKOFF: Backoff =
+    Backoff { initial: Duration::from_millis(5), max: Duration::from_millis(20) };
 
 /// A received event, awaiting its response.
-struct Post {
+struct ReceivedPost {
     head: Parts,
     body: Bytes,
-    answer: oneshot::Sender<StatusCode>,
+    responder: oneshot::Sender<StatusCode>,
 }
 
-impl Post {
+impl ReceivedPost {
     /// Responds with `status` and returns the event's id.
-    fn answer(self, status: StatusCode) -> String {
+    fn respond(self, status: StatusCode) -> String {
         let event: Value = serde_json::from_slice(&self.body).expect("JSON");
-        self.answer.send(status).expect("the gateway is waiting");
+        self.responder.send(status).expect("the gateway is waiting");
         event["id"].as_str().expect("a valid ID").to_owned()
     }
 }
 
 /// A mock receiver.
-struct Crm(mpsc::UnboundedReceiver<Post>);
+struct MockReceiver(mpsc::UnboundedReceiver<ReceivedPost>);
 
-impl Crm {
+impl MockReceiver {
     fn start(listener: TcpListener) -> Self {
         let (posts, posted) = mpsc::unbounded_channel();
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 let posts = posts.clone();
                 tokio::spawn(async move {
-                    let service = service_fn(|request| take(request, &posts));
+                    let service = service_fn(|request| handle_post(request, &posts));
                     // Ends when the gateway closes the connection.
                     let _ = Builder::new().serve_connection(TokioIo::new(stream), service).await;
                 });
@@ -63,7 +64,7 @@ impl Crm {
     }
 
     /// Returns the next event, after verifying its signature.
-    async fn next(&mut self) -> Post {
+    async fn next(&mut self) -> ReceivedPost {
         let post = self.0.recv().await.expect("the receiver is running");
         let header = |name: &str| post.head.headers[name].to_str().expect("ASCII");
         let seconds = header("webhook-timestamp").parse().expect("a number");
@@ -75,23 +76,23 @@ impl Crm {
     }
 
     /// Accepts the next `count` events and returns their ids.
-    async fn take(&mut self, count: usize) -> Vec<String> {
+    async fn accept(&mut self, count: usize) -> Vec<String> {
         let mut ids = Vec::new();
         for _ in 0..count {
-            ids.push(self.next().await.answer(StatusCode::NO_CONTENT));
+            ids.push(self.next().await.respond(StatusCode::NO_CONTENT));
         }
         ids
     }
 }
 
-async fn take(
+async fn handle_post(
     request: Request<Incoming>,
-    posts: &mpsc::UnboundedSender<Post>,
+    posts: &mpsc::UnboundedSender<ReceivedPost>,
 ) -> Result<Response<Empty<Bytes>>, Infallible> {
     let (head, body) = request.into_parts();
     let body = body.collect().await.expect("the whole body arrives").to_bytes();
-    let (answer, status) = oneshot::channel();
-    posts.send(Post { head, body, answer }).expect("the test is running");
+    let (responder, status) = oneshot::channel();
+    posts.send(ReceivedPost { head, body, responder }).expect("the test is running");
     let response = Response::builder().header(LOCATION, "/elsewhere");
     // A finished test sends no response.
     let status = status.await.unwrap_or(StatusCode::SERVICE_UNAVAILABLE);
@@ -99,22 +100,28 @@ async fn take(
 }
 
 /// A webhook delivery whose events are supplied by the test.
-struct Scene {
-    reads: mpsc::Sender<Read>,
+struct Fixture {
+    reads: mpsc::Sender<EntryEvents>,
     progress: watch::Receiver<stored::WebhookProgress>,
     _delivery: JoinSet<()>,
 }
 
-impl Scene {
+impl Fixture {
     /// Starts a delivery. `addresses` are the allowed private addresses, and `tested` is whether
     /// the current revision has been tested.
     fn start(address: SocketAddr, addresses: &[&str], tested: bool) -> Self {
-        Self::start_by(not_asked(address), Arc::new(Outbound::new()), address, addresses, tested)
+        Self::start_with(
+            unused_nodes(address),
+            Arc::new(OutboundClient::new()),
+            address,
+            addresses,
+            tested,
+        )
     }
 
-    fn start_by(
+    fn start_with(
         nodes: Arc<Nodes>,
-        outbound: Arc<Outbound>,
+        outbound: Arc<OutboundClient>,
         address: SocketAddr,
         addresses: &[&str],
         tested: bool,
@@ -136,66 +143,69 @@ impl Scene {
             }),
             ..Default::default()
         };
-        let receiver = Receiver::new(&webhook, outbound).expect("a receiver");
-        let (told, progress) = watch::channel(stored::WebhookProgress::default());
+        let receiver = WebhookReceiver::new(&webhook, outbound).expect("a receiver");
+        let (reported, progress) = watch::channel(stored::WebhookProgress::default());
         let (reads, read) = mpsc::channel(READ_CHANNEL_CAPACITY);
         let mut tasks = JoinSet::new();
-        tasks.spawn(Delivery::new(nodes, receiver, &webhook, PACE, told).run(read));
+        tasks.spawn(Delivery::new(nodes, receiver, &webhook, BACKOFF, reported).run(read));
         Self { reads, progress, _delivery: tasks }
     }
 
     /// Supplies a log entry with one event.
-    async fn read(&self, index: u64, id: &str) {
-        self.entry(index, vec![letter(index, id)], false).await;
+    async fn supply_event(&self, index: u64, id: &str) {
+        self.supply_entry(index, vec![pending_event(index, id)], false).await;
     }
 
-    async fn entry(&self, index: u64, letters: Vec<Letter>, is_torn: bool) {
+    async fn supply_entry(&self, index: u64, events: Vec<PendingEvent>, has_gap: bool) {
         let token = api::Token { epoch: 1, index };
-        let read = Read { token, stamp_ms: now_ms(), letters, is_torn };
+        let read = EntryEvents { token, stamp_ms: now_ms(), events, has_gap };
         assert!(self.reads.send(read).await.is_ok(), "the delivery task is running");
     }
 
     /// Waits until the reported progress satisfies `is_it`.
-    async fn told(
+    async fn wait_for_progress(
         &mut self,
-        is_it: impl FnMut(&stored::WebhookProgress) -> bool,
+        predicate: impl FnMut(&stored::WebhookProgress) -> bool,
     ) -> stored::WebhookProgress {
-        self.progress.wait_for(is_it).await.expect("the delivery task is running").clone()
+        self.progress.wait_for(predicate).await.expect("the delivery task is running").clone()
     }
 }
 
 /// Creates an event. The id `a1` stands for the first event of contact `a`.
-fn letter(index: u64, id: &str) -> Letter {
-    Letter {
+fn pending_event(index: u64, id: &str) -> PendingEvent {
+    PendingEvent {
         subject: id[..1].to_owned(),
         id: id.to_owned(),
         after: api::Token { epoch: 1, index: index - 1 },
         stamp_ms: now_ms(),
-        names: None,
+        contact_seq: None,
         body: json!({ "id": id }).to_string().into(),
     }
 }
 
 /// Returns nodes that are never queried, since no event contains customer data.
-fn not_asked(address: SocketAddr) -> Arc<Nodes> {
-    let folder = tempfile::tempdir().expect("a folder");
-    Arc::new(Nodes::known(identity(folder.path(), address), Duration::from_secs(10), 3))
+fn unused_nodes(address: SocketAddr) -> Arc<Nodes> {
+    let dir = tempfile::tempdir().expect("a folder");
+    Arc::new(Nodes::without_discovery(identity(dir.path(), address), Duration::from_secs(10), 3))
 }
 
 /// Starts a receiver and a webhook that may send to it.
-async fn scene() -> (Scene, Crm) {
-    scene_by(Arc::new(Outbound::new())).await
+async fn fixture() -> (Fixture, MockReceiver) {
+    fixture_with(Arc::new(OutboundClient::new())).await
 }
 
-async fn scene_by(outbound: Arc<Outbound>) -> (Scene, Crm) {
+async fn fixture_with(outbound: Arc<OutboundClient>) -> (Fixture, MockReceiver) {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let address = listener.local_addr().expect("bound");
-    let nodes = not_asked(address);
-    (Scene::start_by(nodes, outbound, address, &["127.0.0.1"], true), Crm::start(listener))
+    let nodes = unused_nodes(address);
+    (
+        Fixture::start_with(nodes, outbound, address, &["127.0.0.1"], true),
+        MockReceiver::start(listener),
+    )
 }
 
 /// Reserves a port without listening on it.
-fn silent() -> (TcpSocket, SocketAddr) {
+fn reserved_port() -> (TcpSocket, SocketAddr) {
     let socket = TcpSocket::new_v4().expect("a socket");
     socket.bind((Ipv4Addr::LOCALHOST, 0).into()).expect("a port");
     let address = socket.local_addr().expect("bound");
@@ -211,43 +221,47 @@ fn are_in_order(ids: &[String]) -> bool {
 
 #[tokio::test]
 async fn receiver_gets_all_events_in_order_after_outage() {
-    let (socket, address) = silent();
-    let mut scene = Scene::start(address, &["127.0.0.1"], true);
+    let (socket, address) = reserved_port();
+    let mut scene = Fixture::start(address, &["127.0.0.1"], true);
     let ids = ["a1", "b1", "a2", "c1", "b2", "a3", "c2", "a4"];
     for (index, id) in (1..).zip(ids) {
-        scene.read(index, id).await;
+        scene.supply_event(index, id).await;
     }
-    let off = scene.told(|told| told.waiting == 8 && told.failure.is_some()).await;
+    let off = scene
+        .wait_for_progress(|reported| reported.waiting == 8 && reported.failure.is_some())
+        .await;
     assert_eq!(off.index, 0, "delivery resumes before the first event");
 
-    let mut crm = Crm::start(socket.listen(16).expect("a listener"));
-    let taken = crm.take(8).await;
+    let mut crm = MockReceiver::start(socket.listen(16).expect("a listener"));
+    let taken = crm.accept(8).await;
     assert!(are_in_order(&taken), "{taken:?}");
-    let on = scene.told(|told| told.waiting == 0).await;
+    let on = scene.wait_for_progress(|reported| reported.waiting == 0).await;
     assert_eq!((on.index, on.failure, on.missed), (8, None, None));
 }
 
 #[tokio::test]
 async fn closed_event_without_record_becomes_missed_notice() {
-    let (node, identity) = Node::start().await;
+    let (node, identity) = MockNode::start().await;
     node.close("a", 1, false);
     node.close("b", 2, true);
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let address = listener.local_addr().expect("bound");
-    let mut crm = Crm::start(listener);
-    let nodes = Arc::new(Nodes::known(identity, Duration::from_secs(10), 3));
-    let outbound = Arc::new(Outbound::new());
-    let mut scene = Scene::start_by(nodes, outbound, address, &["127.0.0.1"], true);
+    let mut crm = MockReceiver::start(listener);
+    let nodes = Arc::new(Nodes::without_discovery(identity, Duration::from_secs(10), 3));
+    let outbound = Arc::new(OutboundClient::new());
+    let mut scene = Fixture::start_with(nodes, outbound, address, &["127.0.0.1"], true);
     // The receiver was down for a minute, during which a customer was erased or the record expired.
-    for (index, id, names) in [(1, "a1", Some(1)), (2, "a2", None), (3, "b1", Some(2))] {
-        let event = Letter { names, stamp_ms: now_ms() - 60_000, ..letter(index, id) };
-        scene.entry(index, vec![event], false).await;
+    for (index, id, contact_seq) in [(1, "a1", Some(1)), (2, "a2", None), (3, "b1", Some(2))] {
+        let event =
+            PendingEvent { contact_seq, stamp_ms: now_ms() - 60_000, ..pending_event(index, id) };
+        scene.supply_entry(index, vec![event], false).await;
     }
-    let mut taken = crm.take(3).await;
+    let mut taken = crm.accept(3).await;
     taken.sort();
     assert_eq!(taken[..2], ["a2", "b1"]);
     assert!(taken[2].starts_with("missed-crm-"), "{taken:?}");
-    let progress = scene.told(|told| told.waiting == 0 && told.index == 3).await;
+    let progress =
+        scene.wait_for_progress(|reported| reported.waiting == 0 && reported.index == 3).await;
     assert_eq!(progress.missed, None, "a withheld event raises no alarm");
 }
 
@@ -263,23 +277,23 @@ async fn oversized_backlog_waits_at_nodes_and_arrives_in_order() {
         let about = stored::ContactEvent { contact, event: Some(event) };
         stored::Event { event: Some(stored::event::Event::Contact(about)) }
     };
-    let (node, identity) = Node::start().await;
-    node.happen((1..=EVENTS).map(queued).collect());
-    let (socket, address) = silent();
-    let mut scene = Scene::start(address, &["127.0.0.1"], true);
-    let nodes = Arc::new(Nodes::known(identity, Duration::from_secs(10), 3));
-    let source = Source { nodes, owner: None, kinds: Vec::new() };
+    let (node, identity) = MockNode::start().await;
+    node.set_events((1..=EVENTS).map(queued).collect());
+    let (socket, address) = reserved_port();
+    let mut scene = Fixture::start(address, &["127.0.0.1"], true);
+    let nodes = Arc::new(Nodes::without_discovery(identity, Duration::from_secs(10), 3));
+    let source = WatchSource { nodes, owner: None, kinds: Vec::new() };
     let reader = Reader::new(source, &stored::WebhookConfig::default());
     let mut reading = JoinSet::new();
     reading.spawn(reader.run(api::Token { epoch: 1, index: 0 }, scene.reads.clone()));
     while node.left() == 0 {
         sleep(Duration::from_millis(10)).await;
     }
-    let off = scene.told(|told| told.failure.is_some()).await;
+    let off = scene.wait_for_progress(|reported| reported.failure.is_some()).await;
     assert!(off.index == 0 && off.waiting < EVENTS as u32, "{off:?}");
 
-    let mut crm = Crm::start(socket.listen(16).expect("a listener"));
-    let taken = crm.take(EVENTS).await;
+    let mut crm = MockReceiver::start(socket.listen(16).expect("a listener"));
+    let taken = crm.accept(EVENTS).await;
     for (at, contact) in CONTACTS.into_iter().enumerate() {
         let its = (1..=EVENTS).filter(|index| index % CONTACTS.len() == at);
         let its: Vec<_> =
@@ -287,134 +301,144 @@ async fn oversized_backlog_waits_at_nodes_and_arrives_in_order() {
         let got = taken.iter().filter(|id| id.ends_with(&format!("-{contact}-0")));
         assert!(got.eq(&its), "{taken:?}");
     }
-    let on = scene.told(|told| told.waiting == 0 && told.index == EVENTS as u64).await;
+    let on = scene
+        .wait_for_progress(|reported| reported.waiting == 0 && reported.index == EVENTS as u64)
+        .await;
     assert_eq!(on.missed, None);
 }
 
 #[tokio::test]
 async fn unresponsive_receiver_does_not_delay_others() {
     // All of a gateway's webhooks share one HTTP client.
-    let outbound = Arc::new(Outbound::new());
-    let (slow, mut slow_crm) = scene_by(outbound.clone()).await;
-    let (quick, mut crm) = scene_by(outbound).await;
+    let outbound = Arc::new(OutboundClient::new());
+    let (slow, mut slow_crm) = fixture_with(outbound.clone()).await;
+    let (quick, mut crm) = fixture_with(outbound).await;
     // Fill the in-flight limit.
     let mut unanswered = Vec::new();
     for (index, contact) in (1..=16).zip('a'..) {
-        slow.read(index, &format!("{contact}1")).await;
+        slow.supply_event(index, &format!("{contact}1")).await;
         unanswered.push(slow_crm.next().await);
     }
-    quick.read(1, "a1").await;
-    assert_eq!(crm.take(1).await, ["a1"]);
+    quick.supply_event(1, "a1").await;
+    assert_eq!(crm.accept(1).await, ["a1"]);
 }
 
 #[tokio::test]
 async fn rejected_event_blocks_only_its_contact() {
-    let (mut scene, mut crm) = scene().await;
-    scene.read(1, "a1").await;
+    let (mut scene, mut crm) = fixture().await;
+    scene.supply_event(1, "a1").await;
     // Redirects are not followed.
     for status in [StatusCode::INTERNAL_SERVER_ERROR, StatusCode::TEMPORARY_REDIRECT] {
         let post = crm.next().await;
         assert_eq!(post.head.uri, "/hook");
-        assert_eq!(post.answer(status), "a1");
+        assert_eq!(post.respond(status), "a1");
     }
     let post = crm.next().await;
-    scene.read(2, "a2").await;
-    scene.read(3, "b1").await;
-    scene.read(4, "b2").await;
-    assert_eq!(crm.take(2).await, ["b1", "b2"]);
-    let behind = scene.told(|told| told.waiting == 2).await;
+    scene.supply_event(2, "a2").await;
+    scene.supply_event(3, "b1").await;
+    scene.supply_event(4, "b2").await;
+    assert_eq!(crm.accept(2).await, ["b1", "b2"]);
+    let behind = scene.wait_for_progress(|reported| reported.waiting == 2).await;
     assert_eq!(behind.index, 0, "all later events may be redelivered");
     let why = "the receiver responded with status 307 Temporary Redirect";
     assert_eq!(behind.failure.as_deref(), Some(why));
 
-    assert_eq!(post.answer(StatusCode::OK), "a1");
-    assert_eq!(crm.take(1).await, ["a2"]);
-    let told = scene.told(|told| told.waiting == 0).await;
-    assert_eq!((told.index, told.failure), (4, None));
+    assert_eq!(post.respond(StatusCode::OK), "a1");
+    assert_eq!(crm.accept(1).await, ["a2"]);
+    let reported = scene.wait_for_progress(|reported| reported.waiting == 0).await;
+    assert_eq!((reported.index, reported.failure), (4, None));
 }
 
 #[tokio::test]
 async fn permanently_rejected_event_is_missed_and_others_continue() {
-    let (mut scene, mut crm) = scene().await;
-    scene.read(1, "a1").await;
-    scene.read(2, "a2").await;
-    let (mut index, mut next, mut told) = (2, false, false);
-    while !(next && told) {
+    let (mut scene, mut crm) = fixture().await;
+    scene.supply_event(1, "a1").await;
+    scene.supply_event(2, "a2").await;
+    let (mut index, mut next, mut reported) = (2, false, false);
+    while !(next && reported) {
         let post = crm.next().await;
         let event: Value = serde_json::from_slice(&post.body).expect("JSON");
         next |= event["id"] == "a2";
-        told |= event["type"] == "quorumcall.webhook.events-missed";
+        reported |= event["type"] == "quorumcall.webhook.events-missed";
         let is_odd = event["id"] == "a1";
-        post.answer(if is_odd { StatusCode::BAD_REQUEST } else { StatusCode::OK });
+        post.respond(if is_odd { StatusCode::BAD_REQUEST } else { StatusCode::OK });
         if is_odd {
             index += 1;
-            scene.read(index, "b1").await;
+            scene.supply_event(index, "b1").await;
         }
     }
-    scene.told(|told| told.missed.is_some()).await;
+    scene.wait_for_progress(|reported| reported.missed.is_some()).await;
 }
 
 #[tokio::test]
 async fn private_address_is_called_only_if_allowed() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let address = listener.local_addr().expect("bound");
-    let mut crm = Crm::start(listener);
+    let mut crm = MockReceiver::start(listener);
     for allowed in [Vec::new(), vec!["127.0.0.2", "10.0.0.1"]] {
-        let mut scene = Scene::start(address, &allowed, true);
-        scene.read(1, "a1").await;
-        let told = scene.told(|told| told.failure.is_some()).await;
+        let mut scene = Fixture::start(address, &allowed, true);
+        scene.supply_event(1, "a1").await;
+        let reported = scene.wait_for_progress(|reported| reported.failure.is_some()).await;
         let why = "127.0.0.1 is a private address and is not on the allow list";
-        assert_eq!(told.failure.as_deref(), Some(why));
+        assert_eq!(reported.failure.as_deref(), Some(why));
     }
     assert!(crm.0.try_recv().is_err(), "the receiver got no request");
     // The same address in IPv4-mapped form.
-    let scene = Scene::start(address, &["::ffff:127.0.0.1"], true);
-    scene.read(1, "a1").await;
-    assert_eq!(crm.take(1).await, ["a1"]);
+    let scene = Fixture::start(address, &["::ffff:127.0.0.1"], true);
+    scene.supply_event(1, "a1").await;
+    assert_eq!(crm.accept(1).await, ["a1"]);
 }
 
 #[tokio::test]
 async fn receiver_gets_nothing_after_410() {
-    let (mut scene, mut crm) = scene().await;
-    scene.read(1, "a1").await;
-    scene.read(2, "a2").await;
-    assert_eq!(crm.next().await.answer(StatusCode::GONE), "a1");
-    let told = scene.told(|told| told.gone).await;
-    assert_eq!(told.index, 0);
-    scene.read(3, "b1").await;
+    let (mut scene, mut crm) = fixture().await;
+    scene.supply_event(1, "a1").await;
+    scene.supply_event(2, "a2").await;
+    assert_eq!(crm.next().await.respond(StatusCode::GONE), "a1");
+    let reported = scene.wait_for_progress(|reported| reported.gone).await;
+    assert_eq!(reported.index, 0);
+    scene.supply_event(3, "b1").await;
     assert!(crm.0.try_recv().is_err(), "no request is sent");
 }
 
 #[tokio::test]
 async fn receiver_is_notified_of_missed_events() {
-    let (mut scene, mut crm) = scene().await;
-    scene.entry(9, Vec::new(), true).await;
+    let (mut scene, mut crm) = fixture().await;
+    scene.supply_entry(9, Vec::new(), true).await;
     let post = crm.next().await;
     let event: Value = serde_json::from_slice(&post.body).expect("JSON");
     assert_eq!(event["type"], "quorumcall.webhook.events-missed");
     assert_eq!((&event["subject"], &event["source"]), (&json!("crm"), &json!("//c")));
     assert_eq!(event["data"]["from"], "1970-01-01T00:00:01Z");
-    let missed =
-        scene.told(|told| told.missed.is_some()).await.missed.expect("the value was just observed");
+    let missed = scene
+        .wait_for_progress(|reported| reported.missed.is_some())
+        .await
+        .missed
+        .expect("the value was just observed");
     assert_eq!((missed.from_ms, missed.told_ms), (1_000, None));
-    post.answer(StatusCode::OK);
-    scene.told(|told| told.missed.is_some_and(|missed| missed.told_ms.is_some())).await;
+    post.respond(StatusCode::OK);
+    scene
+        .wait_for_progress(|reported| {
+            reported.missed.is_some_and(|missed| missed.told_ms.is_some())
+        })
+        .await;
 }
 
 #[tokio::test]
 async fn each_revision_gets_its_own_test_event() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let address = listener.local_addr().expect("bound");
-    let mut crm = Crm::start(listener);
-    let mut scene = Scene::start(address, &["127.0.0.1"], false);
-    assert_eq!(crm.next().await.answer(StatusCode::NOT_FOUND), "test-crm-1");
-    let told = scene.told(|told| told.tested == 1).await;
+    let mut crm = MockReceiver::start(listener);
+    let mut scene = Fixture::start(address, &["127.0.0.1"], false);
+    assert_eq!(crm.next().await.respond(StatusCode::NOT_FOUND), "test-crm-1");
+    let reported = scene.wait_for_progress(|reported| reported.tested == 1).await;
     assert_eq!(
-        told.test_failure.as_deref(),
+        reported.test_failure.as_deref(),
         Some("the receiver responded with status 404 Not Found")
     );
-    scene.read(1, "a1").await;
-    assert_eq!(crm.take(1).await, ["a1"], "the webhook still receives events");
-    let told = scene.told(|told| told.waiting == 0 && told.index == 1).await;
-    assert_eq!(told.failure, None);
+    scene.supply_event(1, "a1").await;
+    assert_eq!(crm.accept(1).await, ["a1"], "the webhook still receives events");
+    let reported =
+        scene.wait_for_progress(|reported| reported.waiting == 0 && reported.index == 1).await;
+    assert_eq!(reported.failure, None);
 }

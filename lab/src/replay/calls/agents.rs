@@ -22,7 +22,7 @@ pub(super) struct NameTable {
 
 impl NameTable {
     /// Interns a name. Returns `None` if it is invalid or the table already holds `max` names.
-    pub(super) fn key(&mut self, name: &str, max: usize) -> Option<NameKey> {
+    pub(super) fn intern(&mut self, name: &str, max: usize) -> Option<NameKey> {
         let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
         let folded = language::fold(&name);
         if let Some(key) = self.keys.get(&folded) {
@@ -39,7 +39,7 @@ impl NameTable {
     }
 
     /// Returns whether any name contains non-ASCII characters.
-    pub(super) fn has_other_letters(&self) -> bool {
+    pub(super) fn has_non_ascii(&self) -> bool {
         self.names.iter().any(|(name, _)| !name.is_ascii())
     }
 
@@ -74,10 +74,10 @@ mod tests {
 
     use super::*;
 
-    fn people(names: &[&str]) -> Vec<(String, String)> {
+    fn ids_and_names(names: &[&str]) -> Vec<(String, String)> {
         let mut agents = NameTable::default();
         for name in names {
-            agents.key(name, 100).expect("a name");
+            agents.intern(name, 100).expect("a name");
         }
         let ids = agents.ids("agent", AgentId::new);
         ids.iter()
@@ -87,7 +87,7 @@ mod tests {
     }
 
     fn ids(names: &[&str]) -> Vec<String> {
-        people(names).into_iter().map(|(id, _)| id).collect()
+        ids_and_names(names).into_iter().map(|(id, _)| id).collect()
     }
 
     #[test]
@@ -108,9 +108,9 @@ mod tests {
     #[test]
     fn ids_are_independent_of_name_order() {
         let sorted = |names: &[&str]| {
-            let mut people = people(names);
-            people.sort();
-            people
+            let mut agents = ids_and_names(names);
+            agents.sort();
+            agents
         };
         let names = ["MÜLLER", "MULLER", "MÙLLER", "muller-2"];
         let turned: Vec<_> = names.iter().rev().copied().collect();
@@ -126,7 +126,7 @@ mod tests {
         assert_eq!((ids[0].len(), ids[1].len()), (63, 63));
         assert_ne!(ids[0], ids[1]);
         assert!(
-            NameTable::default().key(&"ы".repeat(101), 1).is_none(),
+            NameTable::default().intern(&"ы".repeat(101), 1).is_none(),
             "an overlong name is rejected"
         );
     }
@@ -134,7 +134,7 @@ mod tests {
     #[test]
     fn display_names_are_capitalised() {
         let names = ["ANAT", "dorit", "ОЛЕНА ЩЕРБАНЬ", "Ihor McDonald", "JO-ANN"];
-        let shown: Vec<_> = people(&names).into_iter().map(|(_, name)| name).collect();
+        let shown: Vec<_> = ids_and_names(&names).into_iter().map(|(_, name)| name).collect();
         assert_eq!(shown, ["Anat", "Dorit", "Олена Щербань", "Ihor McDonald", "Jo-ann"]);
     }
 }

@@ -19,7 +19,7 @@ pub(super) enum RawLine<'a> {
     TooLong,
 }
 
-pub(super) struct Lines<R> {
+pub(super) struct BoundedLines<R> {
     input: R,
     line: Vec<u8>,
     /// One-based number of the last line read.
@@ -28,7 +28,7 @@ pub(super) struct Lines<R> {
     end: u8,
 }
 
-impl<R: BufRead> Lines<R> {
+impl<R: BufRead> BoundedLines<R> {
     /// Creates a reader for lines ending in `end`, as detected by [`line_end`].
     pub(super) fn new(input: R, end: u8) -> Self {
         Self { input, line: Vec::new(), number: 0, end }
@@ -98,7 +98,7 @@ mod tests {
 
     fn all(input: &[u8]) -> Vec<String> {
         // Use a small buffer so that lines span several fills.
-        let mut lines = Lines::new(io::BufReader::with_capacity(7, input), line_end(input));
+        let mut lines = BoundedLines::new(io::BufReader::with_capacity(7, input), line_end(input));
         let mut found = Vec::new();
         while let Some(line) = lines.next().expect("reads from memory") {
             found.push(match line {

@@ -29,11 +29,11 @@ pub(super) fn midnight(date: Date) -> Result<LogTime, SkipReason> {
 pub fn clock_time(at: LogTime) -> String {
     let timestamp =
         i64::try_from(at.0).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
-    let words = |at| {
+    let format_at = |at| {
         let at = TimeZone::UTC.to_datetime(at);
         format!("{} {}", date(at.year(), at.month(), at.day()), at.strftime("%T"))
     };
-    timestamp.map_or_else(|| format!("{} {}", at.0, tr!("unit-milliseconds")), words)
+    timestamp.map_or_else(|| format!("{} {}", at.0, tr!("unit-milliseconds")), format_at)
 }
 
 /// Parses `h:mm:ss` (up to two days) or `h:mm:ss AM` into milliseconds since midnight.

@@ -6,7 +6,7 @@
 
 use std::io::BufRead;
 
-use super::bounded_lines::{LINE_BYTES_MAX, Lines, RawLine};
+use super::bounded_lines::{BoundedLines, LINE_BYTES_MAX, RawLine};
 use super::fields::{Fields, Splitter};
 use super::{CallLogError, SkipReason};
 
@@ -70,7 +70,7 @@ impl Columns {
     /// Reads up to and including the header. Also returns the splitter for the remaining lines, and
     /// whether the header's last name continues on them.
     pub(super) fn find(
-        lines: &mut Lines<impl BufRead>,
+        lines: &mut BoundedLines<impl BufRead>,
     ) -> Result<(Self, Splitter, bool), CallLogError> {
         let mut splitters = SEPARATORS.map(Splitter::new);
         let mut nearest: Option<(u64, Vec<&'static str>)> = None;
@@ -95,8 +95,8 @@ impl Columns {
                 for (at, splitter) in splitters.iter_mut().enumerate() {
                     let (columns, missing) = Self::from_header(number, splitter.split(text))?;
                     if missing.is_empty() {
-                        let goes_on = splitter.is_open(text.as_bytes());
-                        return Ok((columns, Splitter::new(SEPARATORS[at]), goes_on));
+                        let continues = splitter.ends_in_quote(text.as_bytes());
+                        return Ok((columns, Splitter::new(SEPARATORS[at]), continues));
                     }
                     let is_nearer =
                         nearest.as_ref().is_none_or(|(_, names)| missing.len() < names.len());
@@ -125,7 +125,9 @@ impl Columns {
         let (mut missing, mut twice) = (Vec::new(), None);
         for (role, name) in COLUMN_NAMES.into_iter().enumerate() {
             let exact: Vec<_> = (0..fields.len()).filter(|at| fields[*at] == name).collect();
-            let alike = || (0..fields.len()).filter(|at| letters(fields[*at]) == letters(name));
+            let alike = || {
+                (0..fields.len()).filter(|at| normalise_name(fields[*at]) == normalise_name(name))
+            };
             let found = if exact.is_empty() { alike().collect() } else { exact };
             match found[..] {
                 [] => missing.push(name),
@@ -199,6 +201,6 @@ impl Columns {
 }
 
 /// Normalises a name to lower-case letters and digits.
-fn letters(name: &str) -> String {
+fn normalise_name(name: &str) -> String {
     name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect()
 }

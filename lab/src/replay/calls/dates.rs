@@ -42,29 +42,29 @@ type DateCandidates = [Option<Date>; 3];
 pub(super) struct DateOrder {
     possible: [bool; 3],
     /// Whether a six-digit date, as in the bank's log, has been seen.
-    is_plain: bool,
+    seen_six_digit: bool,
     /// The line and date that last ruled out an order.
-    told_by: Option<(u64, String)>,
+    narrowed_by: Option<(u64, String)>,
 }
 
 impl Default for DateOrder {
     fn default() -> Self {
-        Self { possible: [true; 3], is_plain: false, told_by: None }
+        Self { possible: [true; 3], seen_six_digit: false, narrowed_by: None }
     }
 }
 
 impl DateOrder {
     /// Rules out the orders in which `text` is not a valid date. Returns whether anything was
     /// learnt.
-    pub(super) fn learn(&mut self, line: u64, text: &str) -> Result<bool, CallLogError> {
-        if self.is_plain {
+    pub(super) fn narrow(&mut self, line: u64, text: &str) -> Result<bool, CallLogError> {
+        if self.seen_six_digit {
             return Ok(false);
         }
-        if text.len() == 6 && digits(text).is_some() {
-            self.is_plain = true;
+        if text.len() == 6 && parse_compact(text).is_some() {
+            self.seen_six_digit = true;
             return Ok(true);
         }
-        let readings = readings(text);
+        let readings = candidates(text);
         if readings.iter().all(Option::is_none) {
             return Ok(false);
         }
@@ -76,7 +76,7 @@ impl DateOrder {
             return Ok(false);
         }
         if left == [false; 3] {
-            let (other_line, other) = self.told_by.clone().unwrap_or_default();
+            let (other_line, other) = self.narrowed_by.clone().unwrap_or_default();
             return Err(CallLogError::InconsistentDates {
                 line,
                 text: text.into(),
@@ -85,13 +85,13 @@ impl DateOrder {
             });
         }
         self.possible = left;
-        self.told_by = Some((line, text.into()));
+        self.narrowed_by = Some((line, text.into()));
         Ok(true)
     }
 
     /// Returns two possible dates if `text` is still ambiguous.
-    pub(super) fn doubt(&self, text: &str) -> Option<(Date, Date)> {
-        if self.is_plain {
+    pub(super) fn ambiguity(&self, text: &str) -> Option<(Date, Date)> {
+        if self.seen_six_digit {
             return None;
         }
         let mut dates = self.dates(text);
@@ -107,15 +107,15 @@ impl DateOrder {
     }
 
     fn dates(&self, text: &str) -> impl Iterator<Item = Date> {
-        let possible = self.possible.into_iter().zip(readings(text));
+        let possible = self.possible.into_iter().zip(candidates(text));
         possible.filter_map(|(possible, reading)| reading.filter(|_| possible))
     }
 }
 
-fn readings(text: &str) -> DateCandidates {
+fn candidates(text: &str) -> DateCandidates {
     let text = without_midnight(text);
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
-        return [digits(text); 3];
+        return [parse_compact(text); 3];
     }
     let Some(separator) = text.chars().find(|c| "-./ ".contains(*c)) else { return [None; 3] };
     // Hungarian dates end with a full stop.
@@ -130,7 +130,7 @@ fn readings(text: &str) -> DateCandidates {
 }
 
 /// Parses `yymmdd` or `yyyymmdd`.
-fn digits(text: &str) -> Option<Date> {
+fn parse_compact(text: &str) -> Option<Date> {
     let (year, rest) = match text.len() {
         6 => text.split_at(2),
         8 => text.split_at(4),
@@ -216,10 +216,10 @@ mod tests {
             "01-FEB-99",
             "1 February 1999",
         ] {
-            assert_eq!(order.doubt(text), None, "{text}");
+            assert_eq!(order.ambiguity(text), None, "{text}");
             assert_eq!(order.date(text), Ok(first_of_february()), "{text}");
         }
-        assert_eq!(order.doubt("2/2/1999"), None, "the date is the same in either order");
+        assert_eq!(order.ambiguity("2/2/1999"), None, "the date is the same in either order");
         assert_eq!(order.date("2/13/1999 12:00:00 AM"), Ok(jiff::civil::date(1999, 2, 13)));
     }
 
@@ -228,22 +228,22 @@ mod tests {
         for (tells, day_and_month) in [("13/2/1999", (2, 1)), ("2/13/1999", (1, 2))] {
             let mut order = DateOrder::default();
             // This date shows only that the year comes last.
-            order.learn(2, "2/1/1999").expect("a date");
-            assert!(order.doubt("2/1/1999").is_some());
-            assert_eq!(order.learn(3, tells).ok(), Some(true));
-            assert_eq!(order.doubt("2/1/1999"), None);
+            order.narrow(2, "2/1/1999").expect("a date");
+            assert!(order.ambiguity("2/1/1999").is_some());
+            assert_eq!(order.narrow(3, tells).ok(), Some(true));
+            assert_eq!(order.ambiguity("2/1/1999"), None);
             let date = order.date("2/1/1999").expect("a date");
             assert_eq!((date.day(), date.month()), day_and_month);
-            assert_eq!(order.learn(4, "2/1/1999").ok(), Some(false));
+            assert_eq!(order.narrow(4, "2/1/1999").ok(), Some(false));
         }
     }
 
     #[test]
     fn ambiguous_date_among_six_digit_dates_is_invalid() {
         let mut order = DateOrder::default();
-        assert_eq!(order.learn(2, "2/1/1999").ok(), Some(true), "the year is at the end");
-        assert_eq!(order.learn(3, "990201").ok(), Some(true));
-        assert_eq!(order.doubt("2/1/1999"), None);
+        assert_eq!(order.narrow(2, "2/1/1999").ok(), Some(true), "the year is at the end");
+        assert_eq!(order.narrow(3, "990201").ok(), Some(true));
+        assert_eq!(order.ambiguity("2/1/1999"), None);
         assert_eq!(order.date("2/1/1999"), Err(SkipReason::BadDate));
         assert_eq!(order.date("2/13/1999"), Ok(jiff::civil::date(1999, 2, 13)));
     }
@@ -251,11 +251,11 @@ mod tests {
     #[test]
     fn conflicting_date_orders_are_rejected() {
         let mut order = DateOrder::default();
-        order.learn(2, "13/2/1999").expect("a date");
-        order.learn(3, "no date").expect("a non-date is ignored");
-        order.learn(4, "1999-02-14").expect("an ISO date is unambiguous");
+        order.narrow(2, "13/2/1999").expect("a date");
+        order.narrow(3, "no date").expect("a non-date is ignored");
+        order.narrow(4, "1999-02-14").expect("an ISO date is unambiguous");
         let error = order
-            .learn(5, "2/14/1999")
+            .narrow(5, "2/14/1999")
             .expect_err("a month-first date conflicts with the learned order")
             .to_string();
         assert_eq!(

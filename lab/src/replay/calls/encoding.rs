@@ -9,7 +9,7 @@ use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1251, WINDOWS_125
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
 use super::CallLogError;
-use super::bounded_lines::{Lines, line_end};
+use super::bounded_lines::{BoundedLines, line_end};
 
 /// Number of leading bytes used for detection, enough to include the header.
 const HEAD_BYTES: u64 = 4_096;
@@ -35,12 +35,12 @@ const COMMON_ENCODINGS: [&Encoding; 2] = [WINDOWS_1251, WINDOWS_1252];
 /// bytes pass through unchanged.
 pub(super) fn decode(
     mut input: impl Read,
-    told: Option<&'static Encoding>,
-) -> Result<Lines<impl BufRead>, CallLogError> {
+    fallback: Option<&'static Encoding>,
+) -> Result<BoundedLines<impl BufRead>, CallLogError> {
     let mut head = Vec::new();
     let read = input.by_ref().take(HEAD_BYTES).read_to_end(&mut head);
     read.map_err(|source| CallLogError::Io { line: 1, source })?;
-    let encoding = detect_encoding(&head, told)?.filter(|encoding| *encoding != UTF_8);
+    let encoding = detect_encoding(&head, fallback)?.filter(|encoding| *encoding != UTF_8);
     let end = match encoding {
         Some(encoding) => line_end(encoding.decode_without_bom_handling(&head).0.as_bytes()),
         None => line_end(&head),
@@ -49,12 +49,12 @@ pub(super) fn decode(
         .encoding(encoding)
         .bom_sniffing(false)
         .build(Cursor::new(head).chain(input));
-    Ok(Lines::new(BufReader::with_capacity(1 << 16, text), end))
+    Ok(BoundedLines::new(BufReader::with_capacity(1 << 16, text), end))
 }
 
 fn detect_encoding(
     head: &[u8],
-    told: Option<&'static Encoding>,
+    fallback: Option<&'static Encoding>,
 ) -> Result<Option<&'static Encoding>, CallLogError> {
     if let Some((_, what)) = BINARY_SIGNATURES.iter().find(|(first, _)| head.starts_with(first)) {
         return Err(CallLogError::NotText { what });
@@ -68,7 +68,7 @@ fn detect_encoding(
         zeros > head.len() / 8
     };
     match (many_zeros_from(0), many_zeros_from(1)) {
-        (false, false) => Ok(told),
+        (false, false) => Ok(fallback),
         (false, true) => Ok(Some(UTF_16LE)),
         (true, false) => Ok(Some(UTF_16BE)),
         (true, true) => Err(CallLogError::NotText { what: BINARY }),

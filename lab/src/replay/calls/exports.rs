@@ -169,7 +169,7 @@ fn legacy_encoding_must_be_specified() {
 #[test]
 fn invalid_utf8_matters_only_in_names() {
     let table = table(CALL_LOG);
-    let noted = |note: &[u8]| {
+    let with_note = |note: &[u8]| {
         let mut lines = Vec::new();
         for row in &table {
             lines.extend_from_slice(note);
@@ -177,7 +177,7 @@ fn invalid_utf8_matters_only_in_names() {
         }
         lines
     };
-    let log = CallLog::read(noted(b"\xcc\xfe").as_slice()).expect("a call log");
+    let log = CallLog::read(with_note(b"\xcc\xfe").as_slice()).expect("a call log");
     assert_eq!(content(log), content(clean()));
     // If other names are valid UTF-8, an invalid one is treated as damage.
     let mut damaged = CALL_LOG.as_bytes().to_vec();
@@ -199,7 +199,7 @@ fn date_order_is_never_guessed() {
     };
     let days = |text: String| -> Vec<_> {
         let log = CallLog::read(text.as_bytes()).expect("a call log");
-        log.calls.iter().map(|call| clock_time(call.asked)[..10].to_owned()).collect()
+        log.calls.iter().map(|call| clock_time(call.left_ivr)[..10].to_owned()).collect()
     };
     let first_three = ["1999-02-01", "1999-02-01", "1999-02-13"];
     assert_eq!(days(dated(["2/1/1999", "2/1/1999", "2/13/1999"])), first_three);

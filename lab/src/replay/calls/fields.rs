@@ -29,7 +29,7 @@ impl Splitter {
     }
 
     /// Returns whether a line of at most [`LINE_BYTES_MAX`] bytes ends inside a quoted field.
-    pub(super) fn is_open(&mut self, line: &[u8]) -> bool {
+    pub(super) fn ends_in_quote(&mut self, line: &[u8]) -> bool {
         // Paired quotes either close a field or escape a quote.
         if line.iter().filter(|byte| **byte == b'"').count().is_multiple_of(2) {
             return false;
@@ -86,7 +86,7 @@ mod tests {
 
     #[test]
     fn field_is_open_until_quote_closes() {
-        let is_open = |line: &str| Splitter::new(b';').is_open(line.as_bytes());
+        let is_open = |line: &str| Splitter::new(b';').ends_in_quote(line.as_bytes());
         for open in ["a;\"b", "\"", "\"a;\"\"b", "a;\"b\nc;d"] {
             assert!(is_open(open), "{open:?}");
         }

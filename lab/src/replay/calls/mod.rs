@@ -70,13 +70,13 @@ enum CallType {
     /// `NW`: new and potential customers.
     New,
     /// `TT`: left a number and was called back.
-    Returned,
+    Callback,
 }
 
 impl CallType {
     /// All types, in order.
     const ALL: [Self; 6] =
-        [Self::Regular, Self::English, Self::Internet, Self::Trading, Self::New, Self::Returned];
+        [Self::Regular, Self::English, Self::Internet, Self::Trading, Self::New, Self::Callback];
 
     /// Returns the type's code in the log.
     fn code(self) -> &'static str {
@@ -86,7 +86,7 @@ impl CallType {
             Self::Internet => "IN",
             Self::Trading => "NE",
             Self::New => "NW",
-            Self::Returned => "TT",
+            Self::Callback => "TT",
         }
     }
 
@@ -98,7 +98,7 @@ impl CallType {
             Self::Internet => "Internet support",
             Self::Trading => "Stock trading",
             Self::New => "New customers",
-            Self::Returned => "Returned calls",
+            Self::Callback => "Returned calls",
         }
     }
 
@@ -124,7 +124,7 @@ impl Span {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub enum CallEnding {
     Answered {
         /// The agent, if the log records one.
         server: Option<AgentId>,
@@ -132,7 +132,7 @@ pub enum Ending {
         service: Option<Span>,
     },
     /// The caller abandoned in the queue.
-    HungUp,
+    Abandoned,
 }
 
 /// A call that reached the queue or an agent.
@@ -145,17 +145,17 @@ pub struct Call {
     /// The queue for the call's type.
     pub queue: QueueId,
     /// When the call left the IVR.
-    pub asked: LogTime,
+    pub left_ivr: LogTime,
     /// The time in the queue. `None` if an agent was available immediately.
     pub queued: Option<Span>,
-    pub ending: Ending,
+    pub ending: CallEnding,
 }
 
 impl Call {
     /// Returns when the call requested an agent: on entering the queue or, if it never did, on
     /// leaving the IVR.
     pub fn arrival(&self) -> LogTime {
-        self.queued.map_or(self.asked, |span| span.start)
+        self.queued.map_or(self.left_ivr, |span| span.start)
     }
 
     /// Returns the time until the call was answered or abandoned.
@@ -170,16 +170,18 @@ impl Call {
     /// Returns the caller's patience, or `None` if the caller waits until answered.
     pub fn patience(&self) -> Option<Millis> {
         match self.ending {
-            Ending::HungUp => Some(self.waited()),
-            Ending::Answered { .. } => None,
+            CallEnding::Abandoned => Some(self.waited()),
+            CallEnding::Answered { .. } => None,
         }
     }
 
     /// Returns the talk time of an answered call, which is 0 if the log does not record it.
     pub fn handle_time(&self) -> Option<Millis> {
         match &self.ending {
-            Ending::HungUp => None,
-            Ending::Answered { service, .. } => Some(service.map_or(Millis::ZERO, Span::length)),
+            CallEnding::Abandoned => None,
+            CallEnding::Answered { service, .. } => {
+                Some(service.map_or(Millis::ZERO, Span::length))
+            }
         }
     }
 }
@@ -410,7 +412,7 @@ pub struct CallLog {
     /// The queues used by the calls, with their names.
     pub queues: Vec<(QueueId, Label)>,
     /// The time of day (UTC) that separates working days.
-    pub day_begins: Millis,
+    pub day_start: Millis,
     /// Whether the calls have the bank's priorities.
     pub has_priorities: bool,
     /// Per-visit statistics of an Asterisk queue log. `None` for other logs.

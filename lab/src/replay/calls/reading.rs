@@ -10,15 +10,15 @@ use acd::text::Label;
 use encoding_rs::Encoding;
 
 use super::agents::{NameKey, NameTable};
-use super::bounded_lines::Lines;
+use super::bounded_lines::BoundedLines;
 use super::columns::Columns;
 use super::dates::DateOrder;
 use super::encoding::{candidate_decodings, decode};
 use super::fields::Splitter;
 use super::rows::Rows;
 use super::{
-    Call, CallLog, CallLogError, CallType, DATA_LINES_MAX, Ending, SkipReason, WORKING_DAY_START,
-    row,
+    Call, CallEnding, CallLog, CallLogError, CallType, DATA_LINES_MAX, SkipReason,
+    WORKING_DAY_START, row,
 };
 
 /// Reads a log smaller than `bytes_max`.
@@ -32,10 +32,10 @@ pub(super) fn read(
     if input.limit() == 0 { Err(CallLogError::TooLarge) } else { log }
 }
 
-fn read_text(mut lines: Lines<impl BufRead>) -> Result<CallLog, CallLogError> {
+fn read_text(mut lines: BoundedLines<impl BufRead>) -> Result<CallLog, CallLogError> {
     let (columns, splitter, name_goes_on) = Columns::find(&mut lines)?;
-    let mut table = Table { columns, splitter, dates: DateOrder::default() };
-    let mut found = Found::default();
+    let mut table = TableFormat { columns, splitter, dates: DateOrder::default() };
+    let mut found = LogBuilder::default();
     // Numbered lines buffered from the first ambiguous date onwards.
     let mut waiting: VecDeque<(u64, Vec<u8>)> = VecDeque::new();
     let mut rows = Rows::new(lines);
@@ -54,9 +54,9 @@ fn read_text(mut lines: Lines<impl BufRead>) -> Result<CallLog, CallLogError> {
         if waiting.is_empty() && table.read(number, &line, &mut found)? {
             continue;
         }
-        let has_told = table.learn(number, &line)?;
+        let narrowed = table.infer_date_order(number, &line)?;
         waiting.push_back((number, line));
-        if has_told {
+        if narrowed {
             while let Some((number, line)) = waiting.front()
                 && table.read(*number, line, &mut found)?
             {
@@ -65,21 +65,26 @@ fn read_text(mut lines: Lines<impl BufRead>) -> Result<CallLog, CallLogError> {
         }
     }
     match waiting.front() {
-        Some((number, line)) => Err(table.doubt(*number, line)),
+        Some((number, line)) => Err(table.ambiguity_error(*number, line)),
         None => found.finish(&mut table),
     }
 }
 
 /// The format of the table.
-struct Table {
+struct TableFormat {
     columns: Columns,
     splitter: Splitter,
     dates: DateOrder,
 }
 
-impl Table {
+impl TableFormat {
     /// Reads a line. Returns `false` without reading it if its date is ambiguous.
-    fn read(&mut self, number: u64, line: &[u8], found: &mut Found) -> Result<bool, CallLogError> {
+    fn read(
+        &mut self,
+        number: u64,
+        line: &[u8],
+        found: &mut LogBuilder,
+    ) -> Result<bool, CallLogError> {
         let text = String::from_utf8_lossy(line);
         let is_utf8 = matches!(text, Cow::Borrowed(_));
         let fields = self.splitter.split(&text);
@@ -95,8 +100,8 @@ impl Table {
                 return Ok(true);
             }
         };
-        self.dates.learn(number, row.date)?;
-        if self.dates.doubt(row.date).is_some() {
+        self.dates.narrow(number, row.date)?;
+        if self.dates.ambiguity(row.date).is_some() {
             return Ok(false);
         }
         let taken = match row::parse(&row, &self.dates) {
@@ -121,20 +126,20 @@ impl Table {
     }
 
     /// Uses a line's date only to infer the date order. Returns whether anything was learnt.
-    fn learn(&mut self, number: u64, line: &[u8]) -> Result<bool, CallLogError> {
+    fn infer_date_order(&mut self, number: u64, line: &[u8]) -> Result<bool, CallLogError> {
         let text = String::from_utf8_lossy(line);
         match self.columns.row(self.splitter.split(&text)) {
-            Ok(row) => self.dates.learn(number, row.date),
+            Ok(row) => self.dates.narrow(number, row.date),
             Err(_) => Ok(false),
         }
     }
 
     /// Returns the error for a line whose date remains ambiguous.
-    fn doubt(&mut self, line: u64, bytes: &[u8]) -> CallLogError {
+    fn ambiguity_error(&mut self, line: u64, bytes: &[u8]) -> CallLogError {
         let text = String::from_utf8_lossy(bytes);
         let row = self.columns.row(self.splitter.split(&text));
         let date = row.map_or("", |row| row.date);
-        let (first, second) = self.dates.doubt(date).unwrap_or_default();
+        let (first, second) = self.dates.ambiguity(date).unwrap_or_default();
         CallLogError::AmbiguousDate { line, text: date.to_owned(), first, second }
     }
 
@@ -152,7 +157,7 @@ impl Table {
 
 /// The results accumulated so far.
 #[derive(Default)]
-struct Found {
+struct LogBuilder {
     log: CallLog,
     ids: HashSet<ContactId>,
     agents: NameTable,
@@ -165,13 +170,13 @@ struct Found {
     unreadable_name: Option<(u64, Vec<u8>)>,
 }
 
-impl Found {
+impl LogBuilder {
     fn add(&mut self, call: Call, kind: &str, server: Option<&str>) -> Result<(), SkipReason> {
         if self.ids.contains(&call.id) {
             return Err(SkipReason::DuplicateId);
         }
-        let kind = self.kinds.key(kind, QUEUES_MAX).ok_or(SkipReason::UnknownType)?;
-        let agent = |name| self.agents.key(name, usize::MAX).ok_or(SkipReason::BadServer);
+        let kind = self.kinds.intern(kind, QUEUES_MAX).ok_or(SkipReason::UnknownType)?;
+        let agent = |name| self.agents.intern(name, usize::MAX).ok_or(SkipReason::BadServer);
         self.servers.push(server.map(agent).transpose()?);
         self.call_kinds.push(kind);
         self.ids.insert(call.id.clone());
@@ -186,12 +191,12 @@ impl Found {
     }
 
     /// Resolves the names and returns the log.
-    fn finish(self, table: &mut Table) -> Result<CallLog, CallLogError> {
+    fn finish(self, table: &mut TableFormat) -> Result<CallLog, CallLogError> {
         let Self { mut log, agents, kinds, call_kinds, servers, unreadable_name, .. } = self;
         // If other names are valid UTF-8, this one is merely damaged.
         if let Some((line, bytes)) = unreadable_name
-            && !agents.has_other_letters()
-            && !kinds.has_other_letters()
+            && !agents.has_non_ascii()
+            && !kinds.has_non_ascii()
         {
             let readings = table.possible_names(&bytes);
             return Err(CallLogError::UnknownEncoding { line, readings });
@@ -202,13 +207,13 @@ impl Found {
         }
         let ids = agents.ids("agent", AgentId::new);
         for (call, key) in log.calls.iter_mut().zip(servers) {
-            if let Ending::Answered { server, .. } = &mut call.ending {
+            if let CallEnding::Answered { server, .. } = &mut call.ending {
                 *server = key.and_then(|key| ids.get(key.0).cloned());
             }
         }
         log.agents = ids.into_iter().zip(agents.into_names()).collect();
         log.queues = queues(&log.calls, queue_ids.into_iter().zip(kinds.into_names()).collect());
-        log.day_begins = WORKING_DAY_START;
+        log.day_start = WORKING_DAY_START;
         log.has_priorities = true;
         // The sort is stable, so simultaneous calls stay in line order.
         log.calls.sort_by_key(Call::arrival);

@@ -6,7 +6,7 @@
 //!   between machines. Only the arrival and the agent's busy time matter.
 //! - The IVR exit precedes its entry because the clock was set back, or service ends before the IVR
 //!   exit.
-//! - The caller hung up just as an agent answered, so the log has `HANG` with a few seconds of
+//! - The caller hung up just as an agent answered, so the log has `ABANDONED` with a few seconds of
 //!   service by no agent. The outcome takes precedence.
 //! - An answered call has no service times, so its length is unknown.
 //! - An answered call has no server (`NO_SERVER`), so any agent may take it.
@@ -24,7 +24,7 @@ use jiff::civil::Date;
 use super::clock::{midnight, nearest, parse_time_of_day};
 use super::columns::Row;
 use super::dates::DateOrder;
-use super::{Call, CallType, Ending, SkipReason, Span};
+use super::{Call, CallEnding, CallType, SkipReason, Span};
 
 /// The log's marker for an unknown server. In copies of the bank's log it can be surrounded by
 /// remnants of a longer name, as in `NO_SERVERAMA`.
@@ -55,15 +55,15 @@ pub(super) fn parse<'a>(
         span(fields.service_start, fields.service_exit, fields.service_seconds, wait_end)?;
 
     let (ending, server) = match outcome {
-        Outcome::Answered => (Ending::Answered { server: None, service }, Some(fields.server)),
-        Outcome::HungUp if queued.is_none() => return Err(SkipReason::HangBeforeQueue),
-        Outcome::HungUp => (Ending::HungUp, None),
+        Outcome::Answered => (CallEnding::Answered { server: None, service }, Some(fields.server)),
+        Outcome::Abandoned if queued.is_none() => return Err(SkipReason::HangBeforeQueue),
+        Outcome::Abandoned => (CallEnding::Abandoned, None),
     };
     let call = Call {
         id,
         priority,
         queue: CallType::Regular.queue().map_err(|_| SkipReason::UnknownType)?,
-        asked: vru_exit,
+        left_ivr: vru_exit,
         queued,
         ending,
     };
@@ -73,13 +73,13 @@ pub(super) fn parse<'a>(
 /// The outcome of a line that is a call.
 enum Outcome {
     Answered,
-    HungUp,
+    Abandoned,
 }
 
 fn parse_outcome(text: &str) -> Result<Outcome, SkipReason> {
     match text.to_ascii_uppercase().as_str() {
         "AGENT" => Ok(Outcome::Answered),
-        "HANG" => Ok(Outcome::HungUp),
+        "HANG" => Ok(Outcome::Abandoned),
         "PHANTOM" => Err(SkipReason::Phantom),
         _ => Err(SkipReason::UnknownOutcome),
     }
@@ -141,8 +141,8 @@ fn parse_span(
     }
     let start = nearest(midnight, start, before);
     let span = Span { start, end: nearest(midnight, exit, start) };
-    let said = seconds.checked_mul(1_000).map(Millis);
-    if span.end < span.start || said != Some(span.length()) {
+    let stated = seconds.checked_mul(1_000).map(Millis);
+    if span.end < span.start || stated != Some(span.length()) {
         return Err(SkipReason::ImpossibleTimes);
     }
     Ok(Some(span))

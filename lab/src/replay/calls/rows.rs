@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::io::BufRead;
 
 use super::CallLogError;
-use super::bounded_lines::{LINE_BYTES_MAX, Lines, RawLine};
+use super::bounded_lines::{BoundedLines, LINE_BYTES_MAX, RawLine};
 use super::columns::Columns;
 use super::fields::Splitter;
 
@@ -19,13 +19,13 @@ type BoundedBytes = Option<Vec<u8>>;
 const NAME_LINES_MAX: usize = 20;
 
 pub(super) struct Rows<R> {
-    lines: Lines<R>,
+    lines: BoundedLines<R>,
     /// Numbered lines read ahead to find the end of a field.
     ahead: VecDeque<(u64, BoundedBytes)>,
 }
 
 impl<R: BufRead> Rows<R> {
-    pub(super) fn new(lines: Lines<R>) -> Self {
+    pub(super) fn new(lines: BoundedLines<R>) -> Self {
         Self { lines, ahead: VecDeque::new() }
     }
 
@@ -58,7 +58,7 @@ impl<R: BufRead> Rows<R> {
             None => self.read()?,
         };
         let Some((number, Some(line))) = first else { return Ok(first) };
-        let row = match splitter.is_open(&line) {
+        let row = match splitter.ends_in_quote(&line) {
             true => self.join_continuation_lines(line, columns, splitter)?,
             false => line,
         };
@@ -90,7 +90,7 @@ impl<R: BufRead> Rows<R> {
             row.push(b'\n');
             row.extend_from_slice(next);
             // Only another quote can close the field.
-            if next.contains(&b'"') && !splitter.is_open(&row) {
+            if next.contains(&b'"') && !splitter.ends_in_quote(&row) {
                 if is_row(&row, splitter) {
                     self.ahead.drain(..count);
                     return Ok(row);

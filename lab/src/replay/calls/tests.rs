@@ -9,10 +9,10 @@ const HEADER: &str = "vru+line\tcall_id\tcustomer_id\tpriority\ttype\tdate\tvru_
 const QUEUED: &str = "AA0101\t1\t24442634\t2\tPS\t990202\t13:44:47\t13:44:53\t6\t13:44:53\t\
                       13:45:06\t13\tAGENT\t13:45:05\t13:46:05\t60\tYIFAT";
 /// Answered at once, served for 166 s.
-const AT_ONCE: &str = "AA0101\t2\t0\t0\tNW\t990201\t7:02:47\t7:02:56\t9\t0:00:00\t0:00:00\t0\t\
+const ANSWERED_AT_ONCE: &str = "AA0101\t2\t0\t0\tNW\t990201\t7:02:47\t7:02:56\t9\t0:00:00\t0:00:00\t0\t\
                        AGENT\t7:02:55\t7:05:41\t166\tDORIT";
 /// Abandoned after 5 s in the queue.
-const HANG: &str = "AA0101\t3\t0\t1\tIN\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:09:27\t5\tHANG\t\
+const ABANDONED: &str = "AA0101\t3\t0\t1\tIN\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:09:27\t5\tHANG\t\
                     0:00:00\t0:00:00\t0\tNO_SERVER";
 
 fn read(lines: &[&str]) -> CallLog {
@@ -21,7 +21,7 @@ fn read(lines: &[&str]) -> CallLog {
 }
 
 /// Reads one line with one field replaced.
-fn with(line: &str, column: &str, value: &str) -> Result<Call, SkipReason> {
+fn read_with_field(line: &str, column: &str, value: &str) -> Result<Call, SkipReason> {
     let at = HEADER.split('\t').position(|name| name == column).expect("a column");
     let mut fields: Vec<_> = line.split('\t').collect();
     fields[at] = value;
@@ -48,25 +48,27 @@ fn queued_call_arrives_at_queue_entry() {
     assert_eq!(call.wait_end(), LogTime(917_963_106_000));
     assert_eq!(call.patience(), None);
     assert_eq!(call.handle_time(), Some(Millis::seconds(60)));
-    let Ending::Answered { server: Some(server), .. } = &call.ending else { panic!("{call:?}") };
+    let CallEnding::Answered { server: Some(server), .. } = &call.ending else {
+        panic!("{call:?}")
+    };
     assert_eq!(server.as_str(), "yifat");
 }
 
 #[test]
 fn unqueued_call_arrives_at_ivr_exit() {
-    let log = read(&[AT_ONCE]);
+    let log = read(&[ANSWERED_AT_ONCE]);
     let call = &log.calls[0];
-    assert_eq!((call.arrival(), call.queued), (call.asked, None));
+    assert_eq!((call.arrival(), call.queued), (call.left_ivr, None));
     assert_eq!(call.waited(), Millis::ZERO);
     assert_eq!(call.handle_time(), Some(Millis::seconds(166)));
 }
 
 #[test]
 fn abandoned_call_has_queue_time_as_patience() {
-    let log = read(&[HANG]);
+    let log = read(&[ABANDONED]);
     assert_eq!(log.calls[0].patience(), Some(Millis::seconds(5)));
     assert_eq!(log.calls[0].handle_time(), None);
-    let at_once = HANG.replace("8:09:27\t5", "8:09:22\t0");
+    let at_once = ABANDONED.replace("8:09:27\t5", "8:09:22\t0");
     assert_eq!(read(&[&at_once]).calls[0].patience(), Some(Millis::ZERO));
 }
 
@@ -74,8 +76,8 @@ fn abandoned_call_has_queue_time_as_patience() {
 fn any_call_type_becomes_queue_ignoring_case() {
     let log = read(&[
         &QUEUED.replace("PS", "Sales").replace("AGENT", "Agent"),
-        &AT_ONCE.replace("NW", "nw"),
-        &HANG.replace("IN", "SALES").replace("HANG", "hang"),
+        &ANSWERED_AT_ONCE.replace("NW", "nw"),
+        &ABANDONED.replace("IN", "SALES").replace("HANG", "hang"),
     ]);
     let of_calls: Vec<_> = log.calls.iter().map(|call| call.queue.as_str()).collect();
     assert_eq!(of_calls, ["nw", "sales", "sales"]);
@@ -85,16 +87,16 @@ fn any_call_type_becomes_queue_ignoring_case() {
 
 #[test]
 fn calls_are_sorted_by_arrival() {
-    let log = read(&[QUEUED, AT_ONCE, HANG]);
+    let log = read(&[QUEUED, ANSWERED_AT_ONCE, ABANDONED]);
     let ids: Vec<_> = log.calls.iter().map(|call| call.id.as_str()).collect();
     assert_eq!(ids, ["AA0101-2-990201", "AA0101-3-990201", "AA0101-1-990202"]);
 }
 
 #[test]
 fn non_calls_are_counted_by_reason() {
-    let phantom = HANG.replace("HANG", "PHANTOM");
-    let in_the_vru = HANG.replace("8:09:22\t8:09:27\t5", "0:00:00\t0:00:00\t0");
-    let log = read(&[QUEUED, &phantom, &in_the_vru, "", "  ", QUEUED, "AA0101\t1", HANG]);
+    let phantom = ABANDONED.replace("HANG", "PHANTOM");
+    let in_the_vru = ABANDONED.replace("8:09:22\t8:09:27\t5", "0:00:00\t0:00:00\t0");
+    let log = read(&[QUEUED, &phantom, &in_the_vru, "", "  ", QUEUED, "AA0101\t1", ABANDONED]);
     assert_eq!(
         skipped(&log),
         [
@@ -138,21 +140,21 @@ fn each_invalid_field_has_its_own_reason() {
         ("server", "", R::BadServer),
         ("server", "?", R::BadServer),
     ] {
-        assert_eq!(with(QUEUED, column, value), Err(reason), "{column} = {value:?}");
+        assert_eq!(read_with_field(QUEUED, column, value), Err(reason), "{column} = {value:?}");
     }
 }
 
 #[test]
 fn harmless_anomalies_are_accepted() {
-    with(QUEUED, "customer_id", "6.02701E+11")
+    read_with_field(QUEUED, "customer_id", "6.02701E+11")
         .expect("a customer ID mangled by a spreadsheet is accepted");
-    let call = with(QUEUED, "server", "NO_SERVER").expect("a call");
-    assert!(matches!(call.ending, Ending::Answered { server: None, service: Some(_) }));
-    let call = with(QUEUED, "vru_entry", "13:45:40").expect("a call");
+    let call = read_with_field(QUEUED, "server", "NO_SERVER").expect("a call");
+    assert!(matches!(call.ending, CallEnding::Answered { server: None, service: Some(_) }));
+    let call = read_with_field(QUEUED, "vru_entry", "13:45:40").expect("a call");
     assert_eq!(call, read(&[QUEUED]).calls[0], "a clock was set back");
     let untimed = QUEUED.replace("13:45:05\t13:46:05\t60", "0:00:00\t0:00:00\t0");
     assert_eq!(read(&[&untimed]).calls[0].handle_time(), Some(Millis::ZERO));
-    let served_after_hanging_up = HANG.replace("0:00:00\t0:00:00\t0", "8:09:26\t8:09:30\t4");
+    let served_after_hanging_up = ABANDONED.replace("0:00:00\t0:00:00\t0", "8:09:26\t8:09:30\t4");
     assert_eq!(read(&[&served_after_hanging_up]).calls[0].handle_time(), None);
 }
 
@@ -162,17 +164,17 @@ fn call_can_span_midnight() {
                 27\tAGENT\t0:00:29\t0:00:58\t29\tBENSION";
     let log = read(&[over, &over.replace("0:00:29\t0:00:58", "24:00:29\t24:00:58")]);
     let call = &log.calls[0];
-    assert_eq!(call.arrival().since(call.asked), Millis::seconds(6));
-    assert_eq!(call.wait_end().since(call.asked), Millis::seconds(33));
+    assert_eq!(call.arrival().since(call.left_ivr), Millis::seconds(6));
+    assert_eq!(call.wait_end().since(call.left_ivr), Millis::seconds(33));
     assert_eq!(skipped(&log), [("duplicate-id", 1)], "both notations are parsed");
 }
 
 #[test]
 fn truncated_last_line_is_counted() {
-    let text = format!("{HEADER}\n{AT_ONCE}\n{}", &QUEUED[..60]);
+    let text = format!("{HEADER}\n{ANSWERED_AT_ONCE}\n{}", &QUEUED[..60]);
     let log = CallLog::read(text.as_bytes()).expect("a call log");
     assert_eq!((log.calls.len(), skipped(&log)), (1, vec![("wrong-column-count", 1)]));
-    let whole = format!("{HEADER}\n{AT_ONCE}\n{QUEUED}");
+    let whole = format!("{HEADER}\n{ANSWERED_AT_ONCE}\n{QUEUED}");
     let log = CallLog::read(whole.as_bytes()).expect("a call log");
     assert_eq!((log.calls.len(), log.data_lines), (2, 2), "a missing final newline loses no data");
 }

@@ -23,11 +23,11 @@ use proto::api::v1::answer::{Answer, Refused};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
-use crate::replay::stopped;
+use crate::replay::rejection_failure;
 use crate::testbed::{Testbed, cluster_failure};
 
 /// Timeout for a response and its events, longer than the node's own command timeout.
-const ANSWER_WITHIN: Duration = Duration::from_secs(15);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Time without progress after which the replay is aborted.
 const STALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Retry delay after a failed command.
@@ -35,16 +35,16 @@ const RETRY_DELAY: Duration = Duration::from_millis(50);
 
 /// The outcome of a command.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Fate {
+pub(super) enum CommandOutcome {
     Committed { index: u64, reply: Reply },
-    Refused(Refused),
+    Rejected(Refused),
 }
 
-impl Fate {
+impl CommandOutcome {
     /// Returns the command's log index.
     pub(super) fn index(&self) -> u64 {
         match self {
-            Self::Committed { index, .. } | Self::Refused(Refused { index, .. }) => *index,
+            Self::Committed { index, .. } | Self::Rejected(Refused { index, .. }) => *index,
         }
     }
 }
@@ -52,7 +52,7 @@ impl Fate {
 /// The outcomes of a batch of commands.
 pub(super) struct BatchOutcomes {
     /// The outcomes in command order.
-    pub(super) fates: Vec<Fate>,
+    pub(super) outcomes: Vec<CommandOutcome>,
     /// Whether every command was sent only once, in which case its events are at its index.
     pub(super) first_try: bool,
 }
@@ -63,9 +63,9 @@ struct PrincipalStream {
 }
 
 pub(super) struct Connections {
-    parties: BTreeMap<PrincipalId, PrincipalStream>,
+    streams: BTreeMap<PrincipalId, PrincipalStream>,
     operator: PrincipalId,
-    pub(super) desk: PrincipalId,
+    pub(super) desktops: PrincipalId,
     /// Index of the leader's endpoint.
     at: usize,
     watch: Option<Watch>,
@@ -74,7 +74,7 @@ pub(super) struct Connections {
     /// The log time as last set.
     pub(super) now: LogTime,
     /// The last entry that may have set or moved a deadline.
-    pub(super) changed: u64,
+    pub(super) last_changed_index: u64,
     /// A log index and the next deadline as of that index.
     pub(super) due: Option<(u64, Option<LogTime>)>,
 }
@@ -83,28 +83,28 @@ impl Connections {
     /// Creates connections for the operator, the desktop gateway and the ingresses.
     pub(super) async fn new(
         testbed: &Testbed,
-        desk: PrincipalId,
+        desktops: PrincipalId,
         edges: &[PrincipalId],
     ) -> Result<Self, Failure> {
         let operator = testbed.operator_name().clone();
-        let mut parties = BTreeMap::new();
-        parties.insert(
+        let mut streams = BTreeMap::new();
+        streams.insert(
             operator.clone(),
             PrincipalStream { client: testbed.operator()?, stream: None },
         );
-        for principal in edges.iter().chain([&desk]) {
+        for principal in edges.iter().chain([&desktops]) {
             let party = PrincipalStream { client: testbed.client(principal)?, stream: None };
-            parties.insert(principal.clone(), party);
+            streams.insert(principal.clone(), party);
         }
         let mut connections = Self {
-            parties,
+            streams,
             operator,
-            desk,
+            desktops,
             at: 0,
             watch: None,
             token: api::Token::default(),
             now: LogTime(0),
-            changed: 0,
+            last_changed_index: 0,
             due: None,
         };
         let at = connections.client(&connections.operator)?.leader().await;
@@ -125,7 +125,7 @@ impl Connections {
 
     /// Returns a command that advances log time. Its reply includes the next deadline.
     pub(super) fn advance(&self, to: LogTime) -> Submission {
-        Submission::new(self.desk.clone(), ClusterCommand::AdvanceTo { to }.into())
+        Submission::new(self.desktops.clone(), ClusterCommand::AdvanceTo { to }.into())
     }
 
     /// Like [`advance`](Self::advance), but as the operator, for use before the gateway principal
@@ -140,9 +140,9 @@ impl Connections {
     }
 
     fn client(&self, principal: &PrincipalId) -> Result<&Client, Failure> {
-        match self.parties.get(principal) {
+        match self.streams.get(principal) {
             Some(party) => Ok(&party.client),
-            None => Err(nobody(principal)),
+            None => Err(unknown_principal(principal)),
         }
     }
 
@@ -164,26 +164,29 @@ impl Connections {
         submissions: &[Submission],
     ) -> Result<BatchOutcomes, Failure> {
         match self.try_exchange(submissions).await {
-            Ok(fates) => return Ok(BatchOutcomes { fates, first_try: true }),
+            Ok(outcomes) => return Ok(BatchOutcomes { outcomes, first_try: true }),
             Err(error) if is_final(&error) => return Err(cluster_failure(&error)),
             Err(_) => {}
         }
-        let mut fates = Vec::with_capacity(submissions.len());
+        let mut outcomes = Vec::with_capacity(submissions.len());
         for submission in submissions {
-            fates.push(self.retry_until_definite(submission).await?);
+            outcomes.push(self.retry_until_definite(submission).await?);
         }
-        Ok(BatchOutcomes { fates, first_try: false })
+        Ok(BatchOutcomes { outcomes, first_try: false })
     }
 
     /// Retries a command until it has a definite outcome.
-    async fn retry_until_definite(&mut self, submission: &Submission) -> Result<Fate, Failure> {
+    async fn retry_until_definite(
+        &mut self,
+        submission: &Submission,
+    ) -> Result<CommandOutcome, Failure> {
         let until = Instant::now() + STALL_TIMEOUT;
         loop {
             self.reconnect().await;
             match self.try_exchange(std::slice::from_ref(submission)).await {
-                Ok(fates) => {
-                    if let Some(fate) = fates.into_iter().next() {
-                        return Ok(fate);
+                Ok(outcomes) => {
+                    if let Some(outcome) = outcomes.into_iter().next() {
+                        return Ok(outcome);
                     }
                 }
                 Err(error) if is_final(&error) || Instant::now() >= until => {
@@ -197,19 +200,22 @@ impl Connections {
 
     /// Closes all connections and rediscovers the leader.
     async fn reconnect(&mut self) {
-        for party in self.parties.values_mut() {
+        for party in self.streams.values_mut() {
             party.stream = None;
         }
         self.watch = None;
         // If there is briefly no leader, retry the same node, which may soon know one.
-        if let Some(party) = self.parties.get(&self.operator)
+        if let Some(party) = self.streams.get(&self.operator)
             && let Ok(at) = party.client.leader().await
         {
             self.at = at;
         }
     }
 
-    async fn try_exchange(&mut self, submissions: &[Submission]) -> Result<Vec<Fate>, ClientError> {
+    async fn try_exchange(
+        &mut self,
+        submissions: &[Submission],
+    ) -> Result<Vec<CommandOutcome>, ClientError> {
         let at = self.at;
         // Send in order of each principal's first command, although order is guaranteed only within
         // a stream.
@@ -221,15 +227,15 @@ impl Connections {
             }
         }
         for (principal, numbers) in &by_principal {
-            let Some(party) = self.parties.get_mut(*principal) else {
-                return Err(ClientError::NotFound { message: nobody(principal).what });
+            let Some(party) = self.streams.get_mut(*principal) else {
+                return Err(ClientError::NotFound { message: unknown_principal(principal).what });
             };
             let stream = match &mut party.stream {
                 Some(stream) => stream,
                 closed => {
                     let channel = party.client.node(at).ok_or(ClientError::NoEndpoint)?;
-                    let opened = timeout(ANSWER_WITHIN, CommandStream::open(channel)).await;
-                    closed.insert(opened.map_err(|_| late())??)
+                    let opened = timeout(RESPONSE_TIMEOUT, CommandStream::open(channel)).await;
+                    closed.insert(opened.map_err(|_| timeout_error())??)
                 }
             };
             let commands = numbers.iter().map(|number| {
@@ -238,23 +244,24 @@ impl Connections {
             });
             stream.send(commands).await?;
         }
-        let mut fates: Vec<Option<Fate>> = vec![None; submissions.len()];
+        let mut fates: Vec<Option<CommandOutcome>> = vec![None; submissions.len()];
         for (principal, numbers) in &by_principal {
-            let stream = self.parties.get_mut(*principal).and_then(|party| party.stream.as_mut());
-            let Some(stream) = stream else { return Err(late()) };
+            let stream = self.streams.get_mut(*principal).and_then(|party| party.stream.as_mut());
+            let Some(stream) = stream else { return Err(timeout_error()) };
             let mut missing = numbers.len();
             while missing > 0 {
-                let outcomes =
-                    timeout(ANSWER_WITHIN, stream.next()).await.map_err(|_| late())??;
+                let outcomes = timeout(RESPONSE_TIMEOUT, stream.next())
+                    .await
+                    .map_err(|_| timeout_error())??;
                 for (tag, answer) in outcomes {
                     let place = usize::try_from(tag).ok().and_then(|tag| fates.get_mut(tag));
                     let Some(place) = place else { continue };
-                    *place = Some(fate(answer)?);
+                    *place = Some(definite_outcome(answer)?);
                     missing = missing.saturating_sub(1);
                 }
             }
         }
-        fates.into_iter().map(|fate| fate.ok_or_else(late)).collect()
+        fates.into_iter().map(|outcome| outcome.ok_or_else(timeout_error)).collect()
     }
 
     /// Waits for the events up to `index`.
@@ -262,19 +269,20 @@ impl Connections {
     /// Set `something_did` if that entry is known to have events. Otherwise an idle watch is
     /// indistinguishable from a slow one, so a marker that the watch must deliver is written to the
     /// log.
-    pub(super) async fn learn(
+    pub(super) async fn wait_for_events(
         &mut self,
         index: u64,
         something_did: bool,
     ) -> Result<Vec<Event>, Failure> {
-        let up_to = if something_did { index } else { self.mark().await? };
+        let up_to = if something_did { index } else { self.write_marker().await? };
         let until = Instant::now() + STALL_TIMEOUT;
         let mut events = Vec::new();
         while self.token.index < up_to {
             let last = match self.next_events().await {
-                Ok(told) => {
-                    for event in told {
-                        events.push(event_from_stored(event).map_err(|why| stopped(&why))?);
+                Ok(received) => {
+                    for event in received {
+                        events
+                            .push(event_from_stored(event).map_err(|why| rejection_failure(&why))?);
                     }
                     continue;
                 }
@@ -297,34 +305,35 @@ impl Connections {
         let watch = match &mut self.watch {
             Some(watch) => watch,
             closed => {
-                let party = self.parties.get(&self.operator);
+                let party = self.streams.get(&self.operator);
                 let channel = party.and_then(|party| party.client.node(self.at));
                 let channel = channel.ok_or_else(|| elsewhere(ClientError::NoEndpoint))?;
                 let opened = Watch::open(channel, Some(self.token), &[]);
-                let opened = timeout(ANSWER_WITHIN, opened).await.map_err(late)?;
+                let opened = timeout(RESPONSE_TIMEOUT, opened).await.map_err(late)?;
                 let watch = closed.insert(opened.map_err(elsewhere)?);
-                timeout(ANSWER_WITHIN, watch.started()).await.map_err(late)??;
+                timeout(RESPONSE_TIMEOUT, watch.started()).await.map_err(late)??;
                 watch
             }
         };
-        let told = timeout(ANSWER_WITHIN, watch.next()).await.map_err(late)??;
+        let received = timeout(RESPONSE_TIMEOUT, watch.next()).await.map_err(late)??;
         self.token = watch.token();
-        Ok(told.events)
+        Ok(received.events)
     }
 
     /// Writes a marker to the log: an administrative command that is rejected. It changes nothing
     /// but produces an audit entry, which the watch delivers.
-    async fn mark(&mut self) -> Result<u64, Failure> {
-        let nothing = ContactId::new("mark-of-the-replay").map_err(|why| stopped(&why))?;
+    async fn write_marker(&mut self) -> Result<u64, Failure> {
+        let nothing =
+            ContactId::new("mark-of-the-replay").map_err(|why| rejection_failure(&why))?;
         let mark = self.operator_submission(ContactCommand::Remove { contact: nothing });
-        let fates = match self.try_exchange(std::slice::from_ref(&mark)).await {
-            Ok(fates) => fates,
+        let outcomes = match self.try_exchange(std::slice::from_ref(&mark)).await {
+            Ok(outcomes) => outcomes,
             Err(error) if is_final(&error) => return Err(cluster_failure(&error)),
             Err(_) => vec![self.retry_until_definite(&mark).await?],
         };
-        match fates.first() {
-            Some(fate) if fate.index() > 0 => Ok(fate.index()),
-            _ => Err(cluster_failure(&late())),
+        match outcomes.first() {
+            Some(outcome) if outcome.index() > 0 => Ok(outcome.index()),
+            _ => Err(cluster_failure(&timeout_error())),
         }
     }
 }
@@ -345,7 +354,7 @@ fn is_final(error: &ClientError) -> bool {
 
 /// Extracts the definite outcome from a response. An error means that the command should be
 /// retried.
-fn fate(answer: api::Answer) -> Result<Fate, ClientError> {
+fn definite_outcome(answer: api::Answer) -> Result<CommandOutcome, ClientError> {
     let unknown = |last: String| ClientError::Unknown { last };
     match answer.answer {
         Some(Answer::Committed(done)) => {
@@ -354,20 +363,20 @@ fn fate(answer: api::Answer) -> Result<Fate, ClientError> {
                 code: tonic::Code::Internal,
                 message: format!("the command was applied, but its reply is unreadable: {why}"),
             })?;
-            Ok(Fate::Committed { index: done.index, reply })
+            Ok(CommandOutcome::Committed { index: done.index, reply })
         }
-        Some(Answer::Refused(refused)) => Ok(Fate::Refused(refused)),
+        Some(Answer::Refused(refused)) => Ok(CommandOutcome::Rejected(refused)),
         Some(Answer::Unavailable(unavailable)) => Err(unknown(unavailable.message)),
         Some(Answer::Unknown(unavailable)) => Err(unknown(unavailable.message)),
         None => Err(unknown("unrecognised response".to_owned())),
     }
 }
 
-fn late() -> ClientError {
+fn timeout_error() -> ClientError {
     ClientError::Unknown { last: "no response before the timeout".to_owned() }
 }
 
-fn nobody(principal: &PrincipalId) -> Failure {
+fn unknown_principal(principal: &PrincipalId) -> Failure {
     Failure::new(
         ErrorCode::BadIdentity,
         tr!("replay-unknown-principal", principal),
@@ -390,8 +399,8 @@ mod tests {
     use super::*;
     use proto::stored::v1 as stored;
 
-    fn answered(answer: Answer) -> Result<Fate, ClientError> {
-        fate(api::Answer { answer: Some(answer) })
+    fn outcome_of(answer: Answer) -> Result<CommandOutcome, ClientError> {
+        definite_outcome(api::Answer { answer: Some(answer) })
     }
 
     #[test]
@@ -399,10 +408,10 @@ mod tests {
         let unavailable = api::answer::Unavailable { message: "no leader".into(), leader: None };
         let unknown = api::answer::Unknown { message: "no answer in time".into() };
         for error in [
-            answered(Answer::Unavailable(unavailable)).expect_err("the command was not applied"),
-            answered(Answer::Unknown(unknown)).expect_err("the outcome is unknown"),
-            fate(api::Answer::default()).expect_err("an empty response is an error"),
-            late(),
+            outcome_of(Answer::Unavailable(unavailable)).expect_err("the command was not applied"),
+            outcome_of(Answer::Unknown(unknown)).expect_err("the outcome is unknown"),
+            definite_outcome(api::Answer::default()).expect_err("an empty response is an error"),
+            timeout_error(),
         ] {
             assert!(!is_final(&error), "{error}");
         }
@@ -412,11 +421,11 @@ mod tests {
     fn outcome_carries_log_index() {
         let refused =
             api::answer::Refused { index: 9, code: "unknown".into(), ..Default::default() };
-        assert_eq!(answered(Answer::Refused(refused)).expect("known").index(), 9);
+        assert_eq!(outcome_of(Answer::Refused(refused)).expect("known").index(), 9);
         let done = stored::reply::Reply::Done(stored::reply::Done {});
         let reply = Some(stored::Reply { reply: Some(done) });
         let committed = api::answer::Committed { index: 8, reply, over: false };
-        let fate = answered(Answer::Committed(committed)).expect("known");
-        assert_eq!(fate, Fate::Committed { index: 8, reply: Reply::Done });
+        let outcome = outcome_of(Answer::Committed(committed)).expect("known");
+        assert_eq!(outcome, CommandOutcome::Committed { index: 8, reply: Reply::Done });
     }
 }

@@ -29,9 +29,9 @@ use language::tr;
 
 use super::calls::clock_time;
 use super::centre::{DESKTOPS, ingress};
-use super::play::{Pace, play};
+use super::play::{Pacer, play};
 use super::world::World;
-use super::{ReplayResults, Script, stopped};
+use super::{ReplayResults, Script, rejection_failure};
 use crate::decimal::decimal;
 use crate::local::LocalPlan;
 use crate::replay::ReplayArgs;
@@ -47,14 +47,14 @@ pub(super) fn replay(
     err: &mut dyn Write,
 ) -> Result<(ReplayResults, Option<Failure>), Failure> {
     if args.testbed.identity.is_none() {
-        check_cities(script.cities)?;
+        check_sites(script.sites)?;
     }
     let plan = TestbedPlan {
         purpose: "replay",
-        program: None,
+        binary: None,
         local: LocalPlan {
             name: "Replay".to_owned(),
-            nodes: script.cities.to_vec(),
+            nodes: script.sites.to_vec(),
             // The replay does not test failover, and a node briefly delayed on a busy machine must
             // not be declared lost, or its agents would get no calls.
             profile: "wan",
@@ -73,13 +73,13 @@ pub(super) fn replay(
 }
 
 /// Checks that a local cluster can have one node per site.
-fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
-    if cities.len() <= NODES_MAX {
+fn check_sites(sites: &[SiteId]) -> Result<(), Failure> {
+    if sites.len() <= NODES_MAX {
         return Ok(());
     }
     Err(Failure::new(
         ErrorCode::BadCities,
-        tr!("replay-cluster-too-large", cities = cities.len()),
+        tr!("replay-cluster-too-large", cities = sites.len()),
         tr!("replay-cluster-too-large-cause", max = NODES_MAX),
         tr!("replay-cluster-too-large-remedy"),
     ))
@@ -91,21 +91,21 @@ async fn replay_on_cluster(
     testbed: &Testbed,
     progress: &mut Progress<'_>,
 ) -> Result<ReplayResults, Failure> {
-    let refused = |rejection| stopped(&rejection);
+    let refused = |rejection| rejection_failure(&rejection);
     let desk = PrincipalId::new(DESKTOPS).map_err(refused)?;
-    let edges: Result<Vec<_>, _> = script.cities.iter().map(ingress).collect();
+    let edges: Result<Vec<_>, _> = script.sites.iter().map(ingress).collect();
     let edges = edges.map_err(refused)?;
 
-    let (nodes, rules) = prepare::check(script, testbed).await?;
+    let (nodes, feature_level) = prepare::check(script, testbed).await?;
     let mut connections = Connections::new(testbed, desk, &edges).await?;
-    prepare::configure(script, rules, &mut connections).await?;
-    let mut world = World::new(script.calls, &script.shifts, script.cities, &script.homes, &nodes)
+    prepare::configure(script, feature_level, &mut connections).await?;
+    let mut world = World::new(script.calls, &script.shifts, script.sites, &script.homes, &nodes)
         .map_err(refused)?;
 
-    let began = Instant::now();
+    let started = Instant::now();
     let all = script.calls.len();
     let mut day = String::new();
-    let tell = |now: LogTime, calls: u64| {
+    let report_progress = |now: LogTime, calls: u64| {
         let at = clock_time(now);
         let (today, _) = at.split_once(' ').unwrap_or((&at, ""));
         if today != day {
@@ -113,19 +113,20 @@ async fn replay_on_cluster(
             day = today.to_owned();
         }
         progress.show(|| {
-            let seconds = began.elapsed().as_secs();
+            let seconds = started.elapsed().as_secs();
             tr!("replay-progress-live", at, calls, all, seconds)
         });
     };
-    let pace = Pace::new(args.speed, script.start);
-    let played = play(&mut connections, &mut world, pace, args.explain.as_ref(), tell).await?;
-    let seconds = decimal(format!("{:.1}", began.elapsed().as_secs_f64()));
+    let pace = Pacer::new(args.speed, script.start);
+    let playback =
+        play(&mut connections, &mut world, pace, args.explain.as_ref(), report_progress).await?;
+    let seconds = decimal(format!("{:.1}", started.elapsed().as_secs_f64()));
     progress.say(&tr!("replay-progress-done", all, seconds));
 
     let comparison = testbed.operator()?.compare_states().await;
     let comparison = comparison.map_err(|error| cluster_failure(&error))?;
     Ok(ReplayResults {
-        played,
+        playback,
         state_hash: comparison.state_hash,
         state_hash_equal: Some(comparison.equal),
     })

@@ -11,12 +11,12 @@ use language::{refusal, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 
-use super::connections::{Connections, Fate};
-use crate::replay::{Script, refused, stopped};
+use super::connections::{CommandOutcome, Connections};
+use crate::replay::{Script, refused, rejection_failure};
 use crate::testbed::{Testbed, cluster_failure};
 
 /// Commands in flight during setup.
-const AT_ONCE: usize = 256;
+const SETUP_CONCURRENCY: usize = 256;
 
 /// Checks a cluster, and returns each site's node and the cluster's feature level.
 pub(super) async fn check(
@@ -34,8 +34,8 @@ pub(super) async fn check(
         return Err(unsuitable_cluster(why));
     }
     let nodes: BTreeMap<_, _> = testbed.nodes.iter().cloned().collect();
-    match script.cities.iter().find(|city| !nodes.contains_key(*city)) {
-        Some(city) => Err(unsuitable_cluster(tr!("replay-cluster-missing-site", city))),
+    match script.sites.iter().find(|site| !nodes.contains_key(*site)) {
+        Some(site) => Err(unsuitable_cluster(tr!("replay-cluster-missing-site", city = site))),
         None => Ok((nodes, cluster.version)),
     }
 }
@@ -64,35 +64,35 @@ fn unsuitable_cluster(why: String) -> Failure {
 /// Configures the centre at the log's start time.
 pub(super) async fn configure(
     script: &Script<'_>,
-    rules: u32,
+    feature_level: u32,
     connections: &mut Connections,
 ) -> Result<(), Failure> {
     let advance = [connections.advance_by_operator(script.start)];
-    must(&connections.exchange(&advance).await?.fates)?;
+    require_committed(&connections.exchange(&advance).await?.outcomes)?;
     connections.now = script.start;
-    let reason = Label::new("the centre of a call log").map_err(|why| stopped(&why))?;
-    let commands = script.centre.to_commands_for(script.start, rules);
+    let reason = Label::new("the centre of a call log").map_err(|why| rejection_failure(&why))?;
+    let commands = script.centre.to_commands_for(script.start, feature_level);
     let commands = commands.map_err(|error| refused(&error))?.into_iter();
     let submissions = commands.map(|command| Submission {
         reason: Some(reason.clone()),
         ..connections.operator_submission(command)
     });
     let submissions: Vec<_> = submissions.collect();
-    for some in submissions.chunks(AT_ONCE) {
+    for some in submissions.chunks(SETUP_CONCURRENCY) {
         let exchanged = connections.exchange(some).await?;
-        must(&exchanged.fates)?;
-        let last = exchanged.fates.iter().map(Fate::index).max().unwrap_or_default();
-        connections.changed = last;
+        require_committed(&exchanged.outcomes)?;
+        let last = exchanged.outcomes.iter().map(CommandOutcome::index).max().unwrap_or_default();
+        connections.last_changed_index = last;
         // Skip the configuration events; the watch starts with the first call.
         connections.skip_to(last);
     }
     Ok(())
 }
 
-fn must(fates: &[Fate]) -> Result<(), Failure> {
-    let refused = fates.iter().find_map(|fate| match fate {
-        Fate::Refused(refused) => Some(refused),
-        Fate::Committed { .. } => None,
+fn require_committed(outcomes: &[CommandOutcome]) -> Result<(), Failure> {
+    let refused = outcomes.iter().find_map(|outcome| match outcome {
+        CommandOutcome::Rejected(refused) => Some(refused),
+        CommandOutcome::Committed { .. } => None,
     });
     let Some(Refused { code, message, values, .. }) = refused else { return Ok(()) };
     let code_of_failure = match code.as_str() {
@@ -116,10 +116,11 @@ mod tests {
         let fit = api::ClusterStatus { replay: true, ..Default::default() };
         assert_eq!(unsuitable_reason(&fit, 0, 1_000), None);
         assert_eq!(unsuitable_reason(&fit, 1_000, 1_000), None);
-        let says = |cluster, now_ms| unsuitable_reason(&cluster, now_ms, 1_000).expect("unfit");
-        assert!(says(api::ClusterStatus::default(), 0).contains("without `replay`"));
-        assert!(says(fit.clone(), 1_001).contains("past the start"));
+        let reason_for =
+            |cluster, now_ms| unsuitable_reason(&cluster, now_ms, 1_000).expect("unfit");
+        assert!(reason_for(api::ClusterStatus::default(), 0).contains("without `replay`"));
+        assert!(reason_for(fit.clone(), 1_001).contains("past the start"));
         let used = api::ClusterStatus { agents: 2, ..fit };
-        assert!(says(used, 0).contains("2 agents"));
+        assert!(reason_for(used, 0).contains("2 agents"));
     }
 }

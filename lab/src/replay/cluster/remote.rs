@@ -14,8 +14,8 @@ use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 use proto::api::v1::reads_client::ReadsClient;
 
-use super::connections::{BatchOutcomes, Connections, Fate};
-use crate::replay::play::{ReplayTarget, Turn};
+use super::connections::{BatchOutcomes, CommandOutcome, Connections};
+use crate::replay::play::{CommandResponse, ReplayTarget};
 use crate::testbed::cluster_failure;
 
 impl ReplayTarget for Connections {
@@ -24,29 +24,33 @@ impl ReplayTarget for Connections {
     /// Usually returns a cached value, since every command also queries the deadline.
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Failure> {
         if let Some((index, due)) = self.due
-            && index > self.changed
+            && index > self.last_changed_index
         {
             return Ok(due);
         }
-        let question = [self.advance(self.now)];
-        let exchanged = self.exchange(&question).await?;
-        self.record_next_deadline(&exchanged.fates)?;
+        let query = [self.advance(self.now)];
+        let exchanged = self.exchange(&query).await?;
+        self.record_next_deadline(&exchanged.outcomes)?;
         Ok(self.due.and_then(|(_, due)| due))
     }
 
-    async fn let_pass(&mut self, now: LogTime) -> Result<Vec<Event>, Failure> {
+    async fn advance_to(&mut self, now: LogTime) -> Result<Vec<Event>, Failure> {
         let time = [self.advance(now)];
-        let BatchOutcomes { fates, .. } = self.exchange(&time).await?;
-        self.record_next_deadline(&fates)?;
+        let BatchOutcomes { outcomes, .. } = self.exchange(&time).await?;
+        self.record_next_deadline(&outcomes)?;
         self.now = now;
-        let index = last_index(&fates);
+        let index = last_index(&outcomes);
         // The deadline may not have produced any events.
-        self.learn(index, false).await
+        self.wait_for_events(index, false).await
     }
 
-    async fn ask(&mut self, now: LogTime, submission: Submission) -> Result<Turn, Failure> {
+    async fn submit(
+        &mut self,
+        now: LogTime,
+        submission: Submission,
+    ) -> Result<CommandResponse, Failure> {
         let time_moves = now > self.now;
-        let same_stream = submission.principal == self.desk;
+        let same_stream = submission.principal == self.desktops;
         // Ordering holds only per principal, so time must have advanced before another principal
         // acts.
         let mut together = Vec::with_capacity(3);
@@ -54,7 +58,7 @@ impl ReplayTarget for Connections {
             together.push(self.advance(now));
             if !same_stream {
                 let moved = self.exchange(&together).await?;
-                self.record_next_deadline(&moved.fates)?;
+                self.record_next_deadline(&moved.outcomes)?;
                 together.clear();
             }
         }
@@ -63,24 +67,28 @@ impl ReplayTarget for Connections {
         // Query the next deadline too. If this overtakes another principal's command, it is queried
         // again later.
         together.push(self.advance(now));
-        let BatchOutcomes { mut fates, first_try } = self.exchange(&together).await?;
+        let BatchOutcomes { mut outcomes, first_try } = self.exchange(&together).await?;
         self.now = now;
-        let question = fates.split_off(at + 1);
-        let Some(fate) = fates.pop() else { return Err(cluster_failure(&ClientError::NoEndpoint)) };
-        self.record_next_deadline(&fates)?;
-        self.changed = fate.index();
-        self.record_next_deadline(&question)?;
-        Ok(match fate {
-            Fate::Committed { index, .. } => {
-                Turn { refused: None, events: self.learn(index, first_try).await? }
-            }
-            Fate::Refused(Refused { index, code, .. }) => {
-                Turn { refused: Some(code), events: self.learn(index, false).await? }
-            }
+        let query = outcomes.split_off(at + 1);
+        let Some(outcome) = outcomes.pop() else {
+            return Err(cluster_failure(&ClientError::NoEndpoint));
+        };
+        self.record_next_deadline(&outcomes)?;
+        self.last_changed_index = outcome.index();
+        self.record_next_deadline(&query)?;
+        Ok(match outcome {
+            CommandOutcome::Committed { index, .. } => CommandResponse {
+                rejection: None,
+                events: self.wait_for_events(index, first_try).await?,
+            },
+            CommandOutcome::Rejected(Refused { index, code, .. }) => CommandResponse {
+                rejection: Some(code),
+                events: self.wait_for_events(index, false).await?,
+            },
         })
     }
 
-    async fn why_it_waits(
+    async fn wait_reasons(
         &mut self,
         contact: &ContactId,
     ) -> Result<BTreeMap<String, u32>, Failure> {
@@ -107,14 +115,14 @@ impl ReplayTarget for Connections {
 
 impl Connections {
     /// Records the next deadline from the replies to time advances.
-    fn record_next_deadline(&mut self, fates: &[Fate]) -> Result<(), Failure> {
-        for fate in fates {
-            match fate {
-                Fate::Committed { index, reply: Reply::Time { next_deadline, .. } } => {
+    fn record_next_deadline(&mut self, outcomes: &[CommandOutcome]) -> Result<(), Failure> {
+        for outcome in outcomes {
+            match outcome {
+                CommandOutcome::Committed { index, reply: Reply::Time { next_deadline, .. } } => {
                     self.due = Some((*index, *next_deadline));
                 }
-                Fate::Committed { .. } => {}
-                Fate::Refused(Refused { code, message, values, .. }) => {
+                CommandOutcome::Committed { .. } => {}
+                CommandOutcome::Rejected(Refused { code, message, values, .. }) => {
                     return Err(Failure::new(
                         ErrorCode::NotForReplay,
                         tr!("replay-clock-rejected"),
@@ -128,6 +136,6 @@ impl Connections {
     }
 }
 
-fn last_index(fates: &[Fate]) -> u64 {
-    fates.iter().map(Fate::index).max().unwrap_or_default()
+fn last_index(outcomes: &[CommandOutcome]) -> u64 {
+    outcomes.iter().map(CommandOutcome::index).max().unwrap_or_default()
 }

@@ -53,8 +53,8 @@ fn centre() -> Centre {
         [("edge", Role::Ingress, Some(site.clone())), ("desk", Role::Gateway, None)]
     {
         let (principal, roles) = (principal(who), Roles::of(&[role]));
-        let put = ConfigCommand::PutPrincipal { principal, roles, site, expected: None };
-        apply("olena", put.into());
+        let put_principal = ConfigCommand::PutPrincipal { principal, roles, site, expected: None };
+        apply("olena", put_principal.into());
     }
     for n in 0..QUEUES {
         let config = QueueConfig::new(queue(n), label("Queue"));
@@ -96,33 +96,34 @@ fn the_cost_of_an_answer() {
         ("agents by presence", agents(api::AgentOrder::Presence)),
         ("contacts", Some(Rows::Contacts(contacts))),
     ] {
-        let window = Window::parse(api::FollowRequest { rows: rows_wanted, ..Default::default() });
+        let window =
+            RowWindow::parse(api::FollowRequest { rows: rows_wanted, ..Default::default() });
         let window = window.unwrap();
         for _ in 0..3 {
-            let begun = Instant::now();
-            let in_state = cluster::in_state(&centre);
+            let started = Instant::now();
+            let in_state = cluster::basic_status(&centre);
             let board = centre.board();
-            let forked = begun.elapsed();
-            let mut asked = Duration::ZERO;
-            let ask = |contacts: &[_]| {
-                let begun = Instant::now();
+            let forked = started.elapsed();
+            let mut explain_time = Duration::ZERO;
+            let explain = |contacts: &[_]| {
+                let started = Instant::now();
                 let exclusions = centre.exclusions(contacts, DEMANDS_MAX);
-                asked = begun.elapsed();
+                explain_time = started.elapsed();
                 exclusions
             };
-            let (rows, _) = rows(&board, &scope, &window, None, ask);
-            let with_rows = begun.elapsed();
+            let (rows, _) = rows_response(&board, &scope, &window, None, explain);
+            let with_rows = started.elapsed();
             let queues = queues::statuses(&board, &scope, None);
             let cluster = Some(cluster::with_sites(&board, &scope, in_state));
             let answer = api::FollowResponse { cluster, queues, ..rows };
-            let made = begun.elapsed();
+            let build_time = started.elapsed();
             let bytes = answer.encode_to_vec().len();
             println!(
-                "{what}: state held {forked:?} and {asked:?}; rows {:?}, the rest {:?}, \
+                "{what}: state held {forked:?} and {explain_time:?}; rows {:?}, the rest {:?}, \
                  encoded {:?}; {bytes} bytes",
-                with_rows - forked - asked,
-                made - with_rows,
-                begun.elapsed() - made,
+                with_rows - forked - explain_time,
+                build_time - with_rows,
+                started.elapsed() - build_time,
             );
         }
     }

@@ -3,7 +3,7 @@
 use std::cmp::{Ordering, Reverse};
 
 use acd::agent::Agent;
-use acd::board::{Board, Doing};
+use acd::board::{AgentActivity, Board};
 use acd::channel::Channel;
 use acd::contact::{Contact, Stage};
 use acd::explain::{Exclusions, Rule};
@@ -16,36 +16,36 @@ use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows};
 use proto::api::v1::{AgentOrder, ContactOrder};
 use tonic::Status;
 
-use crate::api::reads::agents::Filter;
-use crate::api::reads::explained::about;
-use crate::api::reads::shown::TextFilter;
+use crate::api::reads::agents::AgentFilter;
+use crate::api::reads::text_filter::TextFilter;
+use crate::api::reads::wait_explanation::rule_subject;
 use crate::api::reads::{malformed, page, page_rows, parse_search_text};
 
 /// The rows that a client has requested.
 #[derive(Default)]
-pub(super) enum Window {
+pub(super) enum RowWindow {
     #[default]
     Nothing,
     Agents {
-        filter: Filter,
+        filter: AgentFilter,
         order: AgentOrder,
         descending: bool,
-        part: Part,
+        range: RowRange,
     },
     /// A queue's waiting contacts that match `words` and whose ids contain `text`.
     Contacts {
         queue: QueueId,
-        words: TextFilter,
+        text_filter: TextFilter,
         text: String,
         order: ContactOrder,
         descending: bool,
-        part: Part,
+        range: RowRange,
     },
 }
 
 /// The requested range of rows.
 #[derive(Clone, Copy)]
-pub(super) struct Part {
+pub(super) struct RowRange {
     skip: usize,
     size: usize,
 }
@@ -62,14 +62,18 @@ pub(super) struct Page<'a> {
     pub(super) skipped: usize,
 }
 
-impl Part {
+impl RowRange {
     fn parse(skip: u64, size: u32) -> Result<Self, Status> {
         Ok(Self { skip: usize::try_from(skip).unwrap_or(usize::MAX), size: page_rows(size)? })
     }
 
     /// Sorts `rows` and returns the page, the total row count and the page's offset. A range past
     /// the end yields the last page.
-    fn take<R>(self, rows: Vec<R>, order: impl Fn(&R, &R) -> Ordering) -> (Vec<R>, usize, usize) {
+    fn paginate<R>(
+        self,
+        rows: Vec<R>,
+        order: impl Fn(&R, &R) -> Ordering,
+    ) -> (Vec<R>, usize, usize) {
         let total = rows.len();
         let end = total.saturating_sub(self.size);
         let skipped = if self.skip < total { self.skip } else { end };
@@ -77,26 +81,38 @@ impl Part {
     }
 }
 
-impl Window {
+impl RowWindow {
     pub(super) fn parse(request: api::FollowRequest) -> Result<Self, Status> {
         match request.rows {
             None => Ok(Self::Nothing),
             Some(Rows::Agents(window)) => {
                 let AgentWindow { order, newer_order, descending, skip, size, .. } = window;
                 let order = parse_order(if newer_order == 0 { order } else { newer_order })?;
-                let (filter, part) = (Filter::of(window)?, Part::parse(skip, size)?);
-                Ok(Self::Agents { filter, order, descending, part })
+                let (filter, range) = (AgentFilter::of(window)?, RowRange::parse(skip, size)?);
+                Ok(Self::Agents { filter, order, descending, range })
             }
             Some(Rows::Contacts(window)) => {
-                let ContactWindow { queue, text, skip, size, words, order, descending } = window;
-                let words = TextFilter::parse(words)?;
+                let ContactWindow {
+                    queue,
+                    text,
+                    skip,
+                    size,
+                    words: text_filter,
+                    order,
+                    descending,
+                } = window;
+                let text_filter = TextFilter::parse(text_filter)?;
                 Ok(Self::Contacts {
                     queue: QueueId::new(&queue).map_err(malformed)?,
-                    text: if words.is_empty() { parse_search_text(&text)? } else { String::new() },
-                    words,
+                    text: if text_filter.is_empty() {
+                        parse_search_text(&text)?
+                    } else {
+                        String::new()
+                    },
+                    text_filter,
                     order: parse_order(order)?,
                     descending,
-                    part: Part::parse(skip, size)?,
+                    range: RowRange::parse(skip, size)?,
                 })
             }
         }
@@ -109,7 +125,9 @@ impl Window {
         board: &'a Board,
     ) -> Option<impl Iterator<Item = &'a Contact>> {
         match self {
-            Self::Contacts { queue, words, .. } if !words.is_empty() => Some(waiting(board, queue)),
+            Self::Contacts { queue, text_filter, .. } if !text_filter.is_empty() => {
+                Some(waiting_contacts(board, queue))
+            }
             _ => None,
         }
     }
@@ -123,13 +141,13 @@ impl Window {
     ) -> Page<'a> {
         match self {
             Self::Nothing => Page::default(),
-            Self::Agents { filter, order, descending, part } => {
+            Self::Agents { filter, order, descending, range } => {
                 let agents = board.agents().filter(|agent| scope.has_agent(agent));
-                let wanted = agents.filter(|agent| filter.wants(board, agent));
+                let wanted = agents.filter(|agent| filter.matches(board, agent));
                 let wanted = wanted
                     .map(|agent| (agent_sort_key(board, scope, *order, agent), agent))
                     .collect();
-                let (rows, total, skipped) = part.take(wanted, |(a, one), (b, other)| {
+                let (rows, total, skipped) = range.paginate(wanted, |(a, one), (b, other)| {
                     let compared = if *descending { b.cmp(a) } else { a.cmp(b) };
                     compared.then_with(|| one.id().cmp(other.id()))
                 });
@@ -137,25 +155,30 @@ impl Window {
                 Page { agents, total, skipped, ..Page::default() }
             }
             Self::Contacts { queue, .. } if !scope.has_queue(queue) => Page::default(),
-            Self::Contacts { queue, words, text, order, descending, part } => {
+            Self::Contacts { queue, text_filter, text, order, descending, range } => {
                 let has_text = |c: &&Contact| fold(c.id.as_str()).contains(text);
-                let has_words = |c: &&Contact| words.is_empty() || has_words(board, c, why, words);
-                let all = || waiting(board, queue);
-                let wanted = all().filter(has_text).filter(has_words);
+                let matches_filter = |c: &&Contact| {
+                    text_filter.is_empty() || matches_text(board, c, why, text_filter)
+                };
+                let all = || waiting_contacts(board, queue);
+                let wanted = all().filter(has_text).filter(matches_filter);
                 let wanted = wanted
                     .map(|contact| {
                         ((contact_key(board, *order, contact), contact.place()), contact)
                     })
                     .collect();
-                let (rows, total, skipped) = part
-                    .take(wanted, |(a, _), (b, _)| if *descending { b.cmp(a) } else { a.cmp(b) });
-                let is_whole = text.is_empty() && words.is_empty();
+                let (rows, total, skipped) =
+                    range.paginate(
+                        wanted,
+                        |(a, _), (b, _)| if *descending { b.cmp(a) } else { a.cmp(b) },
+                    );
+                let is_whole = text.is_empty() && text_filter.is_empty();
                 let is_by_place = *order == ContactOrder::Unspecified && !descending;
                 let numbers = match is_whole && is_by_place {
                     true => (skipped as u64 + 1..).take(rows.len()).collect(),
                     false => {
                         let places: Vec<_> = rows.iter().map(|((_, place), _)| *place).collect();
-                        numbers(all().map(Contact::place), &places)
+                        ranks(all().map(Contact::place), &places)
                     }
                 };
                 let contacts = rows.into_iter().map(|(_, contact)| contact);
@@ -167,7 +190,7 @@ impl Window {
 }
 
 /// Returns the customer contacts waiting in a queue.
-fn waiting<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<Item = &'a Contact> {
+fn waiting_contacts<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<Item = &'a Contact> {
     board.customers().filter(move |contact| {
         matches!(contact.stage, Stage::Queued | Stage::Stranded { .. })
             && board.queue(contact.queue).id() == queue
@@ -175,16 +198,21 @@ fn waiting<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<Item = &'a
 }
 
 /// Returns whether the displayed fields of a waiting contact match `words`.
-fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &TextFilter) -> bool {
+fn matches_text(
+    board: &Board,
+    contact: &Contact,
+    why: &Exclusions,
+    text_filter: &TextFilter,
+) -> bool {
     let excluded = why.of(board, contact).unwrap_or_default();
     let rules = || excluded.keys();
     let is_nobody = !excluded.is_empty()
         && rules().all(|rule| matches!(rule, Rule::Offline | Rule::QueueNotServed));
     let texts = [contact.id.as_str(), board.site(contact.site).id().as_str()];
-    let texts: Vec<_> = texts.into_iter().chain(rules().map(about)).collect();
+    let texts: Vec<_> = texts.into_iter().chain(rules().map(rule_subject)).collect();
     let kinds = [contact.channel.word(), if is_nobody { "nobody" } else { contact.stage.word() }];
     let kinds: Vec<_> = kinds.into_iter().chain(rules().map(Rule::code)).collect();
-    words.matches_row(&texts, &kinds)
+    text_filter.matches_row(&texts, &kinds)
 }
 
 /// Parses a sort order from its protobuf value.
@@ -195,13 +223,13 @@ fn parse_order<O: TryFrom<i32>>(order: i32) -> Result<O, Status> {
 }
 
 /// Returns the 1-based rank of each of `places` among `all`.
-fn numbers<P: Ord + Copy>(all: impl Iterator<Item = P>, places: &[P]) -> Vec<u64> {
+fn ranks<P: Ord + Copy>(all: impl Iterator<Item = P>, places: &[P]) -> Vec<u64> {
     let mut sorted = places.to_vec();
     sorted.sort_unstable();
     // For each position, count the elements of `all` between it and its predecessor.
     let mut between = vec![0; sorted.len() + 1];
     for place in all {
-        between[sorted.partition_point(|known| *known <= place)] += 1;
+        between[sorted.partition_point(|other| *other <= place)] += 1;
     }
     let mut before = 0;
     let number = |more: &u64| {
@@ -209,7 +237,7 @@ fn numbers<P: Ord + Copy>(all: impl Iterator<Item = P>, places: &[P]) -> Vec<u64
         before + 1
     };
     let numbers: Vec<u64> = between[..sorted.len()].iter().map(number).collect();
-    places.iter().map(|place| numbers[sorted.partition_point(|known| known < place)]).collect()
+    places.iter().map(|place| numbers[sorted.partition_point(|other| other < place)]).collect()
 }
 
 /// A row's sort key, precomputed because deriving an agent's activity inspects each of the agent's
@@ -220,9 +248,9 @@ enum SortKey<'a> {
     Nothing,
     Text(&'a str),
     Name(CollationKey),
-    Doing(Doing, LogTime),
+    Activity(AgentActivity, LogTime),
     Time(LogTime),
-    Kind(Channel),
+    Channel(Channel),
     /// Sorts in descending order.
     Descending(Reverse<u32>),
 }
@@ -232,7 +260,7 @@ fn contact_key<'a>(board: &'a Board, order: ContactOrder, contact: &'a Contact) 
     match order {
         ContactOrder::Unspecified => SortKey::Nothing,
         ContactOrder::Id => SortKey::Text(contact.id.as_str()),
-        ContactOrder::Channel => SortKey::Kind(contact.channel),
+        ContactOrder::Channel => SortKey::Channel(contact.channel),
         ContactOrder::Priority => SortKey::Descending(Reverse(contact.priority.get().into())),
         ContactOrder::Arrived => SortKey::Time(contact.arrived),
         ContactOrder::Step => SortKey::Descending(Reverse(contact.step.into())),
@@ -252,14 +280,14 @@ fn agent_sort_key<'a>(
         AgentOrder::Name => SortKey::Name(CollationKey::new(agent.name().as_str())),
         AgentOrder::Site => SortKey::Text(board.works_at(agent).as_str()),
         AgentOrder::Presence => {
-            let (doing, since) = board.doing(agent);
-            SortKey::Doing(doing, since)
+            let (activity, since) = board.activity(agent);
+            SortKey::Activity(activity, since)
         }
-        AgentOrder::Since => SortKey::Time(board.doing(agent).1),
-        AgentOrder::Contacts => SortKey::Descending(Reverse(contacts(agent))),
+        AgentOrder::Since => SortKey::Time(board.activity(agent).1),
+        AgentOrder::Contacts => SortKey::Descending(Reverse(contact_count(agent))),
         // Counters are visible only to the agent's supervisors.
-        AgentOrder::LetRing if !scope.leads(agent) => SortKey::Descending(Reverse(0)),
-        AgentOrder::LetRing => SortKey::Descending(Reverse(board.let_ring(agent))),
+        AgentOrder::LetRing if !scope.manages(agent) => SortKey::Descending(Reverse(0)),
+        AgentOrder::LetRing => SortKey::Descending(Reverse(board.missed_offers(agent))),
         AgentOrder::Queues => {
             let queues = agent.queues().iter().map(|served| served.queue.as_str());
             SortKey::Text(queues.min().unwrap_or_default())
@@ -271,7 +299,7 @@ fn agent_sort_key<'a>(
     }
 }
 
-fn contacts(agent: &Agent) -> u32 {
+fn contact_count(agent: &Agent) -> u32 {
     agent.load().into_iter().map(u32::from).sum()
 }
 
@@ -282,8 +310,8 @@ mod tests {
     #[test]
     fn offset_past_end_returns_last_page() {
         let take = |skip, size, total: u32| {
-            let part = Part::parse(skip, size).unwrap();
-            part.take((0..total).rev().collect(), u32::cmp)
+            let part = RowRange::parse(skip, size).unwrap();
+            part.paginate((0..total).rev().collect(), u32::cmp)
         };
         assert_eq!(take(2, 3, 10), (vec![2, 3, 4], 10, 2));
         assert_eq!(take(8, 3, 10), (vec![8, 9], 10, 8));
@@ -295,8 +323,8 @@ mod tests {
     #[test]
     fn rank_is_relative_to_unfiltered_list() {
         let all = [40, 10, 30, 20, 50];
-        assert_eq!(numbers(all.into_iter(), &[20, 50]), [2, 5]);
-        assert_eq!(numbers(all.into_iter(), &[50, 10, 30]), [5, 1, 3], "the order does not matter");
-        assert_eq!(numbers([10, 20].into_iter(), &[10, 20]), [1, 2]);
+        assert_eq!(ranks(all.into_iter(), &[20, 50]), [2, 5]);
+        assert_eq!(ranks(all.into_iter(), &[50, 10, 30]), [5, 1, 3], "the order does not matter");
+        assert_eq!(ranks([10, 20].into_iter(), &[10, 20]), [1, 2]);
     }
 }

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use acd::command::{AccessKind, DutyCommand, Submission};
+use acd::command::{AccessKind, OperationsCommand, Submission};
 use acd::ids::{ChoiceId, ContactId};
 use acd::roles::OF_MACHINES;
 use acd::text::Label;
@@ -16,10 +16,10 @@ use proto::erased::hashed;
 use rand::RngExt;
 use tonic::{Request, Status};
 
-use super::traces::{audit_customer_read, not_recorded};
+use super::read_audit::{audit_customer_read, audit_write_error};
 use crate::node::Node;
 use crate::rpc::Caller;
-use crate::submit::way_in;
+use crate::submit::describe_auth_origin;
 
 /// Screens poll the contact that they show, so a repeat within the same minute is not a new entry.
 const POLLING_WINDOW_MS: u64 = 60_000;
@@ -28,7 +28,7 @@ const KEY_COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 const KEY_POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// One read of customer data, to be audited before the response is sent.
-pub(super) struct Access {
+pub(super) struct CustomerDataRead {
     kind: AccessKind,
     contact: Option<String>,
     /// Criteria that do not identify a customer, by name.
@@ -46,7 +46,9 @@ pub(super) fn is_export<T>(request: &Request<T>) -> bool {
 }
 
 /// The criteria that are set.
-fn given<const N: usize>(all: [(&'static str, Option<String>); N]) -> Vec<(&'static str, String)> {
+fn set_criteria<const N: usize>(
+    all: [(&'static str, Option<String>); N],
+) -> Vec<(&'static str, String)> {
     all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
 
@@ -55,7 +57,7 @@ fn enum_label(name: &str, prefix: &str) -> String {
     name.trim_start_matches(prefix).to_ascii_lowercase().replace('_', "-")
 }
 
-impl Access {
+impl CustomerDataRead {
     fn new(kind: AccessKind, count: usize) -> Self {
         let (criteria, terms) = (Vec::new(), Vec::new());
         Self { kind, contact: None, criteria, terms, count, is_polled: false }
@@ -76,21 +78,21 @@ impl Access {
         node: &Node<RT>,
         caller: &Caller,
     ) -> Result<bool, Status> {
-        let (way, known_key) = {
+        let (origin, known_key) = {
             let view = node.state().view();
             let centre = view.centre();
             if centre.version() < acd::rules::LEVEL_5 {
                 return Ok(false);
             }
             // Gateways and connectors read on behalf of others.
-            let is_exempt = !caller.proof.is_program()
+            let is_exempt = !caller.credential.is_api_key()
                 && centre.roles_of(&caller.principal).any_of(OF_MACHINES);
             if is_exempt {
                 return Ok(true);
             }
-            (way_in(centre, caller), centre.erasures().key())
+            (describe_auth_origin(centre, caller), centre.erasures().key())
         };
-        let (traces, now_ms) = (node.traces().clone(), node.wall_ms());
+        let (traces, now_ms) = (node.read_audit().clone(), node.wall_ms());
         let key = known_key.unwrap_or_else(|| traces.proposed_key(|| RT::thread_rng().random()));
         let proposed = (known_key.is_none() && !self.terms.is_empty()).then_some(key);
         let filter = self.filter(key);
@@ -98,10 +100,10 @@ impl Access {
             let minute = now_ms / POLLING_WINDOW_MS;
             format!("{minute} {:?} {:?} {filter:?}", self.kind, self.contact)
         });
-        if repeat.as_ref().is_some_and(|read| traces.is_told(&caller.principal, read, now_ms)) {
+        if repeat.as_ref().is_some_and(|read| traces.is_audited(&caller.principal, read, now_ms)) {
             return Ok(true);
         }
-        let command = DutyCommand::Access {
+        let command = OperationsCommand::Access {
             kind: self.kind,
             contact: self.contact.and_then(|contact| ContactId::new(&contact).ok()),
             filter,
@@ -109,12 +111,16 @@ impl Access {
             key: proposed,
             at: LogTime(now_ms),
         };
-        let entry = Submission { way, ..Submission::new(caller.principal.clone(), command.into()) };
+        let entry =
+            Submission { way: origin, ..Submission::new(caller.principal.clone(), command.into()) };
         let stored = RT::spawn_blocking(move || match repeat {
             Some(read) => traces.add(&entry, read, now_ms),
             None => traces.add_without_dedup(&entry, now_ms),
         });
-        stored.await.map_err(|error| Status::internal(error.to_string()))?.map_err(not_recorded)?;
+        stored
+            .await
+            .map_err(|error| Status::internal(error.to_string()))?
+            .map_err(audit_write_error)?;
         if proposed.is_some() {
             wait_for_key(node).await;
         }
@@ -143,11 +149,11 @@ pub(super) async fn audit_record<RT: AsyncRuntime>(
         return Ok(());
     }
     // Integrations poll the status of their live contacts all day; that stays one entry an hour.
-    let is_status_poll = caller.proof.is_program() && found.records.is_empty();
-    let access = Access {
+    let is_status_poll = caller.credential.is_api_key() && found.records.is_empty();
+    let access = CustomerDataRead {
         contact: Some(contact.to_owned()),
         is_polled: true,
-        ..Access::new(AccessKind::Record, count)
+        ..CustomerDataRead::new(AccessKind::Record, count)
     };
     match !is_status_poll && access.record(node, caller).await? {
         true => Ok(()),
@@ -177,15 +183,15 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
         (false, None) => AccessKind::Search,
     };
     let free_text = request.disposition.clone().filter(|text| !is_disposition_code(text));
-    let access = Access {
+    let access = CustomerDataRead {
         contact: contact.clone(),
         criteria: criteria_of(&request),
-        terms: given([
+        terms: set_criteria([
             ("customer", request.customer.as_deref().map(|name| primary_name(node, name))),
             ("text", request.text.as_deref().map(language::fold)),
             ("disposition", free_text),
         ]),
-        ..Access::new(kind, count)
+        ..CustomerDataRead::new(kind, count)
     };
     match access.record(node, caller).await? || count == 0 {
         true => Ok(()),
@@ -213,7 +219,7 @@ fn criteria_of(request: &api::ListRecordsRequest) -> Vec<(&'static str, String)>
     outcomes.dedup();
     let channel = enum_label(request.channel().as_str_name(), "CHANNEL_");
     let counted_as = enum_label(request.counted_as().as_str_name(), "COUNTED_AS_");
-    given([
+    set_criteria([
         ("from_ms", number(Some(request.from_ms).filter(|from_ms| *from_ms > 0))),
         ("to_ms", number(request.to_ms)),
         ("arrived_before_ms", number(request.arrived_before_ms)),
@@ -243,17 +249,20 @@ pub(super) async fn audit_live_list<RT: AsyncRuntime>(
         return Ok(());
     }
     let kind = if is_export { AccessKind::Export } else { AccessKind::Search };
-    let access = Access {
-        criteria: given([
+    let access = CustomerDataRead {
+        criteria: set_criteria([
             ("live", Some("true".to_owned())),
             ("queue", queue),
             ("site", site),
             ("state", stage),
             ("skip", (skip > 0).then(|| skip.to_string())),
         ]),
-        terms: given([("text", Some(language::fold(&text)).filter(|text| !text.is_empty()))]),
+        terms: set_criteria([(
+            "text",
+            Some(language::fold(&text)).filter(|text| !text.is_empty()),
+        )]),
         is_polled: !is_export,
-        ..Access::new(kind, found.contacts.len())
+        ..CustomerDataRead::new(kind, found.contacts.len())
     };
     access.record(node, caller).await.map(drop)
 }

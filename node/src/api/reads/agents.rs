@@ -1,7 +1,7 @@
 //! Agent queries.
 
 use acd::agent::{Agent, Presence};
-use acd::board::{AgentRow, Board, Doing, Work};
+use acd::board::{AgentActivity, AgentRow, Board, Work};
 use acd::codec::{
     agent_config_to_stored, agent_metrics_to_stored, agent_options_to_stored, media_to_stored,
     not_ready_reason_to_stored, outgoing_metrics_to_stored, phone_to_stored, presence_to_stored,
@@ -18,78 +18,88 @@ use proto::api::v1 as api;
 use proto::api::v1::follow_request::AgentWindow;
 use tonic::Status;
 
-use super::shown::TextFilter;
+use super::text_filter::TextFilter;
 use super::{
     ReadsService, Viewer, check_filter_targets, malformed, not_found_status, one_of, page,
     page_rows, parse, parse_search_text,
 };
 use crate::api::permissions::{READER_ROLES, scope_of};
 
-const PRESENCES: [&str; 4] = ["offline", "ready", "not-ready", "unreachable"];
+const PRESENCE_NAMES: [&str; 4] = ["offline", "ready", "not-ready", "unreachable"];
 
-pub(in crate::api) struct Filter {
+pub(in crate::api) struct AgentFilter {
     queue: Option<QueueId>,
     site: Option<SiteId>,
     presence: Option<String>,
-    doing: Option<String>,
+    activity: Option<String>,
     skill: Option<SkillId>,
     text: SearchTerm,
-    words: TextFilter,
+    text_filter: TextFilter,
     /// Whether to include only agents with a temporary queue assignment.
-    moved: bool,
+    reassigned_only: bool,
 }
 
-impl Filter {
+impl AgentFilter {
     /// Builds the filter for a dashboard window.
     pub(in crate::api) fn of(window: AgentWindow) -> Result<Self, Status> {
-        let AgentWindow { queue, site, presence, text, moved, doing, words, .. } = window;
-        let words = TextFilter::parse(words)?;
-        let text = if words.is_empty() { parse_search_text(&text)? } else { String::new() };
-        one_of(presence.as_deref(), "presence", &PRESENCES)?;
-        one_of(doing.as_deref(), "state", &Doing::ALL.map(Doing::word))?;
+        let AgentWindow {
+            queue,
+            site,
+            presence,
+            text,
+            moved: reassigned_only,
+            doing: activity,
+            words: text_filter,
+            ..
+        } = window;
+        let text_filter = TextFilter::parse(text_filter)?;
+        let text = if text_filter.is_empty() { parse_search_text(&text)? } else { String::new() };
+        one_of(presence.as_deref(), "presence", &PRESENCE_NAMES)?;
+        one_of(activity.as_deref(), "state", &AgentActivity::ALL.map(AgentActivity::word))?;
         Ok(Self {
             queue: parse(queue, QueueId::new)?,
             site: parse(site, SiteId::new)?,
             presence,
-            doing,
+            activity,
             skill: None,
             text: SearchTerm::new(&text),
-            words,
-            moved,
+            text_filter,
+            reassigned_only,
         })
     }
 
-    pub(in crate::api) fn wants(&self, board: &Board, agent: &Agent) -> bool {
-        let Self { queue, site, presence, doing, skill, text, words, moved } = self;
-        let has = |id: &SkillId| agent.skills().iter().any(|(skill, _)| skill == id);
+    pub(in crate::api) fn matches(&self, board: &Board, agent: &Agent) -> bool {
+        let Self { queue, site, presence, activity, skill, text, text_filter, reassigned_only } =
+            self;
+        let has_skill = |id: &SkillId| agent.skills().iter().any(|(skill, _)| skill == id);
         let name = || fold(agent.name().as_str());
         queue.as_ref().is_none_or(|id| agent.queues().iter().any(|a| a.queue == *id))
             && site.as_ref().is_none_or(|id| board.works_at(agent) == id)
             && presence.as_ref().is_none_or(|word| agent.presence.word() == word)
-            && skill.as_ref().is_none_or(has)
-            && (!moved || agent.moved.is_some())
+            && skill.as_ref().is_none_or(has_skill)
+            && (!reassigned_only || agent.moved.is_some())
             && (text.is_in(agent.id().as_str()) || text.is_in(&name()))
-            && doing.as_ref().is_none_or(|word| board.doing(agent).0.word() == word)
-            && (words.is_empty() || matches_text_filter(board, agent, words))
+            && activity.as_ref().is_none_or(|word| board.activity(agent).0.word() == word)
+            && (text_filter.is_empty() || matches_text_filter(board, agent, text_filter))
     }
 }
 
 /// Returns whether the displayed fields of an agent match `words`.
-fn matches_text_filter(board: &Board, agent: &Agent, words: &TextFilter) -> bool {
-    let doing = board.doing(agent).0;
+fn matches_text_filter(board: &Board, agent: &Agent, text_filter: &TextFilter) -> bool {
+    let activity = board.activity(agent).0;
     let why = match &agent.presence {
-        Presence::NotReady(why) if doing == Doing::NotReady => Some(why),
+        Presence::NotReady(why) if activity == AgentActivity::NotReady => Some(why),
         _ => None,
     };
     let ids = [agent.id().as_str(), agent.name().as_str(), board.works_at(agent).as_str()];
     let graded = |served: &Assignment| format!("{} {}", served.queue, served.grade.get());
     let queues: Vec<_> = agent.queues().iter().map(graded).collect();
     let queues = queues.iter().map(String::as_str);
-    let said = why.into_iter().chain(&agent.pending).map(|why| reason(why).1);
-    let texts: Vec<_> = ids.into_iter().chain(queues).chain(said).collect();
+    let reason_text = why.into_iter().chain(&agent.pending).map(|why| reason(why).1);
+    let texts: Vec<_> = ids.into_iter().chain(queues).chain(reason_text).collect();
     let long = board.long_from(agent).filter(|from| *from <= board.now()).map(|_| "long");
-    let kinds = [Some(doing.word()), why.map(|why| reason(why).0), long];
-    words.matches_row(&texts, &kinds.into_iter().flatten().collect::<Vec<_>>())
+    let kinds = [Some(activity.word()), why.map(|why| reason(why).0), long];
+    text_filter.matches_row(&texts, &kinds.into_iter().flatten().collect::<Vec<_>>())
 }
 
 /// Returns the kind of a not-ready reason and the text given by the agent or supervisor.
@@ -99,8 +109,8 @@ fn reason(why: &NotReadyReason) -> (&'static str, &str) {
         NotReadyReason::Rona => ("rona", ""),
         NotReadyReason::PhoneOff => ("phone-off", ""),
         NotReadyReason::OtherCall => ("other-call", ""),
-        NotReadyReason::Said(said) => ("said", said.as_str()),
-        NotReadyReason::Supervisor(said) => ("supervisor", said.as_str()),
+        NotReadyReason::Said(reason_text) => ("said", reason_text.as_str()),
+        NotReadyReason::Supervisor(reason_text) => ("supervisor", reason_text.as_str()),
     }
 }
 
@@ -110,21 +120,21 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::ListAgentsRequest,
     ) -> Result<api::ListAgentsResponse, Status> {
-        one_of(request.presence.as_deref(), "presence", &PRESENCES)?;
-        let filter = Filter {
+        one_of(request.presence.as_deref(), "presence", &PRESENCE_NAMES)?;
+        let filter = AgentFilter {
             queue: parse(request.queue, QueueId::new)?,
             site: parse(request.site, SiteId::new)?,
             presence: request.presence,
-            doing: None,
+            activity: None,
             skill: parse(request.skill, SkillId::new)?,
             text: SearchTerm::new(&parse_search_text(&request.text)?),
-            words: TextFilter::default(),
-            moved: false,
+            text_filter: TextFilter::default(),
+            reassigned_only: false,
         };
         let after = parse(Some(request.after).filter(|after| !after.is_empty()), AgentId::new)?;
         let size = page_rows(request.page_size)?;
-        let looked = self.look(
-            Viewer::Counter(caller),
+        let scan = self.scan(
+            Viewer::Statistics(caller),
             request.linearizable,
             |centre, _| {
                 check_filter_targets(centre, filter.queue.as_ref(), filter.site.as_ref())?;
@@ -132,7 +142,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             },
             move |board, scope, (filter, reads)| {
                 let agents = board.agents().filter(|agent| scope.has_agent(agent));
-                let mut rows: Vec<_> = agents.filter(|agent| filter.wants(board, agent)).collect();
+                let mut rows: Vec<_> =
+                    agents.filter(|agent| filter.matches(board, agent)).collect();
                 let total = rows.len() as u64;
                 rows.retain(|agent| after.as_ref().is_none_or(|after| agent.id() > after));
                 let rows = page(rows, 0, size, |a, b| a.id().cmp(b.id())).into_iter();
@@ -142,7 +153,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 (agents.collect(), total)
             },
         );
-        let (freshness, (agents, total)) = looked.await?;
+        let (freshness, (agents, total)) = scan.await?;
         Ok(api::ListAgentsResponse { freshness: Some(freshness), agents, total })
     }
 
@@ -152,12 +163,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::GetAgentRequest,
     ) -> Result<api::GetAgentResponse, Status> {
         let id = AgentId::new(&request.agent).map_err(malformed)?;
-        let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
-            let slot = centre.agent_slot(&id);
-            let slot = slot.filter(|slot| scope.has_agent(centre.tables().agent(*slot)));
-            let slot = slot.ok_or_else(|| not_found_status("agent", id.as_str()))?;
-            Ok((centre.board(), scope.clone(), slot))
-        });
+        let taken =
+            self.read_state(Viewer::Caller(caller), request.linearizable, |centre, scope| {
+                let slot = centre.agent_slot(&id);
+                let slot = slot.filter(|slot| scope.has_agent(centre.tables().agent(*slot)));
+                let slot = slot.ok_or_else(|| not_found_status("agent", id.as_str()))?;
+                Ok((centre.board(), scope.clone(), slot))
+            });
         let (freshness, (board, scope, slot)) = taken.await?;
         let board = board.at(LogTime(freshness.now_ms));
         let agent = status(&board, &scope, board.agent(slot));
@@ -170,10 +182,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api::AgentStatus {
     let AgentRow { agent, work, metrics, outgoing } = board.agent_row(agent);
     let session = agent.session.as_ref();
-    let setter = agent.stretch.as_deref().and_then(|stretch| stretch.set_by.as_ref());
-    let (doing, doing_since) = board.doing(agent);
+    let setter = agent.stretch.as_deref().and_then(|period| period.set_by.as_ref());
+    let (activity, doing_since) = board.activity(agent);
     let activity_since = if agent.is_busy() { agent.activity_since } else { doing_since };
-    let leads = scope.leads(agent);
+    let leads = scope.manages(agent);
     let is_within = |work: &Work<'_>| scope.has_contact(work.queue, Some(agent));
     let work = work.into_iter().filter(is_within).map(|Work { contact, stage, queue }| {
         api::agent_status::AgentWork {
@@ -193,10 +205,10 @@ pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api
         activity_since_ms: activity_since.0,
         work: work.collect(),
         metrics: leads.then(|| agent_metrics_to_stored(&metrics)),
-        phone: agent.rings().map(phone_to_stored),
+        phone: agent.effective_phone().map(phone_to_stored),
         alone: agent.has_phone_alone(),
         outgoing: outgoing.as_ref().filter(|_| leads).map(outgoing_metrics_to_stored),
-        doing: doing.word().to_owned(),
+        doing: activity.word().to_owned(),
         doing_since_ms: doing_since.0,
         long_from_ms: board.long_from(agent).map(|from| from.0),
         set_by: setter.map(|setter| setter.to_string()),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use acd::board::{AgentTally, Board, BusyTally, SiteRow};
+use acd::board::{AgentStateCounts, Board, BusyAgentCounts, SiteRow};
 use acd::codec::{
     alarm_to_stored, drain_to_stored, drill_to_stored, node_role_to_stored,
     queue_metrics_to_stored, site_state_to_stored, token_to_stored,
@@ -19,12 +19,12 @@ use proto::stored::v1 as stored;
 use tonic::Status;
 
 use super::freshness::{is_current, time_zone};
-use super::lines::inter_site_links;
+use super::links::inter_site_links;
 use super::{ReadsService, Viewer};
-use crate::api::sight::has_queue;
+use crate::api::visibility::has_queue;
+use crate::environment::DiskSpace;
 use crate::node::Node;
 use crate::peers::RollbackState;
-use crate::seams::DiskSpace;
 use crate::storage::records::Period;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
@@ -33,14 +33,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::GetClusterRequest,
     ) -> Result<api::GetClusterResponse, Status> {
-        let looked = self.look(
-            Viewer::Counter(caller),
+        let scan = self.scan(
+            Viewer::Statistics(caller),
             request.linearizable,
-            |centre, _| Ok(in_state(centre)),
+            |centre, _| Ok(basic_status(centre)),
             with_sites,
         );
-        let (freshness, mut cluster) = looked.await?;
-        complete(&mut cluster, &self.node, &freshness);
+        let (freshness, mut cluster) = scan.await?;
+        add_local_data(&mut cluster, &self.node, &freshness);
         Ok(api::GetClusterResponse { freshness: Some(freshness), cluster: Some(cluster) })
     }
 }
@@ -53,14 +53,14 @@ pub(in crate::api) struct BasicClusterStatus {
 }
 
 /// Extracts the inexpensive part of the cluster status.
-pub(in crate::api) fn in_state(centre: &Centre) -> BasicClusterStatus {
+pub(in crate::api) fn basic_status(centre: &Centre) -> BasicClusterStatus {
     let (contacts, agents, queues, _) = centre.counts();
-    let nodes = centre.members().map(|(known, site)| api::NodeStatus {
-        node: known.id.0,
+    let nodes = centre.members().map(|(member, site)| api::NodeStatus {
+        node: member.id.0,
         site: site.to_string(),
-        address: known.address().map_or("", |address| address.as_str()).to_owned(),
-        role: node_role_to_stored(&known.role),
-        leaving: known.leaving,
+        address: member.address().map_or("", |address| address.as_str()).to_owned(),
+        role: node_role_to_stored(&member.role),
+        leaving: member.leaving,
         ..api::NodeStatus::default()
     });
     let cluster = api::ClusterStatus {
@@ -102,7 +102,7 @@ pub(in crate::api) fn with_sites(
     let sites = board.site_rows_within(scope).into_iter().map(site_status).collect();
     let mut cluster = api::ClusterStatus { state_hash, sites, ..cluster };
     if !scope.is_everything() {
-        leave_out(&mut cluster, scope);
+        restrict_to_scope(&mut cluster, scope);
         cluster.contacts = board.contacts().filter(|c| board.covers(scope, c)).count() as u64;
         cluster.agents = board.agents().filter(|agent| scope.has_agent(agent)).count() as u64;
         cluster.queues = scope.queues.len() as u64;
@@ -111,7 +111,7 @@ pub(in crate::api) fn with_sites(
 }
 
 /// Removes out-of-scope data. Node and site health is visible to every scope.
-pub(in crate::api) fn leave_out(cluster: &mut api::ClusterStatus, scope: &Scope) {
+pub(in crate::api) fn restrict_to_scope(cluster: &mut api::ClusterStatus, scope: &Scope) {
     cluster.alarms.retain(|alarm| match alarm.id.split_once(':') {
         Some((kind, queue)) if kind.starts_with("queue-") => has_queue(scope, queue),
         Some((kind, _)) => kind.starts_with("site-") || kind.starts_with("node-"),
@@ -122,7 +122,7 @@ pub(in crate::api) fn leave_out(cluster: &mut api::ClusterStatus, scope: &Scope)
 }
 
 /// Adds data that is not replicated: the time, Raft membership, peer vitals and inter-site links.
-pub(in crate::api) fn complete<RT: AsyncRuntime>(
+pub(in crate::api) fn add_local_data<RT: AsyncRuntime>(
     cluster: &mut api::ClusterStatus,
     node: &Node<RT>,
     freshness: &api::Freshness,
@@ -157,8 +157,8 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
         (status.node, status.member) = (number, true);
         (status.site, status.address) = (member.site, member.address);
     }
-    let heard = node.neighbours().heard();
-    let programs = node.lead().programs();
+    let heard = node.peer_probes().aged_readings();
+    let binaries = node.leadership().member_releases();
     for (number, status) in &mut statuses {
         let heard = heard.get(number);
         let is_own = *number == node.number();
@@ -172,9 +172,10 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
             true => Some(0),
             false => heard.map(|(_, age)| age.as_millis() as u64),
         };
-        let said = programs.get(number).and_then(|member| member.said.as_ref());
+        let said = binaries.get(number).and_then(|member| member.last_report.as_ref());
         if let Some((program, _)) = said {
-            (status.rules_known, status.program) = (Some(program.rules), program.version.clone());
+            (status.rules_known, status.program) =
+                (Some(program.feature_level), program.version.clone());
         }
         status.round_trip_us = heard.map(|(reading, _)| reading.round_trip.as_micros() as u64);
         status.clock_offset_ms = heard.map(|(reading, _)| reading.clock_offset_ms);
@@ -185,8 +186,8 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
         if let Some(DiskSpace { free, size }) = vitals.disk {
             (status.disk_free, status.disk_size) = (free, size);
         }
-        status.certificate_until_ms = vitals.certificate_until_ms;
-        status.went_back = vitals.went_back == Some(RollbackState::MissingEntries);
+        status.certificate_until_ms = vitals.certificate_expiry_ms;
+        status.went_back = vitals.rollback == Some(RollbackState::MissingEntries);
         if let Some(Period { from, to }) = vitals.records_missing {
             // A gap without a later record extends to the present.
             let until_ms = to.0.min(freshness.now_ms);
@@ -196,8 +197,8 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
     }
     let sites: BTreeMap<_, _> =
         statuses.iter().map(|(number, status)| (*number, status.site.as_str())).collect();
-    let mut reported = node.neighbours().peer_links();
-    reported.insert(node.number(), (node.neighbours().lines(), Duration::ZERO));
+    let mut reported = node.peer_probes().peer_links();
+    reported.insert(node.number(), (node.peer_probes().links(), Duration::ZERO));
     (cluster.lines, cluster.lines_shortened) =
         inter_site_links(&node.directory().own().site, &sites, &reported);
     cluster.nodes = statuses.into_values().collect();
@@ -228,8 +229,8 @@ fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
         handling,
         available,
     } = row;
-    let BusyTally { talking, ringing, wrapping_up } = busy;
-    let cut_off = |CutOff { site, until }: &CutOff| stored::CutOff {
+    let BusyAgentCounts { talking, ringing, wrapping_up } = busy;
+    let isolation = |CutOff { site, until }: &CutOff| stored::CutOff {
         site: site.as_str().to_owned(),
         until_ms: until.0,
     };
@@ -252,13 +253,13 @@ fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
         metrics: Some(queue_metrics_to_stored(&metrics)),
         handling_ms: handling.0,
         available_ms: available.0,
-        cut_off: site.cut_off.iter().map(cut_off).collect(),
+        cut_off: site.cut_off.iter().map(isolation).collect(),
         busy: Some(api::BusyCounts { talking, ringing, wrapping_up }),
         carried_by: Some(api::Carriers { sites: carried_by.into_iter().map(carrier).collect() }),
     }
 }
 
-pub(super) fn agent_counts(tally: AgentTally) -> api::AgentCounts {
-    let AgentTally { free, busy, not_ready, unreachable, offline, out_of_service } = tally;
+pub(super) fn agent_counts(stats: AgentStateCounts) -> api::AgentCounts {
+    let AgentStateCounts { free, busy, not_ready, unreachable, offline, out_of_service } = stats;
     api::AgentCounts { free, busy, not_ready, unreachable, offline, out_of_service }
 }

@@ -15,7 +15,7 @@ use openraft_rt::AsyncRuntime;
 
 use super::ReadsService;
 use crate::island::earliest_record;
-use crate::peers::{MergeStatus, SILENT_AFTER};
+use crate::peers::{MergeStatus, UNREACHABLE_TIMEOUT};
 
 /// The last known merge status of a node.
 #[derive(Clone, Copy)]
@@ -80,11 +80,11 @@ fn unreported_since(centre: &Centre) -> Option<LogTime> {
     if centre.version() < LEVEL_5 || centre.is_replay() {
         return None;
     }
-    let cut_off = centre
+    let disconnected = centre
         .tables()
         .contacts()
         .filter(|contact| contact.orphaned || matches!(contact.stage, Stage::Stranded { .. }));
-    let earliest = cut_off.map(|contact| contact.entered_queue).min()?;
+    let earliest = disconnected.map(|contact| contact.entered_queue).min()?;
     Some(earliest.max(LogTime(centre.now().0.saturating_sub(EVENT_AGE_MAX.0))))
 }
 
@@ -98,9 +98,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     ///
     /// Call this before reading the records, so that a merge in between cannot make a partial result look complete.
     pub(in crate::api) fn incomplete_since(&self) -> Option<LogTime> {
-        let (node, known) = (&self.node, self.node.freshness());
-        let own = self.islands.as_ref().map(|all| all.merge_status(node.state(), known.heard));
-        let own = own.unwrap_or(MergeStatus { until: known.heard, has_island: false });
+        let (node, info) = (&self.node, self.node.freshness());
+        let own =
+            self.islands.as_ref().map(|all| all.merge_status(node.state(), info.confirmed_at));
+        let own = own.unwrap_or(MergeStatus { until: info.confirmed_at, has_island: false });
         let view = node.state().view();
         let (centre, applied) = (view.centre(), view.applied().map_or(0, |id| id.index));
         if let Some(own) = centre.island() {
@@ -110,20 +111,20 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             if member == node.number() {
                 return Some(NodeMerge { status: own, is_reachable: true, is_applied_here: true });
             }
-            let (status, index, age) = node.neighbours().merge_status(member)?;
-            let (is_reachable, is_applied_here) = (age < SILENT_AFTER, index <= applied);
+            let (status, index, age) = node.peer_probes().merge_status(member)?;
+            let (is_reachable, is_applied_here) = (age < UNREACHABLE_TIMEOUT, index <= applied);
             Some(NodeMerge { status, is_reachable, is_applied_here })
         };
         let islands = centre.tables().sites().filter_map(|site| {
             let members = centre.nodes().filter(|(member, at)| {
                 *at == site.id()
-                    && centre.node(*member).is_some_and(|known| known.role != NodeRole::Witness)
+                    && centre.node(*member).is_some_and(|info| info.role != NodeRole::Witness)
             });
             let nodes: Vec<_> = members.map(|(member, _)| merge_of(member.0)).collect();
             unmerged_since(IslandRisk::of(site, centre.now()), &nodes)
         });
         // Without a quorum, this node misses whatever the other nodes commit.
-        let frozen = (!node.is_quorum_recent(known.age)).then(|| node.current_as_of(known, centre));
+        let frozen = (!node.is_quorum_recent(info.age)).then(|| node.current_as_of(info, centre));
         islands.chain(frozen).min()
     }
 

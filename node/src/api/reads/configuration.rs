@@ -9,7 +9,7 @@ use acd::codec::{
     scope_to_stored, settings_to_stored, site_config_to_stored, timetable_to_stored,
 };
 use acd::command::Put;
-use acd::config::{CallbackRules, CardRules, Retention};
+use acd::config::{CallbackRules, Retention, ScreenPopRules};
 use acd::ids::Revision;
 use futures::stream::{self, BoxStream};
 use openraft_rt::AsyncRuntime;
@@ -30,7 +30,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         &self,
         api::GetConfigurationRequest { whole }: api::GetConfigurationRequest,
     ) -> Result<BoxStream<'static, Result<api::ConfiguredObject, Status>>, Status> {
-        let taken = self.take(Viewer::Unscoped, true, |centre, _| Ok(centre.configuration()));
+        let taken = self.read_state(Viewer::Unscoped, true, |centre, _| Ok(centre.configuration()));
         let (freshness, configuration) = taken.await?;
         let objects = RT::spawn_blocking(move || objects_to_wire(configuration, whole)).await;
         let objects = objects.map_err(|error| Status::internal(error.to_string()))?;
@@ -46,12 +46,12 @@ pub fn objects_to_wire(
     configuration: Configuration,
     whole: bool,
 ) -> Box<dyn Iterator<Item = api::ConfiguredObject> + Send> {
-    let rules = configuration.version();
-    if !whole || rules < Put::SINCE {
+    let rule_set = configuration.version();
+    if !whole || rule_set < Put::SINCE {
         return Box::new(configuration.objects().map(to_wire));
     }
     Box::new(configuration.wholes().map(move |(object, Revision(revision))| {
-        let put = put_to_stored(&Put { rules, object, expected: None });
+        let put = put_to_stored(&Put { rules: rule_set, object, expected: None });
         api::ConfiguredObject { revision, object: Some(Object::Whole(put)) }
     }))
 }
@@ -77,8 +77,8 @@ fn to_wire((object, revision): (Configured, Revision)) -> api::ConfiguredObject 
 }
 
 /// Returns the reason and disposition codes available to agents.
-pub(super) fn choices(centre: &Centre) -> api::GetRulesResponse {
-    let choices = centre.choices().map(choice_to_stored).collect();
+pub(super) fn agent_codes(centre: &Centre) -> api::GetRulesResponse {
+    let choices = centre.codes().map(choice_to_stored).collect();
     api::GetRulesResponse { version: centre.version(), choices, ..Default::default() }
 }
 
@@ -98,8 +98,8 @@ pub fn rules_to_wire(centre: &Centre) -> api::GetRulesResponse {
             .tables()
             .queues()
             .filter_map(|queue| {
-                let rules = queue.recording.as_ref().map(recording_rules_to_stored)?;
-                Some(Recording { queue: queue.id().as_str().to_owned(), rules: Some(rules) })
+                let rule_set = queue.recording.as_ref().map(recording_rules_to_stored)?;
+                Some(Recording { queue: queue.id().as_str().to_owned(), rules: Some(rule_set) })
             })
             .collect(),
         phones: centre
@@ -129,7 +129,7 @@ pub fn rules_to_wire(centre: &Centre) -> api::GetRulesResponse {
         cards: centre
             .tables()
             .queues()
-            .filter(|queue| queue.card != CardRules::default())
+            .filter(|queue| queue.card != ScreenPopRules::default())
             .map(|queue| Card {
                 queue: queue.id().as_str().to_owned(),
                 rules: Some(card_rules_to_stored(&queue.card)),
@@ -144,6 +144,6 @@ pub fn rules_to_wire(centre: &Centre) -> api::GetRulesResponse {
                 plan: Some(number_plan_to_stored(plan)),
             })
             .collect(),
-        ..choices(centre)
+        ..agent_codes(centre)
     }
 }

@@ -26,12 +26,12 @@ use super::{
     PAGE_ROWS_MAX, ReadsService, Viewer, check_filter_targets, malformed, not_found_status, one_of,
     page, page_rows, parse, parse_search_text,
 };
-use crate::api::caught_up::knows_erased;
-use crate::api::lacking::{not_found, unreadable};
-use crate::api::sight::{VisibleScope, has_live};
-use crate::api::ways::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
+use crate::api::catch_up::ensure_erasures_applied;
+use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
+use crate::api::missing_records::{not_found, unreadable_error};
+use crate::api::visibility::{VisibleScope, has_live};
 use crate::storage::StorageError;
-use crate::storage::records::{By, Forgotten, LoggedRecord, RecordStore};
+use crate::storage::records::{By, ErasedCustomers, LoggedRecord, RecordStore};
 
 const STAGES: [&str; 8] =
     ["scheduled", "queued", "stranded", "offered", "accepted", "connected", "held", "wrap-up"];
@@ -46,7 +46,7 @@ struct LiveContactFilter {
 }
 
 impl LiveContactFilter {
-    fn wants(&self, board: &Board, contact: &Contact) -> bool {
+    fn matches(&self, board: &Board, contact: &Contact) -> bool {
         let Self { queue, site, stage, text } = self;
         queue.as_ref().is_none_or(|id| board.queue(contact.queue).id() == id)
             && site.as_ref().is_none_or(|id| board.site(contact.site).id() == id)
@@ -70,7 +70,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         };
         let size = page_rows(request.page_size)?;
         let skip = usize::try_from(request.skip).unwrap_or(usize::MAX);
-        let looked = self.look(
+        let scan = self.scan(
             Viewer::Caller(caller),
             request.linearizable,
             |centre, _| {
@@ -79,14 +79,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             },
             move |board, scope, filter| {
                 let seen = board.contacts().filter(|contact| board.covers(scope, contact));
-                let wanted = seen.filter(|contact| filter.wants(board, contact));
+                let wanted = seen.filter(|contact| filter.matches(board, contact));
                 let rows: Vec<_> = wanted.map(|contact| (contact.place(), contact)).collect();
                 let total = rows.len() as u64;
                 let rows = page(rows, skip, size, |a, b| a.0.cmp(&b.0)).into_iter();
-                (rows.map(|(_, contact)| listed(board, contact)).collect(), total)
+                (rows.map(|(_, contact)| list_row(board, contact)).collect(), total)
             },
         );
-        let (freshness, (contacts, total)) = looked.await?;
+        let (freshness, (contacts, total)) = scan.await?;
         Ok(api::ListContactsResponse { freshness: Some(freshness), contacts, total })
     }
 
@@ -96,28 +96,30 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::GetContactRequest,
     ) -> Result<api::GetContactResponse, Status> {
         let id = ContactId::new(&request.contact).map_err(malformed)?;
-        let knows_erased = knows_erased(&self.node).await;
+        let knows_erased = ensure_erasures_applied(&self.node).await;
         let (records, state) = (self.records.clone(), self.node.state().clone());
-        let looked = self.look(
+        let scan = self.scan(
             Viewer::Caller(caller),
             request.linearizable,
             |centre, scope| {
                 let closed = centre.closed_contact(&id).map(closed_contact_to_stored);
                 let live = centre.contact(&id).filter(|contact| has_live(scope, centre, contact));
                 let slot = live.and_then(|_| centre.contact_slot(&id));
-                Ok((slot, closed, id, Forgotten::by(centre)))
+                Ok((slot, closed, id, ErasedCustomers::by(centre)))
             },
             move |board, scope, (slot, closed, id, forgotten)| {
                 let recent = state.recent_of_contact(&id);
-                let sight = VisibleScope::new(scope, &state);
-                let is_seen = |record: &ContactRecord| sight.is_record_visible(record);
+                let visible_scope = VisibleScope::new(scope, &state);
+                let is_seen = |record: &ContactRecord| visible_scope.is_record_visible(record);
                 let found = latest_records(&records, &recent, &id, &forgotten, is_seen)?;
-                let mut found = found.within(scope);
-                let (ways, mut room) = (HistoryReader::new(&records, &recent), CHUNK_EVENTS_MAX);
-                let live = slot.map(|slot| whole(board, board.contact(slot), &ways, &mut room));
+                let mut found = found.restrict_to(scope);
+                let (histories, mut room) =
+                    (HistoryReader::new(&records, &recent), CHUNK_EVENTS_MAX);
+                let live =
+                    slot.map(|slot| whole(board, board.contact(slot), &histories, &mut room));
                 let live = live.transpose()?;
                 for record in &mut found.records {
-                    ways.complete(record, &mut room)?;
+                    histories.complete_history(record, &mut room)?;
                 }
                 let recorded = found.records.front();
                 let is_seen = scope.is_everything() || live.is_some() || recorded.is_some();
@@ -129,9 +131,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 Ok::<_, StorageError>((live, closed, found, incomplete))
             },
         );
-        let (freshness, read) = looked.await?;
-        let (live, closed, found, incomplete) = read.map_err(|error| unreadable(&error))?;
-        let Found { records, amendments, .. } = found;
+        let (freshness, read) = scan.await?;
+        let (live, closed, found, incomplete) = read.map_err(|error| unreadable_error(&error))?;
+        let ContactRecords { records, amendments, .. } = found;
         let is_recorded = !records.is_empty() || !amendments.is_empty();
         if is_recorded {
             // Only recorded data requires the erasure check; a live contact is always shown.
@@ -152,23 +154,23 @@ pub(super) fn matching_live_contacts(
     board: &Board,
     scope: &Scope,
     consultations: bool,
-    ways: &HistoryReader<'_>,
+    histories: &HistoryReader<'_>,
     is_wanted: impl Fn(&Contact) -> bool,
 ) -> Result<Vec<api::ContactStatus>, StorageError> {
-    let is_meant = |contact: &&Contact| {
+    let is_selected = |contact: &&Contact| {
         (consultations || contact.consult_of().is_none())
             && board.covers(scope, contact)
             && is_wanted(contact)
     };
-    let mut found: Vec<_> = board.contacts().filter(is_meant).collect();
+    let mut found: Vec<_> = board.contacts().filter(is_selected).collect();
     found.sort_by_key(|contact| contact.seq);
     found.truncate(PAGE_ROWS_MAX as usize);
     let mut room = CHUNK_EVENTS_MAX;
-    found.into_iter().map(|contact| whole(board, contact, ways, &mut room)).collect()
+    found.into_iter().map(|contact| whole(board, contact, histories, &mut room)).collect()
 }
 
 /// Returns the list row for a live contact, including the attributes that identify its customer.
-fn listed(board: &Board, contact: &Contact) -> api::ContactStatus {
+fn list_row(board: &Board, contact: &Contact) -> api::ContactStatus {
     let attributes = identifying_attributes(contact.channel, &contact.attributes);
     api::ContactStatus { attributes: attributes.encode_to_vec().into(), ..status(board, contact) }
 }
@@ -176,26 +178,27 @@ fn listed(board: &Board, contact: &Contact) -> api::ContactStatus {
 /// Returns the attributes that identify a customer, omitting values too long for a list.
 fn identifying_attributes(channel: Channel, attributes: &Attributes) -> stored::Attributes {
     let number = if channel == Channel::Outgoing { "to" } else { "from" };
-    let known = ["name", "callback", number].into_iter().filter_map(|name| {
+    let identifiers = ["name", "callback", number].into_iter().filter_map(|name| {
         let value = attributes.value(name).filter(|value| value.len() <= CUSTOMER_BYTES_MAX)?;
         Some(stored::Attribute { name: name.to_owned(), value })
     });
-    stored::Attributes { items: known.collect() }
+    stored::Attributes { items: identifiers.collect() }
 }
 
 /// Returns a live contact with its attributes, full history and agent notes.
 fn whole(
     board: &Board,
     contact: &Contact,
-    ways: &HistoryReader<'_>,
+    histories: &HistoryReader<'_>,
     room: &mut usize,
 ) -> Result<api::ContactStatus, StorageError> {
-    let Contact { id, arrived, way, .. } = contact;
-    let way = ways.whole((id, *arrived), way.passages(), way.moments(), room)?;
+    let Contact { id, arrived, way: history, .. } = contact;
+    let history =
+        histories.whole((id, *arrived), history.chunk_summary(), history.entries(), room)?;
     Ok(api::ContactStatus {
         ahead: board.ahead(contact),
         attributes: Bytes::copy_from_slice(contact.attributes.as_bytes()),
-        way: way.iter().map(moment_to_stored).collect(),
+        way: history.iter().map(moment_to_stored).collect(),
         notes: contact.notes().as_str().to_owned(),
         ..status(board, contact)
     })
@@ -231,17 +234,17 @@ pub(in crate::api) fn status(board: &Board, contact: &Contact) -> api::ContactSt
 
 /// The records of a contact, newest first.
 #[derive(Default)]
-pub(in crate::api) struct Found {
+pub(in crate::api) struct ContactRecords {
     records: VecDeque<ContactRecord>,
     /// Amendments with the times at which they were recorded.
     amendments: VecDeque<(LogTime, stored::Amendment)>,
     /// Whether the latest record is withheld because its customer was erased or it is out of scope.
     is_hidden: bool,
     /// The latest time for which records may be missing on this node, or `None` if none are.
-    lacks_to: Option<LogTime>,
+    missing_until: Option<LogTime>,
 }
 
-impl Found {
+impl ContactRecords {
     /// Adds the next record in log order unless it is hidden.
     ///
     /// Amendments can precede or follow the contact record, which names the customer and queues,
@@ -262,11 +265,11 @@ impl Found {
                 Amended::Passage(_) => {}
                 Amended::WrappedUp(agent) => {
                     if let Some(record) = self.records.front_mut() {
-                        append_late_wrap_up(record, agent, logged.stamp);
+                        append_late_wrap_up(record, agent, logged.timestamp);
                     }
                 }
                 _ => {
-                    self.amendments.push_front((logged.stamp, amendment_to_stored(amendment)));
+                    self.amendments.push_front((logged.timestamp, amendment_to_stored(amendment)));
                     self.amendments.truncate(RECORDS_MAX);
                 }
             },
@@ -278,12 +281,12 @@ impl Found {
     ///
     /// Drops amendments without a record, since they cannot be attributed to a scope, and the
     /// customer that a consultation is about, who may be out of scope.
-    pub(in crate::api) fn within(mut self, scope: &Scope) -> Self {
+    pub(in crate::api) fn restrict_to(mut self, scope: &Scope) -> Self {
         if scope.is_everything() {
             return self;
         }
         if self.records.is_empty() {
-            return Self { lacks_to: self.lacks_to, ..Self::default() };
+            return Self { missing_until: self.missing_until, ..Self::default() };
         }
         self.records.iter_mut().for_each(|record| record.about = Attributes::default());
         self
@@ -293,7 +296,7 @@ impl Found {
     /// time, if known.
     fn is_incomplete(&self, arrived: Option<LogTime>) -> bool {
         // All records of a contact are written after its arrival.
-        self.lacks_to >= Some(arrived.unwrap_or(LogTime(0)))
+        self.missing_until >= Some(arrived.unwrap_or(LogTime(0)))
     }
 
     /// Returns the latest recording reference, and whether records of the contact may be missing on
@@ -315,14 +318,14 @@ pub(in crate::api) fn latest_records(
     store: &RecordStore,
     recent: &[LoggedRecord],
     id: &ContactId,
-    forgotten: &Forgotten,
+    forgotten: &ErasedCustomers,
     is_seen: impl Fn(&ContactRecord) -> bool,
-) -> Result<Found, StorageError> {
+) -> Result<ContactRecords, StorageError> {
     // Check for gaps first: records fetched from a peer during the search may be missed.
-    let lacked_to = store.lacks_to();
-    let mut found = Found::default();
+    let lacked_to = store.incomplete_until();
+    let mut found = ContactRecords::default();
     let mut add = |logged: &LoggedRecord| {
-        found.add(logged, |record| forgotten.has(logged.index, record) || !is_seen(record));
+        found.add(logged, |record| forgotten.must_erase(logged.index, record) || !is_seen(record));
     };
     let mut on_disk = None;
     store.find_each(By::Contact(id.clone()), |logged| {
@@ -334,17 +337,17 @@ pub(in crate::api) fn latest_records(
             add(logged);
         }
     }
-    found.lacks_to = lacked_to.max(store.lacks_to());
+    found.missing_until = lacked_to.max(store.incomplete_until());
     Ok(found)
 }
 
 #[cfg(test)]
 mod tests {
     use acd::erasure::Erasures;
+    use acd::event_history::{HistoryEntry, HistoryEvent};
     use acd::ids::AgentId;
     use acd::record::Amendment;
     use acd::time::Millis;
-    use acd::way::{Happened, Moment};
     use proto::erased::hashed;
 
     use super::*;
@@ -352,20 +355,20 @@ mod tests {
     use crate::storage::records::tests::contact;
 
     /// Returns a customer rating recorded at log index `index`.
-    fn opinion(index: u64) -> LoggedRecord {
+    fn rating(index: u64) -> LoggedRecord {
         let contact = ContactId::new("call").unwrap();
         let amendment = Amendment { contact, what: Amended::Csat(index as u8) };
         let record = Record::Amendment(Box::new(amendment));
-        LoggedRecord { index, ordinal: 0, stamp: LogTime(100 + index), record }
+        LoggedRecord { index, ordinal: 0, timestamp: LogTime(100 + index), record }
     }
 
     #[test]
     fn records_are_listed_once_from_disk_or_memory() {
         let id = ContactId::new("call").unwrap();
-        let told = |on_disk: u64, recent: std::ops::Range<u64>| -> Vec<u32> {
-            let (_folder, store) = store_of(&(1..=on_disk).map(opinion).collect::<Vec<_>>());
-            let recent: Vec<_> = recent.map(opinion).collect();
-            let forgotten = Forgotten::default();
+        let results = |on_disk: u64, recent: std::ops::Range<u64>| -> Vec<u32> {
+            let (_dir, store) = store_of(&(1..=on_disk).map(rating).collect::<Vec<_>>());
+            let recent: Vec<_> = recent.map(rating).collect();
+            let forgotten = ErasedCustomers::default();
             let found = latest_records(&store, &recent, &id, &forgotten, |_| true).unwrap();
             let score = |(_, amendment): (LogTime, stored::Amendment)| match amendment.what {
                 Some(stored::amendment::What::Csat(score)) => score,
@@ -373,31 +376,31 @@ mod tests {
             };
             found.amendments.into_iter().map(score).collect()
         };
-        assert_eq!(told(0, 1..4), [3, 2, 1], "the records are not on disk yet");
-        assert_eq!(told(3, 1..4), [3, 2, 1], "the records are both in memory and on disk");
-        assert_eq!(told(2, 2..5), [4, 3, 2, 1], "some records are both in memory and on disk");
-        assert_eq!(told(3, 4..4), [3, 2, 1], "the records are only on disk");
+        assert_eq!(results(0, 1..4), [3, 2, 1], "the records are not on disk yet");
+        assert_eq!(results(3, 1..4), [3, 2, 1], "the records are both in memory and on disk");
+        assert_eq!(results(2, 2..5), [4, 3, 2, 1], "some records are both in memory and on disk");
+        assert_eq!(results(3, 4..4), [3, 2, 1], "the records are only on disk");
     }
 
     #[test]
     fn records_fetched_during_search_are_reported_missing() {
         let id = ContactId::new("call").unwrap();
-        let (_folder, store) = store_of(&[]);
-        store.restored(2, LogTime(102));
+        let (_dir, store) = store_of(&[]);
+        store.on_restored(2, LogTime(102));
         let record = Record::Contact(Box::new(ContactRecord { contact: id.clone(), ..contact(2) }));
-        let recent = [LoggedRecord { index: 3, ordinal: 0, stamp: LogTime(103), record }];
-        let look = |is_seen: &dyn Fn(&ContactRecord) -> bool| {
-            let forgotten = Forgotten::default();
+        let recent = [LoggedRecord { index: 3, ordinal: 0, timestamp: LogTime(103), record }];
+        let look_up = |is_seen: &dyn Fn(&ContactRecord) -> bool| {
+            let forgotten = ErasedCustomers::default();
             let found = latest_records(&store, &recent, &id, &forgotten, is_seen).unwrap();
-            (found.amendments.len(), found.lacks_to)
+            (found.amendments.len(), found.missing_until)
         };
         // The callback runs on the recent record, after the disk has been searched.
-        let during = look(&|_| {
-            store.write_segment(0..=2, vec![opinion(1), opinion(2)]).unwrap();
+        let during = look_up(&|_| {
+            store.write_segment(0..=2, vec![rating(1), rating(2)]).unwrap();
             true
         });
         assert_eq!(during, (0, Some(LogTime(102))));
-        assert_eq!(look(&|_| true), (2, None));
+        assert_eq!(look_up(&|_| true), (2, None));
     }
 
     #[test]
@@ -405,16 +408,16 @@ mod tests {
         let all = [("order", "12"), ("to", "+380800"), ("from", "+380441234567"), ("name", "Max")];
         let all = all
             .iter()
-            .try_fold(Attributes::default(), |all, (name, value)| all.behind(name, value));
+            .try_fold(Attributes::default(), |all, (name, value)| all.with_prepended(name, value));
         let all = all.unwrap();
-        let known = |channel, attributes: &Attributes| {
+        let identifiers = |channel, attributes: &Attributes| {
             let items = identifying_attributes(channel, attributes).items.into_iter();
             items.map(|item| item.value).collect::<Vec<_>>()
         };
-        assert_eq!(known(Channel::Voice, &all), ["Max", "+380441234567"]);
-        assert_eq!(known(Channel::Outgoing, &all), ["Max", "+380800"]);
-        let long = all.behind("name", &"x".repeat(CUSTOMER_BYTES_MAX + 1)).unwrap();
-        assert_eq!(known(Channel::Email, &long), ["+380441234567"]);
+        assert_eq!(identifiers(Channel::Voice, &all), ["Max", "+380441234567"]);
+        assert_eq!(identifiers(Channel::Outgoing, &all), ["Max", "+380800"]);
+        let long = all.with_prepended("name", &"x".repeat(CUSTOMER_BYTES_MAX + 1)).unwrap();
+        assert_eq!(identifiers(Channel::Email, &long), ["+380441234567"]);
     }
 
     #[test]
@@ -424,34 +427,35 @@ mod tests {
         let done = Amendment { contact: id.clone(), what: Amended::WrappedUp(anna.clone()) };
         let all = [Record::Contact(Box::new(record)), Record::Amendment(Box::new(done))];
         let logged = (2..).zip(all).map(|(index, record)| {
-            let stamp = LogTime(1_000 * index);
-            LoggedRecord { index, ordinal: 0, stamp, record }
+            let timestamp = LogTime(1_000 * index);
+            LoggedRecord { index, ordinal: 0, timestamp, record }
         });
-        let (_folder, store) = store_of(&[]);
+        let (_dir, store) = store_of(&[]);
         let recent: Vec<_> = logged.collect();
-        let found = latest_records(&store, &recent, &id, &Forgotten::default(), |_| true).unwrap();
+        let found =
+            latest_records(&store, &recent, &id, &ErasedCustomers::default(), |_| true).unwrap();
         // The contact arrived at 2 ms.
-        let moment = Moment { after: Millis(2_998), what: Happened::WrappedUp(anna) };
-        assert_eq!((found.records[0].way.as_slice(), found.amendments.len()), (&[moment][..], 0));
+        let event = HistoryEntry { after: Millis(2_998), what: HistoryEvent::WrappedUp(anna) };
+        assert_eq!((found.records[0].way.as_slice(), found.amendments.len()), (&[event][..], 0));
     }
 
     #[test]
     fn amendments_of_erased_customer_are_hidden() {
         let id = ContactId::new("call").unwrap();
         let caller = "+380441234567";
-        let attributes = Attributes::default().behind("from", caller).unwrap();
+        let attributes = Attributes::default().with_prepended("from", caller).unwrap();
         let record = ContactRecord { contact: id.clone(), attributes, ..contact(2) };
         let record = Record::Contact(Box::new(record));
-        let closed = LoggedRecord { index: 2, ordinal: 0, stamp: LogTime(102), record };
-        let (_folder, store) = store_of(&[]);
-        let told = |forgotten: &Forgotten, is_seen: bool| {
-            let recent = vec![opinion(1), closed.clone(), opinion(3)];
+        let closed = LoggedRecord { index: 2, ordinal: 0, timestamp: LogTime(102), record };
+        let (_dir, store) = store_of(&[]);
+        let results = |forgotten: &ErasedCustomers, is_seen: bool| {
+            let recent = vec![rating(1), closed.clone(), rating(3)];
             let found = latest_records(&store, &recent, &id, forgotten, |_| is_seen).unwrap();
             (found.records.len(), found.amendments.len())
         };
-        assert_eq!(told(&Forgotten::default(), true), (1, 2));
-        assert_eq!(told(&Forgotten::default(), false), (0, 0), "beyond a limit");
+        assert_eq!(results(&ErasedCustomers::default(), true), (1, 2));
+        assert_eq!(results(&ErasedCustomers::default(), false), (0, 0), "beyond a limit");
         let erased = Erasures::of_all(5, [hashed(5, caller)], 10);
-        assert_eq!(told(&Forgotten::listed(erased), true), (0, 0));
+        assert_eq!(results(&ErasedCustomers::with_erasures(erased), true), (0, 0));
     }
 }

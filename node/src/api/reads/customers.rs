@@ -11,18 +11,18 @@ use acd::record::Record;
 use acd::time::LogTime;
 
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, Query, RecordStore};
+use crate::storage::records::{By, LoggedRecord, RecordQuery, RecordStore};
 
 /// Number of a customer's contacts read per page. Most customers have only a few.
 const CONTACTS_PER_PAGE: usize = 10;
 
-pub(super) struct Customers<'a> {
+pub(super) struct CustomerLookup<'a> {
     records: &'a RecordStore,
     /// Recent contacts, keyed by each name of their customer.
     recent: BTreeMap<String, Vec<&'a LoggedRecord>>,
 }
 
-impl<'a> Customers<'a> {
+impl<'a> CustomerLookup<'a> {
     /// Indexes `recent`, the latest records, which must be fetched before the disk is read.
     pub fn new(records: &'a RecordStore, recent: &'a [Arc<LoggedRecord>]) -> Self {
         let mut by_name: BTreeMap<String, Vec<&LoggedRecord>> = BTreeMap::new();
@@ -51,7 +51,7 @@ impl<'a> Customers<'a> {
         mut is_true: impl FnMut(&LoggedRecord) -> Result<bool, StorageError>,
     ) -> Result<bool, StorageError> {
         let (by, limit) = (By::Customer(name.to_owned()), CONTACTS_PER_PAGE);
-        let mut query = Query { by, from: time.start, to: time.end, limit, after };
+        let mut query = RecordQuery { by, from: time.start, to: time.end, limit, after };
         loop {
             let page = self.records.find(&query)?;
             for logged in &page.records {
@@ -65,7 +65,7 @@ impl<'a> Customers<'a> {
             }
         }
         for logged in self.recent.get(name).into_iter().flatten() {
-            if time.contains(&logged.stamp) && is_true(logged)? {
+            if time.contains(&logged.timestamp) && is_true(logged)? {
                 return Ok(true);
             }
         }

@@ -3,7 +3,7 @@
 use acd::codec::{drill_to_stored, given_back_to_stored};
 use acd::drill::Drill;
 use acd::ids::{DrillId, PrincipalId};
-use acd::island::GivenBack;
+use acd::island::IslandMerge;
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
@@ -17,7 +17,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::GetDrillRequest,
     ) -> Result<api::GetDrillResponse, Status> {
         let api::GetDrillRequest { linearizable, drill } = request;
-        let taken = self.take(Viewer::Unscoped, linearizable, |centre, _| {
+        let taken = self.read_state(Viewer::Unscoped, linearizable, |centre, _| {
             let found = match drill {
                 0 => centre.drills().last(),
                 number => centre.drill(DrillId(number)),
@@ -35,13 +35,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::ListDrillsRequest,
     ) -> Result<api::ListDrillsResponse, Status> {
-        let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
-            // Scoped callers get an empty list, since drills are centre-wide but clients also use
-            // this call to read the time.
-            let drills = if scope.is_everything() { centre.drills() } else { &[] };
-            let drills = drills.iter().map(|drill| (drill.clone(), centre.islands_of(drill)));
-            Ok(drills.collect::<Vec<_>>())
-        });
+        let taken =
+            self.read_state(Viewer::Caller(caller), request.linearizable, |centre, scope| {
+                // Scoped callers get an empty list, since drills are centre-wide but clients also use
+                // this call to read the time.
+                let drills = if scope.is_everything() { centre.drills() } else { &[] };
+                let drills = drills.iter().map(|drill| (drill.clone(), centre.islands_of(drill)));
+                Ok(drills.collect::<Vec<_>>())
+            });
         let (freshness, drills) = taken.await?;
         let drills = drills.iter().map(|(drill, islands)| to_wire(drill, islands, &freshness));
         let drills = drills.collect();
@@ -49,7 +50,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-fn to_wire(drill: &Drill, islands: &[GivenBack], freshness: &api::Freshness) -> api::DrillReport {
+fn to_wire(drill: &Drill, islands: &[IslandMerge], freshness: &api::Freshness) -> api::DrillReport {
     let mut deviations = drill.deviations();
     deviations.extend(drill.deviations_of_islands(islands));
     api::DrillReport {

@@ -12,7 +12,7 @@ use tonic::Status;
 use super::{ReadsService, Viewer};
 
 /// Maximum number of customers per response: at most 1 MB with 20 recordings each.
-const PAGE: usize = 1_000;
+const PAGE_ROWS: usize = 1_000;
 /// Maximum number of recordings per response, unless a single customer has more.
 const RECORDINGS_PER_RESPONSE_MAX: usize = 10_000;
 
@@ -24,7 +24,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     ) -> Result<api::ListErasuresResponse, Status> {
         let api::ListErasuresRequest { linearizable, after } = request;
         let skip = usize::try_from(after.unwrap_or(0)).unwrap_or(usize::MAX);
-        let taken = self.take(Viewer::Unscoped, linearizable, |centre, _| {
+        let taken = self.read_state(Viewer::Unscoped, linearizable, |centre, _| {
             let knows_all = centre.roles_of(caller).contains(Role::Admin);
             Ok((centre.erasures().clone(), centre.epoch(), knows_all))
         });
@@ -32,7 +32,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let (mut customers, mut recordings) = (Vec::new(), 0);
         for erasure in erasures.iter().skip(skip) {
             recordings += erasure.recordings.len();
-            let is_full = customers.len() == PAGE || recordings > RECORDINGS_PER_RESPONSE_MAX;
+            let is_full = customers.len() == PAGE_ROWS || recordings > RECORDINGS_PER_RESPONSE_MAX;
             if is_full && !customers.is_empty() {
                 break;
             }

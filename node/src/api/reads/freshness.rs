@@ -5,14 +5,14 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 
 use crate::node::{Freshness, Node, Role};
-use crate::replica::View;
+use crate::replica::StateView;
 
 /// Maximum age of a view that counts as current, in milliseconds.
-const CURRENT_MS_MAX: u64 = 2_000;
+const CURRENT_AGE_MS_MAX: u64 = 2_000;
 
 /// Returns whether the node has recently confirmed that the leader has a quorum.
 pub(in crate::api) fn is_current(freshness: &api::Freshness) -> bool {
-    let is_recent = freshness.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX);
+    let is_recent = freshness.age_ms.is_some_and(|age| age <= CURRENT_AGE_MS_MAX);
     is_recent && freshness.leader.is_some()
 }
 
@@ -25,30 +25,30 @@ pub(in crate::api) fn time_zone(centre: &Centre) -> String {
 /// Returns the freshness of a view. `known` must be read before the view is taken.
 pub(in crate::api) fn to_wire<RT: AsyncRuntime>(
     node: &Node<RT>,
-    known: Freshness,
-    view: &View<'_>,
+    freshness: Freshness,
+    view: &StateView<'_>,
 ) -> api::Freshness {
     let own = node.directory().own();
-    let part = match known.role {
+    let part = match freshness.role {
         Role::Leader => api::Part::Leader,
         Role::Follower => api::Part::Follower,
         Role::Learner => api::Part::Learner,
     };
     let token = node.state().token(view);
-    let committed = known.applied + known.lag;
+    let committed = freshness.applied + freshness.lag;
     api::Freshness {
         cluster: view.centre().cluster().map_or(String::new(), |name| name.as_str().to_owned()),
         node: node.number(),
         site: own.site.clone(),
         part: part.into(),
-        term: known.term,
-        leader: known.leader,
+        term: freshness.term,
+        leader: freshness.leader,
         applied: token.index,
         lag: committed.saturating_sub(token.index),
-        age_ms: known.age.map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),
-        now_ms: node.current_as_of(known, view.centre()).0,
+        age_ms: freshness.age.map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),
+        now_ms: node.current_as_of(freshness, view.centre()).0,
         token: Some(api::Token { epoch: token.epoch, index: token.index }),
-        halted: node.state().halted().map(ToString::to_string),
+        halted: node.state().halt_reason().map(ToString::to_string),
         time_zone: time_zone(view.centre()),
         island: view.centre().island().is_some(),
     }

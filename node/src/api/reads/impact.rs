@@ -16,7 +16,7 @@ use tonic::Status;
 use super::cluster::agent_counts;
 use super::{ReadsService, Viewer, malformed, not_found_status};
 use crate::node::Node;
-use crate::peers::SILENT_AFTER;
+use crate::peers::UNREACHABLE_TIMEOUT;
 use crate::raft::NodeId;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
@@ -26,16 +26,16 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     ) -> Result<api::GetSiteImpactResponse, Status> {
         let id = SiteId::new(&request.site).map_err(malformed)?;
         let site = id.clone();
-        let looked = self.look(
+        let scan = self.scan(
             Viewer::Unscoped,
             request.linearizable,
             |centre, _| match centre.site(&id) {
                 Some(_) => Ok(centre.attached_only_at(&id)),
                 None => Err(not_found_status("site", id.as_str())),
             },
-            move |board, _, cut_off| board.site_impact(&site, &cut_off).map(to_wire),
+            move |board, _, isolated| board.site_impact(&site, &isolated).map(to_wire),
         );
-        let (freshness, impact) = looked.await?;
+        let (freshness, impact) = scan.await?;
         let quorum = remaining_quorum(&self.node, freshness.leader, id.as_str());
         // The site exists in the fork, since both come from the same view.
         let impact = impact.map(|impact| api::SiteImpact { quorum: Some(quorum), ..impact });
@@ -52,7 +52,7 @@ fn to_wire(impact: SiteImpact<'_>) -> api::SiteImpact {
         talking,
         wrapping_up,
         waiting,
-        cut_off,
+        cut_off: isolated,
         load_now,
         load_then,
         load_back,
@@ -73,7 +73,7 @@ fn to_wire(impact: SiteImpact<'_>) -> api::SiteImpact {
         talking,
         wrapping_up,
         waiting,
-        cut_off,
+        cut_off: isolated,
         load_now_per_mille: per_mille(load_now),
         load_then_per_mille: per_mille(load_then),
         load_back_per_mille: per_mille(load_back),
@@ -128,10 +128,10 @@ pub(in crate::api) fn remaining_quorum<RT: AsyncRuntime>(
         let metrics = metrics.borrow_watched();
         metrics.membership_config.membership().get_joint_config().clone()
     };
-    let heard = node.neighbours().heard();
+    let vitals = node.peer_probes().aged_readings();
     let answers = |number: &NodeId| {
-        let is_heard = || heard.get(number).is_some_and(|(_, age)| *age < SILENT_AFTER);
-        *number == node.number() || is_heard()
+        let is_reachable = || vitals.get(number).is_some_and(|(_, age)| *age < UNREACHABLE_TIMEOUT);
+        *number == node.number() || is_reachable()
     };
     let is_left = |number: &NodeId| site_of(number).is_some_and(|at| at != site) && answers(number);
     let voters: BTreeSet<NodeId> = configs.iter().flatten().copied().collect();
@@ -145,23 +145,23 @@ pub(in crate::api) fn remaining_quorum<RT: AsyncRuntime>(
         drained.map(|at| at.id().to_string()).filter(|at| sites.contains(at)).collect()
     };
     let is_kept = |without: &[String]| {
-        let stays = |number: &&NodeId| {
+        let survives = |number: &&NodeId| {
             is_left(number) && site_of(number).is_some_and(|at| !without.contains(&at))
         };
-        let is_majority =
-            |config: &BTreeSet<NodeId>| config.iter().filter(stays).count() > config.len() / 2;
-        !configs.is_empty() && configs.iter().all(is_majority)
+        let has_quorum =
+            |config: &BTreeSet<NodeId>| config.iter().filter(survives).count() > config.len() / 2;
+        !configs.is_empty() && configs.iter().all(has_quorum)
     };
-    let kept = is_kept(&[]);
+    let keeps_quorum = is_kept(&[]);
     let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
     api::QuorumLeft {
         voters: count(voters.len()),
         needed: count(voters.len() / 2 + 1),
         answer_elsewhere: count(voters.iter().filter(|number| is_left(number)).count()),
-        kept,
+        kept: keeps_quorum,
         leader,
         leader_site: leader.as_ref().and_then(site_of),
-        drained_needed: if kept && !is_kept(&drained) { drained } else { Vec::new() },
+        drained_needed: if keeps_quorum && !is_kept(&drained) { drained } else { Vec::new() },
         voter_sites: sites.into_iter().collect(),
     }
 }

@@ -20,36 +20,36 @@ pub(super) mod contacts;
 mod customers;
 mod drills;
 mod erasures;
-pub(super) mod explained;
 pub(super) mod freshness;
 mod impact;
-mod lines;
+mod links;
+mod list_position;
 mod outcome;
-pub(super) mod paged;
-mod places;
+pub(super) mod pagination;
 mod preview;
 pub(super) mod queues;
+mod read_audit;
 mod records;
 mod repeats;
 pub(super) mod report;
 mod search;
-pub(super) mod shown;
-mod states;
+mod state_history;
 #[cfg(test)]
 mod testing;
-mod traces;
+pub(super) mod text_filter;
+mod text_search;
 mod unreached;
+pub(super) mod wait_explanation;
 mod webhooks;
-mod words;
 
 pub use configuration::{objects_to_wire, rules_to_wire};
 pub(super) use impact::remaining_quorum;
 pub(super) use outcome::first_answer;
 pub(super) use preview::REQUEST_BYTES_MAX;
 pub use preview::preview_to_wire;
+pub(super) use read_audit::audit_customer_read;
+pub use read_audit::submit_read_audits;
 pub(super) use search::has_any;
-pub(super) use traces::audit_customer_read;
-pub use traces::submit_read_audits;
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -69,7 +69,7 @@ use proto::api::v1::reads_server::Reads;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::{Request, Response, Status};
 
-use crate::api::intake::{caller, who};
+use crate::api::intake::{authenticated_caller, caller};
 use crate::api::permissions::{READER_ROLES, STATS_READER_ROLES, scope_of};
 use crate::island::Islands;
 use crate::node::Node;
@@ -91,7 +91,7 @@ pub enum Viewer<'a> {
     /// A caller, who may be scoped to part of the centre.
     Caller(&'a PrincipalId),
     /// Like `Caller`, but for statistics only.
-    Counter(&'a PrincipalId),
+    Statistics(&'a PrincipalId),
     /// No scope applies: the access table denies scoped callers, the data is the caller's own, or
     /// the result stays inside this node.
     Unscoped,
@@ -102,7 +102,7 @@ impl Viewer<'_> {
         let scope = match self {
             Self::Caller(principal) => scope_of(centre, principal, READER_ROLES),
             // A caller with a full read role keeps that role's scope.
-            Self::Counter(principal) => scope_of(centre, principal, READER_ROLES)
+            Self::Statistics(principal) => scope_of(centre, principal, READER_ROLES)
                 .or_else(|_| scope_of(centre, principal, STATS_READER_ROLES)),
             Self::Unscoped => Ok(Scope::default()),
         };
@@ -116,21 +116,21 @@ pub struct ReadsService<RT: AsyncRuntime> {
     records: Arc<RecordStore>,
     /// The islands that this node may have to merge.
     islands: Option<Islands<RT>>,
-    looks: Arc<Semaphore>,
-    reports: Arc<Semaphore>,
-    previews: Arc<Semaphore>,
+    scan_permits: Arc<Semaphore>,
+    report_permits: Arc<Semaphore>,
+    preview_permits: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
     fn clone(&self) -> Self {
-        let Self { node, records, islands, looks, reports, previews } = self;
+        let Self { node, records, islands, scan_permits, report_permits, preview_permits } = self;
         Self {
             node: node.clone(),
             records: records.clone(),
             islands: islands.clone(),
-            looks: looks.clone(),
-            reports: reports.clone(),
-            previews: previews.clone(),
+            scan_permits: scan_permits.clone(),
+            report_permits: report_permits.clone(),
+            preview_permits: preview_permits.clone(),
         }
     }
 }
@@ -138,8 +138,9 @@ impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
         let turns = |count| Arc::new(Semaphore::new(count));
-        let (looks, reports, previews) = (turns(CONCURRENT_SCANS_MAX), turns(1), turns(1));
-        Self { node, records, islands: None, looks, reports, previews }
+        let (scan_permits, report_permits, preview_permits) =
+            (turns(CONCURRENT_SCANS_MAX), turns(1), turns(1));
+        Self { node, records, islands: None, scan_permits, report_permits, preview_permits }
     }
 
     /// Makes reads report unmerged records of this node's own islands as missing.
@@ -153,7 +154,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
     /// If `linearizable`, waits until this replica has applied everything committed before the
     /// call.
-    async fn current(&self, linearizable: bool) -> Result<(), Status> {
+    async fn read_barrier(&self, linearizable: bool) -> Result<(), Status> {
         if linearizable {
             let caught_up = self.node.catch_up().await;
             drop(caught_up.map_err(|why| Status::unavailable(why.to_string()))?);
@@ -168,23 +169,23 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         viewer: Viewer<'_>,
         take: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
     ) -> Result<(api::Freshness, T), Status> {
-        let known = self.node.freshness();
+        let freshness = self.node.freshness();
         let view = self.node.state().view();
         let taken = take(view.centre(), &viewer.scope(view.centre())?)?;
-        Ok((freshness::to_wire(&self.node, known, &view), taken))
+        Ok((freshness::to_wire(&self.node, freshness, &view), taken))
     }
 
-    async fn take<T>(
+    async fn read_state<T>(
         &self,
         viewer: Viewer<'_>,
         linearizable: bool,
         take: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
     ) -> Result<(api::Freshness, T), Status> {
-        self.current(linearizable).await?;
+        self.read_barrier(linearizable).await?;
         self.read_current_state(viewer, take)
     }
 
-    async fn turn(turns: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
+    async fn acquire_permit(turns: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
         let turn = RT::timeout(PERMIT_TIMEOUT, turns.clone().acquire_owned()).await;
         let busy = || Status::unavailable("this node is busy with other queries; try again");
         // The semaphore is never closed.
@@ -193,7 +194,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
     /// Forks the tables, extracts further data with `take`, and runs `answer` on a blocking thread.
     /// Both closures receive the viewer's scope.
-    pub async fn look<T, A>(
+    pub async fn scan<T, A>(
         &self,
         viewer: Viewer<'_>,
         linearizable: bool,
@@ -206,8 +207,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     {
         // Catch up before taking a permit, so that a read stalled without a leader does not block
         // dashboards.
-        self.current(linearizable).await?;
-        let turn = Self::turn(&self.looks).await?;
+        self.read_barrier(linearizable).await?;
+        let turn = Self::acquire_permit(&self.scan_permits).await?;
         let (freshness, (taken, scope, board)) = self
             .read_current_state(viewer, |centre, scope| {
                 Ok((take(centre, scope)?, scope.clone(), centre.board()))
@@ -266,7 +267,7 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         &self,
         request: Request<api::ListContactsRequest>,
     ) -> Result<Response<api::ListContactsResponse>, Status> {
-        let (caller, is_export) = (who(&request)?, access::is_export(&request));
+        let (caller, is_export) = (authenticated_caller(&request)?, access::is_export(&request));
         let request = request.into_inner();
         let found = self.contacts(&caller.principal, request.clone()).await?;
         access::audit_live_list(&self.node, &caller, request, is_export, &found).await?;
@@ -277,7 +278,7 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         &self,
         request: Request<api::GetContactRequest>,
     ) -> Result<Response<api::GetContactResponse>, Status> {
-        let (caller, request) = (who(&request)?, request.into_inner());
+        let (caller, request) = (authenticated_caller(&request)?, request.into_inner());
         let id = request.contact.clone();
         let found = self.contact(&caller.principal, request).await?;
         access::audit_record(&self.node, &caller, &id, &found).await?;
@@ -303,14 +304,14 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         request: Request<api::GetRulesRequest>,
     ) -> Result<Response<api::GetRulesResponse>, Status> {
         let caller = caller(&request)?;
-        let rules = self.take(Viewer::Unscoped, true, |centre, _| {
+        let rules = self.read_state(Viewer::Unscoped, true, |centre, _| {
             // Scoped callers get the same subset as agents.
             let scope = scope_of(centre, &caller, READER_ROLES);
             let reads_all = scope.is_ok_and(|scope| scope.is_everything());
             Ok(if reads_all {
                 configuration::rules_to_wire(centre)
             } else {
-                configuration::choices(centre)
+                configuration::agent_codes(centre)
             })
         });
         let (_, rules) = rules.await?;
@@ -349,7 +350,7 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         &self,
         request: Request<api::ListRecordsRequest>,
     ) -> Result<Response<api::ListRecordsResponse>, Status> {
-        let (caller, is_export) = (who(&request)?, access::is_export(&request));
+        let (caller, is_export) = (authenticated_caller(&request)?, access::is_export(&request));
         let request = request.into_inner();
         let found = self.closed_contacts(&caller.principal, request.clone()).await?;
         access::audit_search(&self.node, &caller, request, is_export, &found).await?;
@@ -375,7 +376,7 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         &self,
         request: Request<api::ListWebhooksRequest>,
     ) -> Result<Response<api::ListWebhooksResponse>, Status> {
-        let caller = who(&request)?;
+        let caller = authenticated_caller(&request)?;
         self.webhooks(&caller, request.into_inner()).await.map(Response::new)
     }
 
@@ -383,7 +384,9 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         &self,
         request: Request<api::PreviewRequest>,
     ) -> Result<Response<api::PreviewResponse>, Status> {
-        self.preview_of(who(&request)?, request.into_inner()).await.map(Response::new)
+        self.preview_of(authenticated_caller(&request)?, request.into_inner())
+            .await
+            .map(Response::new)
     }
 
     async fn get_outcome(
@@ -426,10 +429,10 @@ fn parse<T>(
     id.map(|id| new(&id)).transpose().map_err(malformed)
 }
 
-pub(super) fn page_rows(asked: u32) -> Result<usize, Status> {
-    match asked {
+pub(super) fn page_rows(requested: u32) -> Result<usize, Status> {
+    match requested {
         0 => Ok(PAGE_ROWS as usize),
-        1..=PAGE_ROWS_MAX => Ok(asked as usize),
+        1..=PAGE_ROWS_MAX => Ok(requested as usize),
         _ => Err(Status::invalid_argument(format!(
             "the page size must be at most {PAGE_ROWS_MAX} rows"
         ))),
@@ -439,18 +442,18 @@ pub(super) fn page_rows(asked: u32) -> Result<usize, Status> {
 /// Validates a search text and [folds](language::fold) it for comparison.
 pub(super) fn parse_search_text(text: &str) -> Result<String, Status> {
     if text.len() > LABEL_BYTES_MAX {
-        let words = format!("the search text must be at most {LABEL_BYTES_MAX} bytes long");
-        return Err(Status::invalid_argument(words));
+        let message = format!("the search text must be at most {LABEL_BYTES_MAX} bytes long");
+        return Err(Status::invalid_argument(message));
     }
     Ok(language::fold(text))
 }
 
 /// Checks that `word`, if present, is one of `words`.
-fn one_of(word: Option<&str>, what: &str, words: &[&'static str]) -> Result<(), Status> {
+fn one_of(word: Option<&str>, what: &str, message: &[&'static str]) -> Result<(), Status> {
     match word {
-        Some(word) if !words.contains(&word) => {
-            let words = words.join(", ");
-            Err(Status::invalid_argument(format!("{what} must be one of: {words}")))
+        Some(word) if !message.contains(&word) => {
+            let message = message.join(", ");
+            Err(Status::invalid_argument(format!("{what} must be one of: {message}")))
         }
         _ => Ok(()),
     }

@@ -19,7 +19,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let id = <[u8; 16]>::try_from(&*request.id)
             .map_err(|_| Status::invalid_argument("a request id must be 16 bytes long"))?;
         let id = RequestId(u128::from_be_bytes(id));
-        let taken = self.take(Viewer::Unscoped, request.linearizable, |centre, _| {
+        let taken = self.read_state(Viewer::Unscoped, request.linearizable, |centre, _| {
             // Knowing the random request id proves that the caller made the request.
             Ok(first_answer(centre, id))
         });

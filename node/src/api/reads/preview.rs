@@ -13,7 +13,9 @@ use acd::codec::{
 use acd::command::Submission;
 use acd::ids::{ContactId, PrincipalId};
 use acd::limits::COMMANDS_PER_ENTRY_MAX;
-use acd::preview::{AgentFate, Fate, FateState, Newcomers, Preview, Staffing};
+use acd::preview::{
+    AgentPrediction, ContactPrediction, Newcomers, PredictedState, Preview, Staffing,
+};
 use acd::rejection::Rejection;
 use acd::roles;
 use acd::text::Label;
@@ -28,7 +30,7 @@ use tonic::Status;
 use super::cluster::agent_counts;
 use super::outcome::answer_to_wire;
 use super::{ReadsService, Viewer, malformed, parse};
-use crate::api::sight::{Choice, VisibleScope, has_queue};
+use crate::api::visibility::{ScopedEventFilter, VisibleScope, has_queue};
 use crate::rpc::Caller;
 
 /// Maximum request size in bytes: a full log entry of commands at 800 bytes each.
@@ -59,17 +61,18 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: Caller,
         request: api::PreviewRequest,
     ) -> Result<api::PreviewResponse, Status> {
-        let Caller { principal, proof, .. } = caller;
-        if proof.is_program() {
-            let words = "API keys cannot run management commands, so they cannot request a preview";
-            return Err(Status::permission_denied(words));
+        let Caller { principal, credential, .. } = caller;
+        if credential.is_api_key() {
+            let message =
+                "API keys cannot run management commands, so they cannot request a preview";
+            return Err(Status::permission_denied(message));
         }
         let linearizable = request.linearizable;
         let plan = PreviewPlan::of(&principal, request)?;
-        self.current(linearizable).await?;
-        let turn = Self::turn(&self.previews).await?;
+        self.read_barrier(linearizable).await?;
+        let turn = Self::acquire_permit(&self.preview_permits).await?;
         let service = self.clone();
-        let (tell, told) = oneshot::channel();
+        let (sender, response) = oneshot::channel();
         // Use a separate task, so that a client cannot skip the pause by disconnecting.
         drop(RT::spawn(async move {
             let previewed = RT::spawn_blocking(move || {
@@ -80,11 +83,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 .await
                 .unwrap_or_else(|error| (Err(Status::internal(error.to_string())), Duration::ZERO));
             // The caller may have disconnected.
-            let _ = tell.send(answer);
+            let _ = sender.send(answer);
             RT::sleep(held * PAUSE_FACTOR).await;
             drop(turn);
         }));
-        told.await.map_err(|error| Status::internal(error.to_string()))?
+        response.await.map_err(|error| Status::internal(error.to_string()))?
     }
 
     fn preview_now(
@@ -102,9 +105,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             if !needed.iter().any(|needed| roles.any_of(*needed)) {
                 return Ok(None);
             }
-            let begun = RT::Instant::now();
+            let started = RT::Instant::now();
             let copy = centre.clone();
-            *held = begun.elapsed();
+            *held = started.elapsed();
             Ok(Some((copy, scope.clone())))
         });
         let (freshness, copied) = copied?;
@@ -116,32 +119,35 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let (freshness, answers) = (Some(freshness), refused.collect());
             return Ok(api::PreviewResponse { freshness, answers, ..Default::default() });
         };
-        let (begun, commands) = (RT::Instant::now(), submissions.len());
-        let in_time = submissions.into_iter().take_while(|_| begun.elapsed() < PREVIEW_TIME_BUDGET);
+        let (started, commands) = (RT::Instant::now(), submissions.len());
+        let in_time =
+            submissions.into_iter().take_while(|_| started.elapsed() < PREVIEW_TIME_BUDGET);
         let preview = copy.preview(LogTime(freshness.now_ms), in_time);
         if preview.answers.len() < commands {
-            let words = format!(
+            let message = format!(
                 "the preview exceeded its time limit of {} s: send fewer commands",
                 PREVIEW_TIME_BUDGET.as_secs()
             );
-            return Err(Status::out_of_range(words));
+            return Err(Status::out_of_range(message));
         }
         let mut preview = preview.after(after);
-        let mut choice =
-            Choice::new(VisibleScope::new(&scope, self.node.state()), self.records.clone());
+        let mut choice = ScopedEventFilter::new(
+            VisibleScope::new(&scope, self.node.state()),
+            self.records.clone(),
+        );
         preview.events.retain_mut(|event| {
-            if !choice.has(event) {
+            if !choice.check_visible(event) {
                 return false;
             }
-            if let Cow::Owned(told) = choice.told(event) {
-                *event = told;
+            if let Cow::Owned(response) = choice.redact(event) {
+                *event = response;
             }
             true
         });
-        let mut told = preview_to_wire(freshness, &preview);
-        told.staffing.retain(|staffing| has_queue(&scope, &staffing.queue));
-        told.newcomers.retain(|newcomers| has_queue(&scope, &newcomers.queue));
-        Ok(told)
+        let mut response = preview_to_wire(freshness, &preview);
+        response.staffing.retain(|staffing| has_queue(&scope, &staffing.queue));
+        response.newcomers.retain(|new_arrivals| has_queue(&scope, &new_arrivals.queue));
+        Ok(response)
     }
 }
 
@@ -149,19 +155,19 @@ impl PreviewPlan {
     fn of(principal: &PrincipalId, request: api::PreviewRequest) -> Result<Self, Status> {
         let api::PreviewRequest { linearizable: _, commands, reason, after_ms } = request;
         if !(1..=COMMANDS_PER_ENTRY_MAX).contains(&commands.len()) {
-            let words = format!("a preview must have 1 to {COMMANDS_PER_ENTRY_MAX} commands");
-            return Err(Status::invalid_argument(words));
+            let message = format!("a preview must have 1 to {COMMANDS_PER_ENTRY_MAX} commands");
+            return Err(Status::invalid_argument(message));
         }
         let after = Millis(after_ms);
         if after > SIMULATED_TIME_MAX {
-            let words = format!("a preview can simulate at most {} ms", SIMULATED_TIME_MAX.0);
-            return Err(Status::invalid_argument(words));
+            let message = format!("a preview can simulate at most {} ms", SIMULATED_TIME_MAX.0);
+            return Err(Status::invalid_argument(message));
         }
         let reason = parse(reason, Label::new)?;
         let submission = |command: stored::AnyCommand| {
             let command = command_from_stored(command).map_err(malformed)?;
-            match command.terms().sent_by.not_streamed() {
-                Some(words) => Err(Status::invalid_argument(words)),
+            match command.metadata().sent_by.not_streamed() {
+                Some(message) => Err(Status::invalid_argument(message)),
                 None => {
                     let submission = Submission::new(principal.clone(), command);
                     Ok(Submission { reason: reason.clone(), ..submission })
@@ -175,12 +181,14 @@ impl PreviewPlan {
 
 /// Encodes a preview whose events have already been filtered for the caller.
 pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::PreviewResponse {
-    let fate = |(fate, contacts): (Fate, Vec<&ContactId>)| wire::Fate {
+    let fate = |(fate, contacts): (ContactPrediction, Vec<&ContactId>)| wire::Fate {
         queue: fate.queue.to_string(),
         callback: fate.is_callback,
         state: Some(match fate.state {
-            FateState::Live(stage) => wire::fate::State::Stage(stage.to_owned()),
-            FateState::Over(outcome) => wire::fate::State::Outcome(outcome_to_stored(&outcome)),
+            PredictedState::Live(stage) => wire::fate::State::Stage(stage.to_owned()),
+            PredictedState::Over(outcome) => {
+                wire::fate::State::Outcome(outcome_to_stored(&outcome))
+            }
         }),
         contacts: contacts.len() as u64,
         first: contacts.into_iter().take(LISTED_CONTACTS_MAX).map(ToString::to_string).collect(),
@@ -190,13 +198,13 @@ pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::Pre
         before: Some(agent_counts(before)),
         after: Some(agent_counts(after)),
     };
-    let agent_fate = |AgentFate { agent, presence, once_free, left }| wire::AgentFate {
+    let agent_fate = |AgentPrediction { agent, presence, once_free, left }| wire::AgentFate {
         agent: agent.to_string(),
         presence: presence.to_owned(),
         once_free,
         left,
     };
-    let newcomers = |Newcomers { queue, channels, fate }| wire::Newcomers {
+    let new_arrivals = |Newcomers { queue, channels, fate }| wire::Newcomers {
         queue: queue.to_string(),
         channels: channels.iter().map(channel_to_stored).collect(),
         fate: Some(overflow_to_stored(&fate)),
@@ -209,6 +217,6 @@ pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::Pre
         fates: preview.fates().into_iter().map(fate).collect(),
         staffing: preview.staffing().into_iter().map(staffing).collect(),
         agents: preview.agents().into_iter().map(agent_fate).collect(),
-        newcomers: preview.newcomers().into_iter().map(newcomers).collect(),
+        newcomers: preview.newcomers().into_iter().map(new_arrivals).collect(),
     }
 }

@@ -21,8 +21,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::ListQueuesRequest,
     ) -> Result<api::ListQueuesResponse, Status> {
         let queue = parse(request.queue, QueueId::new)?;
-        let looked = self.look(
-            Viewer::Counter(caller),
+        let scan = self.scan(
+            Viewer::Statistics(caller),
             request.linearizable,
             |centre, scope| match queue {
                 Some(id) if centre.queue(&id).is_none() || !scope.has_queue(&id) => {
@@ -32,7 +32,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             },
             |board, scope, queue| statuses(board, scope, queue.as_ref()),
         );
-        let (freshness, queues) = looked.await?;
+        let (freshness, queues) = scan.await?;
         Ok(api::ListQueuesResponse { freshness: Some(freshness), queues })
     }
 }

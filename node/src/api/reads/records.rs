@@ -15,20 +15,20 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use super::contacts::matching_live_contacts;
-use super::customers::Customers;
-use super::paged::{self, Wanted};
-use super::places::Places;
+use super::customers::CustomerLookup;
+use super::list_position::ListPositions;
+use super::pagination::{self, PageRequest};
 use super::repeats::RepeatFilter;
 use super::report::targets;
-use super::search::{Search, has_any};
-use super::unreached::Unreached;
-use super::words::{Memory, Remembered};
+use super::search::{SearchPlan, has_any};
+use super::text_search::{TextMatcher, TextQuery};
+use super::unreached::UnreachedFilter;
 use super::{ReadsService, Viewer, page_rows};
-use crate::api::caught_up::knows_erased;
-use crate::api::sight::VisibleScope;
-use crate::api::ways::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
+use crate::api::catch_up::ensure_erasures_applied;
+use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
+use crate::api::visibility::VisibleScope;
 use crate::storage::StorageError;
-use crate::storage::records::{By, Expiry, Forgotten, LoggedRecord, RecordStore, cursor_of};
+use crate::storage::records::{By, ErasedCustomers, Expiry, LoggedRecord, RecordStore, cursor_of};
 
 /// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
 /// are retained or the query has no start time.
@@ -46,7 +46,7 @@ fn recorded_before(centre: &Centre, end: LogTime) -> LogTime {
         true => LogTime(end.0.saturating_add(acd::limits::EVENT_AGE_MAX.0)),
         false => end,
     };
-    let islands = centre.given_back().filter(|given| given.island.began < end);
+    let islands = centre.merges().filter(|given| given.island.began < end);
     islands.map(|given| given.at.plus(Millis(1))).fold(end, LogTime::max)
 }
 
@@ -56,10 +56,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::ListRecordsRequest,
     ) -> Result<api::ListRecordsResponse, Status> {
-        let Search { mut filter, by, time, is_of_number, repeats } = Search::parse(&request)?;
-        let remembered = Remembered::parse(&request)?;
-        knows_erased(&self.node).await?;
-        let wanted = Wanted {
+        let SearchPlan { mut filter, by, time, is_drill_down, repeats } =
+            SearchPlan::parse(&request)?;
+        let remembered = TextQuery::parse(&request)?;
+        ensure_erasures_applied(&self.node).await?;
+        let wanted = PageRequest {
             by,
             from: time.start,
             to: time.end,
@@ -68,23 +69,23 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             newest_first: request.newest_first,
         };
         // These filters also depend on contacts that close after the period.
-        let looks_ahead = is_of_number || repeats.is_some() || request.unreached;
+        let looks_ahead = is_drill_down || repeats.is_some() || request.unreached;
         let is_partial = self.is_incomplete_before(if looks_ahead { LogTime(u64::MAX) } else { time.end })
             // A customer's records include the live contacts, so none of those can be missed.
             || request.customer.is_none() && self.awaits_hang_ups_before(time.end);
         let (records, state) = (self.records.clone(), self.node.state().clone());
-        let looked = self.look(
+        let scan = self.scan(
             Viewer::Caller(caller),
             request.linearizable,
             |centre, _| {
-                let (targets, to) = match is_of_number {
+                let (targets, to) = match is_drill_down {
                     true => (targets(centre), time.end),
                     false => (BTreeMap::new(), recorded_before(centre, time.end)),
                 };
-                Ok((Forgotten::by(centre), targets, to, centre.now(), centre.retention()))
+                Ok((ErasedCustomers::by(centre), targets, to, centre.now(), centre.retention()))
             },
             move |board, scope, (forgotten, targets, to, now, keep)| {
-                let sight = VisibleScope::new(scope, &state);
+                let visible_scope = VisibleScope::new(scope, &state);
                 let mut wanted = wanted;
                 if let Some(customer) = &request.customer {
                     let names = language::numbers::recorded_names(board, customer);
@@ -93,65 +94,72 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     }
                     filter.customer = Some(names);
                 }
-                if let Some(number) = &mut filter.number {
+                if let Some(number) = &mut filter.figure {
                     number.targets = targets;
                 }
                 let recent = state.recent_records();
-                let ways = HistoryReader::new(&records, recent.iter().map(Arc::as_ref));
-                let mut places =
-                    Places::new(&records, &recent, &ways, &filter, is_of_number, &wanted.by);
+                let histories = HistoryReader::new(&records, recent.iter().map(Arc::as_ref));
+                let mut places = ListPositions::new(
+                    &records,
+                    &recent,
+                    &histories,
+                    &filter,
+                    is_drill_down,
+                    &wanted.by,
+                );
                 // Late records, later amendments and a customer's earlier contacts also affect the
                 // result.
-                let since = wanted.from.0.saturating_sub(repeats.map_or(0, |(_, within)| within.0));
+                let since = wanted.from.0.saturating_sub(repeats.map_or(0, |(_, window)| window.0));
                 let incomplete =
-                    is_partial || records.may_lack(&(LogTime(since)..LogTime(u64::MAX)));
+                    is_partial || records.may_be_incomplete(&(LogTime(since)..LogTime(u64::MAX)));
                 let deleted = deleted_before(wanted.from, now, keep);
                 // Skip expired contacts, except in a drill-down, where a retained contact may be
                 // positioned at a history chunk from before the cutoff.
-                let kept = if is_of_number { LogTime(0) } else { Expiry::at(now, keep).contacts };
-                let (by, from) = (records.findable(wanted.by), wanted.from.max(kept));
-                let wanted = Wanted { by, from, to, ..wanted };
+                let retained_since =
+                    if is_drill_down { LogTime(0) } else { Expiry::at(now, keep).contacts };
+                let (by, from) = (records.usable_key(wanted.by), wanted.from.max(retained_since));
+                let wanted = PageRequest { by, from, to, ..wanted };
                 let (queue, channel) = (filter.queue.as_ref(), filter.channel);
-                let customers = || Customers::new(&records, &recent);
-                let repeats = repeats.map(|(kind, within)| RepeatFilter {
+                let customers = || CustomerLookup::new(&records, &recent);
+                let repeats = repeats.map(|(kind, window)| RepeatFilter {
                     customers: customers(),
                     queue,
                     channel,
                     kind,
-                    within,
+                    window,
                     now,
                 });
-                let unreached = request.unreached.then(|| Unreached::new(customers(), board));
-                let memory = remembered.map(|it| Memory::new(it, &records, &recent));
+                let unreached = request.unreached.then(|| UnreachedFilter::new(customers(), board));
+                let memory = remembered.map(|it| TextMatcher::new(it, &records, &recent));
                 let is_shown = |record: &ContactRecord| {
                     (request.consultations || record.consult_of.is_none())
-                        && sight.is_record_visible(record)
+                        && visible_scope.is_record_visible(record)
                 };
                 let mut contact_at = |logged: &LoggedRecord| -> Result<_, StorageError> {
                     let Some(own) = places.contact_at(logged)? else { return Ok(None) };
                     let Record::Contact(record) = &own.record else { return Ok(None) };
-                    if !is_shown(record) || forgotten.has(own.index, record) {
+                    if !is_shown(record) || forgotten.must_erase(own.index, record) {
                         return Ok(None);
                     }
                     if let Some(repeats) = &repeats
-                        && !repeats.has(&own, record)?
+                        && !repeats.matches(&own, record)?
                     {
                         return Ok(None);
                     }
                     let is_listed = |other: &ContactRecord| -> Result<bool, StorageError> {
-                        Ok(is_shown(other) && places.has(other)?)
+                        Ok(is_shown(other) && places.check_listed(other)?)
                     };
                     if let Some(unreached) = &unreached
-                        && !unreached.has(&own, record, is_listed)?
+                        && !unreached.matches(&own, record, is_listed)?
                     {
                         return Ok(None);
                     }
                     if let Some(memory) = &memory
-                        && !memory.has(record)?
+                        && !memory.matches(record)?
                     {
                         return Ok(None);
                     }
-                    Ok(Some((cursor_of(logged), sight.told(record))))
+                    Ok(Some((cursor_of(logged), visible_scope.redact(record))))
                 };
                 let mut failure = None;
                 let pick = |logged: &LoggedRecord| {
@@ -160,9 +168,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         None
                     })
                 };
-                let page = match is_of_number {
-                    true => paged::drill_down_page(&records, &recent, wanted, pick),
-                    false => paged::page(&records, &recent, wanted, pick),
+                let page = match is_drill_down {
+                    true => pagination::drill_down_page(&records, &recent, wanted, pick),
+                    false => pagination::page(&records, &recent, wanted, pick),
                 };
                 if let Some(error) = failure {
                     return Err(error);
@@ -177,7 +185,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         next = last;
                         break;
                     }
-                    contacts.push(full_record_to_wire(&records, &later, &ways, record, &mut room)?);
+                    contacts.push(full_record_to_wire(
+                        &records, &later, &histories, record, &mut room,
+                    )?);
                     last = Some(at);
                 }
                 let is_limited = filter.customer.is_some()
@@ -189,10 +199,16 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                             .customer
                             .as_ref()
                             .is_none_or(|names| has_any(&contact.customers(), names))
-                        && memory.as_ref().is_none_or(|memory| memory.has_live(contact))
+                        && memory.as_ref().is_none_or(|memory| memory.matches_live(contact))
                 };
                 let live = (request.live && is_limited).then(|| {
-                    matching_live_contacts(board, scope, request.consultations, &ways, is_wanted)
+                    matching_live_contacts(
+                        board,
+                        scope,
+                        request.consultations,
+                        &histories,
+                        is_wanted,
+                    )
                 });
                 Ok::<_, StorageError>(api::ListRecordsResponse {
                     freshness: None,
@@ -205,8 +221,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 })
             },
         );
-        let (freshness, page) = looked.await?;
-        let page = page.map_err(paged::refused)?;
+        let (freshness, page) = scan.await?;
+        let page = page.map_err(pagination::refused)?;
         Ok(api::ListRecordsResponse { freshness: Some(freshness), ..page })
     }
 }
@@ -230,11 +246,11 @@ fn group_recent_records<'a, 'b>(
 fn full_record_to_wire(
     records: &RecordStore,
     recent: &BTreeMap<ContactId, Vec<&LoggedRecord>>,
-    ways: &HistoryReader<'_>,
+    histories: &HistoryReader<'_>,
     mut record: ContactRecord,
     room: &mut usize,
 ) -> Result<api::RecordedContact, StorageError> {
-    ways.complete(&mut record, room)?;
+    histories.complete_history(&mut record, room)?;
     let on_disk = records.contact(&record.contact)?;
     let last = on_disk.last().map(|last| (last.index, last.ordinal));
     let is_later =
@@ -249,15 +265,15 @@ fn full_record_to_wire(
                 break;
             }
             Record::Contact(other) => is_after = other.seq == record.seq,
-            Record::Amendment(amendment) if record.arrived <= logged.stamp => {
+            Record::Amendment(amendment) if record.arrived <= logged.timestamp => {
                 match &amendment.what {
                     // History chunks are returned as part of the history.
                     Amended::Passage(_) => {}
                     Amended::WrappedUp(agent) if is_after => {
-                        append_late_wrap_up(&mut record, agent, logged.stamp);
+                        append_late_wrap_up(&mut record, agent, logged.timestamp);
                     }
                     Amended::WrappedUp(_) => {}
-                    _ => amendments.push((logged.stamp, amendment_to_stored(amendment))),
+                    _ => amendments.push((logged.timestamp, amendment_to_stored(amendment))),
                 }
             }
             _ => {}
@@ -290,22 +306,22 @@ mod tests {
         // The second contact is also rated before it closes.
         let all = [closed(1, 1_000), rated(10), rated(20), closed(2, 2_500), rated(30)];
         let logged = (1..).zip(all).map(|(index, record)| {
-            let stamp = LogTime(1_000 * index);
-            LoggedRecord { index, ordinal: 0, stamp, record }
+            let timestamp = LogTime(1_000 * index);
+            LoggedRecord { index, ordinal: 0, timestamp, record }
         });
         let all: Vec<_> = logged.collect();
         for on_disk in 0..=all.len() {
-            let (_folder, store) = store_of(&all[..on_disk]);
+            let (_dir, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let ways = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
+            let histories = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
             let ratings = |at: usize| {
                 let Record::Contact(record) = &all[at].record else { panic!("{:?}", all[at]) };
                 let later = group_recent_records([&**record].into_iter(), &recent);
                 let mut room = CHUNK_EVENTS_MAX;
-                let told = full_record_to_wire(
+                let wire_record = full_record_to_wire(
                     &store,
                     &later,
-                    &ways,
+                    &histories,
                     ContactRecord::clone(record),
                     &mut room,
                 );
@@ -313,7 +329,7 @@ mod tests {
                     Some(stored::amendment::What::Csat(score)) => score,
                     other => panic!("{other:?}"),
                 };
-                told.unwrap().amendments.into_iter().map(score).collect::<Vec<_>>()
+                wire_record.unwrap().amendments.into_iter().map(score).collect::<Vec<_>>()
             };
             assert_eq!((ratings(0), ratings(3)), (vec![10], vec![20, 30]), "{on_disk} on the disk");
         }

@@ -5,17 +5,17 @@ use std::ops::Range;
 
 use acd::channel::Channel;
 use acd::codec::{channel_from_stored, outcome_from_stored};
+use acd::customer_id::canonical;
 use acd::ids::{AgentId, QueueId, SiteId};
 use acd::limits::CUSTOMER_BYTES_MAX;
-use acd::naming::canonical;
 use acd::record::{ContactRecord, Outcome};
-use acd::report::{Counter, Number, Sums};
+use acd::report::{Counter, ReportFigure, Sums};
 use acd::time::{LogTime, Millis};
 use proto::api::v1 as api;
 use tonic::Status;
 
 use super::repeats::RepeatKind;
-use super::report::{expand_to_quarters, repeats_within};
+use super::report::{expand_to_quarters, repeat_window};
 use super::{malformed, parse};
 use crate::storage::records::{By, Mark, MarkScope};
 
@@ -32,7 +32,7 @@ impl DrillDownFigure {
         use api::CountedAs as As;
         let unknown = || Status::invalid_argument("`counted_as` does not name a report counter");
         let repeats = |kind| {
-            let within = repeats_within(repeat_days.unwrap_or(0))?;
+            let within = repeat_window(repeat_days.unwrap_or(0))?;
             Ok(Self::Repeats(kind, within))
         };
         let counter: Counter = match As::try_from(counted_as).map_err(|_| unknown())? {
@@ -40,7 +40,7 @@ impl DrillDownFigure {
             As::Repeat => return repeats(RepeatKind::Repeat),
             As::FirstContact => return repeats(RepeatKind::FirstContact),
             As::Resolved => return repeats(RepeatKind::Resolved),
-            As::TooEarly => return repeats(RepeatKind::TooEarly),
+            As::TooEarly => return repeats(RepeatKind::Undecided),
             As::UnknownCustomer => return repeats(RepeatKind::UnknownCustomer),
             As::Offered => |sums| sums.contacts.offered,
             As::Answered => |sums| sums.contacts.answered,
@@ -80,13 +80,13 @@ fn mark_of(counted_as: api::CountedAs) -> Option<Mark> {
 }
 
 /// Selects the contacts to return.
-pub(super) struct Filter {
+pub(super) struct RecordFilter {
     pub queue: Option<QueueId>,
     agent: Option<AgentId>,
     /// The contact's media site. Contacts that match `number` are returned too.
     site: Option<SiteId>,
     /// The report figure that contacts must count towards.
-    pub number: Option<Number>,
+    pub figure: Option<ReportFigure>,
     /// The names under which the customer may be recorded.
     pub customer: Option<Vec<String>>,
     /// The outcomes to match. Empty matches all.
@@ -98,18 +98,18 @@ pub(super) struct Filter {
     pub arrived_before: LogTime,
 }
 
-impl Filter {
+impl RecordFilter {
     /// Returns whether a contact matches, based on its own record alone.
-    pub fn has(&self, record: &ContactRecord) -> bool {
-        let Self { site, number, channel, .. } = self;
-        self.fits(record)
+    pub fn matches_record(&self, record: &ContactRecord) -> bool {
+        let Self { site, figure, channel, .. } = self;
+        self.matches_basic(record)
             && channel.is_none_or(|channel| record.channel == channel)
             && (site.as_ref() == Some(&record.site)
-                || number.as_ref().is_none_or(|number| number.counts(record)))
+                || figure.as_ref().is_none_or(|figure| figure.counts(record)))
     }
 
     /// Returns whether a contact passes all filters other than channel, site and report figure.
-    pub fn fits(&self, record: &ContactRecord) -> bool {
+    pub fn matches_basic(&self, record: &ContactRecord) -> bool {
         let Self { queue, agent, customer, outcomes, closed, arrived_before, .. } = self;
         closed.contains(&record.closed)
             && record.arrived < *arrived_before
@@ -126,20 +126,20 @@ pub(in crate::api) fn has_any(customers: &[String], names: &[String]) -> bool {
 }
 
 /// The query plan for a request.
-pub(super) struct Search {
-    pub filter: Filter,
+pub(super) struct SearchPlan {
+    pub filter: RecordFilter,
     /// The most selective index. `filter` also checks everything that the index guarantees.
     pub by: By,
     /// The period in which the contacts closed.
     pub time: Range<LogTime>,
     /// Whether `time` is instead the period in which the contacts counted. They may have closed
     /// later.
-    pub is_of_number: bool,
+    pub is_drill_down: bool,
     /// Restricts the search to one repeat-contact figure with the given window.
     pub repeats: Option<(RepeatKind, Millis)>,
 }
 
-impl Search {
+impl SearchPlan {
     pub fn parse(request: &api::ListRecordsRequest) -> Result<Self, Status> {
         let customer = request.customer.as_deref().map(|name| canonical(name).into_owned());
         if customer.as_ref().is_some_and(|customer| customer.len() > CUSTOMER_BYTES_MAX) {
@@ -183,11 +183,11 @@ impl Search {
             (.., Some(site)) => By::Site(site.clone()),
             _ => By::Time,
         };
-        let number = |counter, queue, agent, site, time| {
+        let figure = |counter, queue, agent, site, time| {
             let targets = BTreeMap::new();
-            Number { counter, queue, agent, site, time, targets }
+            ReportFigure { counter, queue, agent, site, time, targets }
         };
-        let is_of_number = matches!(counted, Some(DrillDownFigure::In(_)));
+        let is_drill_down = matches!(counted, Some(DrillDownFigure::In(_)));
         let repeats = match counted {
             Some(DrillDownFigure::Repeats(kind, within)) => Some((kind, within)),
             _ => None,
@@ -195,33 +195,33 @@ impl Search {
         if repeats.is_some() && (agent.is_some() || site.is_some()) {
             return Err(Status::invalid_argument("repeat contacts are reported for queues only"));
         }
-        let (queue, agent, site, number) = match counted {
+        let (queue, agent, site, figure) = match counted {
             Some(DrillDownFigure::In(counter)) => {
-                (None, None, None, Some(number(counter, queue, agent, site, time.clone())))
+                (None, None, None, Some(figure(counter, queue, agent, site, time.clone())))
             }
             _ => {
                 // A site's figures include callers from other sites whom its agents answered.
                 let any: Counter = |sums| u32::from(*sums != Sums::default());
                 let always = LogTime(0)..LogTime(u64::MAX);
-                let of_site = site.clone().map(|site| number(any, None, None, Some(site), always));
+                let of_site = site.clone().map(|site| figure(any, None, None, Some(site), always));
                 (queue, agent, site, of_site)
             }
         };
         let customer = customer.map(|name| vec![name]);
-        let closed = if is_of_number { LogTime(0)..LogTime(u64::MAX) } else { time.clone() };
+        let closed = if is_drill_down { LogTime(0)..LogTime(u64::MAX) } else { time.clone() };
         let arrived_before = LogTime(request.arrived_before_ms.unwrap_or(u64::MAX));
-        let filter = Filter {
+        let filter = RecordFilter {
             queue,
             agent,
             site,
-            number,
+            figure,
             customer,
             outcomes,
             channel,
             closed,
             arrived_before,
         };
-        Ok(Self { filter, by, time, is_of_number, repeats })
+        Ok(Self { filter, by, time, is_drill_down, repeats })
     }
 }
 
@@ -243,7 +243,7 @@ mod tests {
             closed: LogTime(2_000_000),
             ..contact(0)
         };
-        Search::parse(request).unwrap().filter.has(&record)
+        SearchPlan::parse(request).unwrap().filter.matches_record(&record)
     }
 
     #[test]
@@ -308,7 +308,7 @@ mod tests {
     #[test]
     fn search_uses_most_selective_index() {
         use api::CountedAs as As;
-        let by = |request: api::ListRecordsRequest| Search::parse(&request).unwrap().by;
+        let by = |request: api::ListRecordsRequest| SearchPlan::parse(&request).unwrap().by;
         let all = api::ListRecordsRequest::default;
         let (sales, lviv) = (QueueId::new("sales").unwrap(), SiteId::new("lviv").unwrap());
         let of_sales = || api::ListRecordsRequest { queue: Some("sales".to_owned()), ..all() };
@@ -358,7 +358,7 @@ mod tests {
         let agent = Some("anna".to_owned());
         let repeats_of_anna = api::ListRecordsRequest { agent, ..of(repeat, Some(7)) };
         let answered = api::CountedAs::Answered.into();
-        for wrong in [
+        for invalid in [
             of(0, None),
             of(99, None),
             of(repeat, None),
@@ -366,8 +366,8 @@ mod tests {
             of(answered, Some(7)),
             repeats_of_anna,
         ] {
-            assert!(Search::parse(&wrong).is_err(), "{wrong:?}");
+            assert!(SearchPlan::parse(&invalid).is_err(), "{invalid:?}");
         }
-        assert!(Search::parse(&of(repeat, Some(7))).is_ok());
+        assert!(SearchPlan::parse(&of(repeat, Some(7))).is_ok());
     }
 }

@@ -11,19 +11,19 @@ use acd::text::Label;
 use acd::time::LogTime;
 use tempfile::TempDir;
 
-use crate::seams::RealDisk;
+use crate::environment::RealDisk;
 use crate::storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 
 /// Creates a store in a temporary directory, with `records` in a single file, or no file if
 /// `records` is empty.
 pub(super) fn store_of(records: &[LoggedRecord]) -> (TempDir, RecordStore) {
-    let folder = tempfile::tempdir().unwrap();
-    let disk = Arc::new(RealDisk::new(folder.path()));
+    let dir = tempfile::tempdir().unwrap();
+    let disk = Arc::new(RealDisk::new(dir.path()));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     if let Some(last) = records.last() {
         store.write_segment(0..=last.index, records.to_vec()).unwrap();
     }
-    (folder, store)
+    (dir, store)
 }
 
 /// Returns the `Board` of a centre that uses the number plan of the given country code.

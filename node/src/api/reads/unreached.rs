@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acd::board::Board;
 use acd::channel::Channel;
-use acd::naming::{canonical, plain};
+use acd::customer_id::{canonical, plain};
 use acd::record::{self, ContactRecord, Record};
 use acd::text::Attributes;
 use acd::time::LogTime;
 
-use super::customers::Customers;
+use super::customers::CustomerLookup;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, cursor_of};
 
@@ -20,17 +20,17 @@ use crate::storage::records::{LoggedRecord, cursor_of};
 /// is assumed to belong to a company.
 const OTHER_CONTACTS_MAX: usize = 100;
 
-pub(super) struct Unreached<'a> {
-    customers: Customers<'a>,
+pub(super) struct UnreachedFilter<'a> {
+    customers: CustomerLookup<'a>,
     /// Provides the number plans.
     board: &'a Board,
     /// Customers with a live contact, keyed by each of their names.
-    present: BTreeMap<String, Vec<CustomerIdentifiers>>,
+    live_customers: BTreeMap<String, Vec<CustomerIdentifiers>>,
 }
 
-impl<'a> Unreached<'a> {
-    pub fn new(customers: Customers<'a>, board: &'a Board) -> Self {
-        let mut present: BTreeMap<String, Vec<CustomerIdentifiers>> = BTreeMap::new();
+impl<'a> UnreachedFilter<'a> {
+    pub fn new(customers: CustomerLookup<'a>, board: &'a Board) -> Self {
+        let mut live_customers: BTreeMap<String, Vec<CustomerIdentifiers>> = BTreeMap::new();
         for contact in board.contacts().filter(|contact| contact.consult_of().is_none()) {
             let names = CustomerIdentifiers::new(
                 board,
@@ -39,10 +39,10 @@ impl<'a> Unreached<'a> {
                 contact.customers(),
             );
             for name in names.all() {
-                present.entry(name.clone()).or_default().push(names.clone());
+                live_customers.entry(name.clone()).or_default().push(names.clone());
             }
         }
-        Self { customers, board, present }
+        Self { customers, board, live_customers }
     }
 
     /// Returns whether `contact` is its customer's last listed contact and no agent has answered
@@ -52,8 +52,8 @@ impl<'a> Unreached<'a> {
     ///
     /// # Errors
     ///
-    /// Returns any error from [`Customers::any`] or `is_listed`.
-    pub fn has(
+    /// Returns any error from [`CustomerLookup::any`] or `is_listed`.
+    pub fn matches(
         &self,
         logged: &LoggedRecord,
         contact: &ContactRecord,
@@ -81,7 +81,7 @@ impl<'a> Unreached<'a> {
                 }
                 Ok(contact.answered.is_some() || is_listed(contact)?)
             };
-            let later = logged.stamp..LogTime(u64::MAX);
+            let later = logged.timestamp..LogTime(u64::MAX);
             let has_ended = self.customers.any(name, later, Some(cursor_of(logged)), is_reached)?;
             if has_ended && others <= OTHER_CONTACTS_MAX {
                 return Ok(false);
@@ -91,8 +91,8 @@ impl<'a> Unreached<'a> {
     }
 
     fn is_customer_present(&self, names: &CustomerIdentifiers) -> bool {
-        let mut there = names.all().filter_map(|name| self.present.get(name)).flatten();
-        there.any(|other| names.is_same_customer(other))
+        let mut live = names.all().filter_map(|name| self.live_customers.get(name)).flatten();
+        live.any(|other| names.is_same_customer(other))
     }
 }
 
@@ -115,8 +115,8 @@ impl CustomerIdentifiers {
         let number = if channel == Channel::Outgoing { "to" } else { "from" };
         // A customer who was promised two callbacks may have left two numbers.
         let left = attributes.items(|name| name == number || name == "callback");
-        let known: Vec<_> = left.map(|(_, value)| canonical(value)).collect();
-        let is_number = |name: &String| known.iter().any(|number| number == name);
+        let callback_numbers: Vec<_> = left.map(|(_, value)| canonical(value)).collect();
+        let is_number = |name: &String| callback_numbers.iter().any(|number| number == name);
         let (numbers, ids): (Vec<String>, _) = names.into_iter().partition(is_number);
         // Some ingresses omit the `+` before the country code, whereas agents dial it.
         let abroad = numbers.iter().map(|number| plain(&format!("00{number}")).into_owned());
@@ -145,8 +145,8 @@ impl CustomerIdentifiers {
 
 /// Returns whether `number` is a PBX placeholder for a withheld number.
 fn is_withheld(number: &str) -> bool {
-    let alone = Attributes::default().behind("from", number);
-    alone.is_ok_and(|alone| record::customer(Channel::Voice, &alone).is_none())
+    let number_only = Attributes::default().with_prepended("from", number);
+    number_only.is_ok_and(|number_only| record::customer(Channel::Voice, &number_only).is_none())
 }
 
 #[cfg(test)]
@@ -161,19 +161,21 @@ mod tests {
     use proto::stored::v1 as stored;
 
     use super::*;
-    use crate::api::reads::places::Places;
-    use crate::api::reads::search::Search;
+    use crate::api::contact_history::HistoryReader;
+    use crate::api::reads::list_position::ListPositions;
+    use crate::api::reads::search::SearchPlan;
     use crate::api::reads::testing::{board_in, store_of};
-    use crate::api::ways::HistoryReader;
     use crate::storage::records::tests::contact;
-    use crate::storage::records::tests::passages::{declined, passage, passed};
+    use crate::storage::records::tests::history_chunks::{chunk_summary, declined, history_chunk};
 
     #[test]
     fn customer_answered_under_any_name_is_reached() {
         use Channel::{Outgoing, Voice};
         let named = |names: &[(&str, &str)]| {
             let mut names = names.iter();
-            names.try_fold(Attributes::default(), |all, (name, value)| all.before(name, value))
+            names.try_fold(Attributes::default(), |all, (name, value)| {
+                all.with_appended(name, value)
+            })
         };
         let (id, number) = (("customer", "C-17"), ("from", "0441234567"));
         let (withheld, left) = (("from", "anonymous"), ("callback", "0671234567"));
@@ -206,15 +208,16 @@ mod tests {
                     ..contact(2)
                 };
                 let logged = (1..).zip([&gave_up, &later]).map(|(index, record)| {
-                    let (stamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
-                    LoggedRecord { index, ordinal: 0, stamp, record: Record::Contact(record) }
+                    let (timestamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
+                    LoggedRecord { index, ordinal: 0, timestamp, record: Record::Contact(record) }
                 });
                 let all: Vec<_> = logged.collect();
-                let (_folder, store) = store_of(&all[..on_disk]);
+                let (_dir, store) = store_of(&all[..on_disk]);
                 let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-                let customers = Customers::new(&store, &recent);
-                let unreached = Unreached { customers, board: &board, present: BTreeMap::new() };
-                let is_unreached = unreached.has(&all[0], &gave_up, |_| Ok(false)).unwrap();
+                let customers = CustomerLookup::new(&store, &recent);
+                let unreached =
+                    UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+                let is_unreached = unreached.matches(&all[0], &gave_up, |_| Ok(false)).unwrap();
                 let (before, after) = (gave_up.customers(), later.customers());
                 let is_expected = !(is_same && is_answered);
                 assert_eq!(is_unreached, is_expected, "{before:?}, {after:?}, {on_disk} on disk");
@@ -227,7 +230,7 @@ mod tests {
         let call = |n: u64, channel: Channel, (name, number): (&str, &str)| ContactRecord {
             channel,
             answered: (channel == Channel::Outgoing).then_some(LogTime(2_000)),
-            attributes: Attributes::default().behind(name, number).unwrap(),
+            attributes: Attributes::default().with_prepended(name, number).unwrap(),
             ..contact(n)
         };
         let all = [
@@ -235,16 +238,17 @@ mod tests {
             call(2, Channel::Outgoing, ("to", "+380441234567")),
         ];
         let logged = (1..).zip(&all).map(|(index, record)| {
-            let (stamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
-            Arc::new(LoggedRecord { index, ordinal: 0, stamp, record: Record::Contact(record) })
+            let (timestamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
+            Arc::new(LoggedRecord { index, ordinal: 0, timestamp, record: Record::Contact(record) })
         });
         let recent: Vec<_> = logged.collect();
-        let (_folder, store) = store_of(&[]);
+        let (_dir, store) = store_of(&[]);
         for (board, is_listed) in [(Centre::new().board(), true), (board_in("380"), false)] {
-            let customers = Customers::new(&store, &recent);
-            let unreached = Unreached { customers, board: &board, present: BTreeMap::new() };
-            let has = unreached.has(&recent[0], &all[0], |_| Ok(false)).unwrap();
-            assert_eq!(has, is_listed);
+            let customers = CustomerLookup::new(&store, &recent);
+            let unreached =
+                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+            let matches = unreached.matches(&recent[0], &all[0], |_| Ok(false)).unwrap();
+            assert_eq!(matches, is_listed);
         }
     }
 
@@ -253,18 +257,18 @@ mod tests {
         let abandoned = |n: u64, site: &str| ContactRecord {
             site: SiteId::new(site).unwrap(),
             outcome: Outcome::Abandoned,
-            attributes: Attributes::default().behind("from", "+380441234567").unwrap(),
+            attributes: Attributes::default().with_prepended("from", "+380441234567").unwrap(),
             ..contact(n)
         };
-        let later = ContactRecord { passages: passed(2), ..abandoned(2, "kyiv") };
+        let later = ContactRecord { passages: chunk_summary(2), ..abandoned(2, "kyiv") };
         let all = [
             Record::Contact(Box::new(abandoned(1, "lviv"))),
-            passage(&later, 0, declined(Millis(10))),
+            history_chunk(&later, 0, declined(Millis(10))),
             Record::Contact(Box::new(later)),
         ];
         let logged = (1..).zip(all).map(|(index, record)| {
-            let stamp = LogTime(1_000 * index);
-            LoggedRecord { index, ordinal: 0, stamp, record }
+            let timestamp = LogTime(1_000 * index);
+            LoggedRecord { index, ordinal: 0, timestamp, record }
         });
         let all: Vec<_> = logged.collect();
         let request = api::ListRecordsRequest {
@@ -272,20 +276,21 @@ mod tests {
             outcomes: vec![stored::Outcome::Abandoned.into()],
             ..api::ListRecordsRequest::default()
         };
-        let Search { filter, by, .. } = Search::parse(&request).unwrap();
+        let SearchPlan { filter, by, .. } = SearchPlan::parse(&request).unwrap();
         let board = Centre::new().board();
         for on_disk in 0..=all.len() {
-            let (_folder, store) = store_of(&all[..on_disk]);
+            let (_dir, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let ways = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
-            let mut places = Places::new(&store, &recent, &ways, &filter, false, &by);
-            let customers = Customers::new(&store, &recent);
-            let unreached = Unreached { customers, board: &board, present: BTreeMap::new() };
+            let histories = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
+            let mut places = ListPositions::new(&store, &recent, &histories, &filter, false, &by);
+            let customers = CustomerLookup::new(&store, &recent);
+            let unreached =
+                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
             let mut listed = Vec::new();
             for logged in &all {
                 let Some(own) = places.contact_at(logged).unwrap() else { continue };
                 let Record::Contact(record) = &own.record else { panic!("{own:?}") };
-                if unreached.has(&own, record, |other| places.has(other)).unwrap() {
+                if unreached.matches(&own, record, |other| places.check_listed(other)).unwrap() {
                     listed.push(record.contact.to_string());
                 }
             }

@@ -16,10 +16,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &Caller,
         request: api::ListWebhooksRequest,
     ) -> Result<api::ListWebhooksResponse, Status> {
-        let taken = self.take(Viewer::Unscoped, request.linearizable, |centre, _| {
+        let taken = self.read_state(Viewer::Unscoped, request.linearizable, |centre, _| {
             // Only gateways themselves get the secrets, not API key clients calling through a
             // gateway.
-            let signs = !caller.proof.is_program()
+            let signs = !caller.credential.is_api_key()
                 && centre.roles_of(&caller.principal).contains(Role::Gateway);
             let webhooks = centre.webhooks().map(|webhook| match webhook_to_stored(webhook) {
                 webhook if signs => webhook,

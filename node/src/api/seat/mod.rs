@@ -1,11 +1,11 @@
 //! Data for the agent workspace beyond the session: screen pops, daily statistics, transfer
 //! targets, reassigned contacts and display names.
 
-mod card;
-mod day;
+mod csat_scores;
+mod daily_stats;
 mod names;
-mod opinions;
-mod returned;
+mod reassigned;
+mod screen_pop;
 mod targets;
 
 use std::sync::Arc;
@@ -16,23 +16,27 @@ use proto::api::v1 as api;
 use proto::api::v1::seat_server::Seat;
 use tonic::{Request, Response, Status};
 
-use self::day::Days;
+use self::daily_stats::DailyStatsCache;
 use super::intake::caller;
 use super::reads::{ReadsService, malformed};
-use crate::island::Beside;
+use crate::island::HostResources;
 use crate::storage::records::RecordStore;
 
-pub(super) struct SeatService<RT: AsyncRuntime> {
+pub(super) struct WorkspaceService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
     records: Arc<RecordStore>,
     /// On an island, provides the records from before the island began.
-    beside: Option<Beside>,
-    days: Days<RT::Instant>,
+    island_host: Option<HostResources>,
+    stats_cache: DailyStatsCache<RT::Instant>,
 }
 
-impl<RT: AsyncRuntime> SeatService<RT> {
-    pub fn new(reads: ReadsService<RT>, records: Arc<RecordStore>, beside: Option<Beside>) -> Self {
-        Self { reads, records, beside, days: Days::default() }
+impl<RT: AsyncRuntime> WorkspaceService<RT> {
+    pub fn new(
+        reads: ReadsService<RT>,
+        records: Arc<RecordStore>,
+        island_host: Option<HostResources>,
+    ) -> Self {
+        Self { reads, records, island_host, stats_cache: DailyStatsCache::default() }
     }
 }
 
@@ -42,19 +46,19 @@ fn agent<T>(request: &Request<T>) -> Result<AgentId, Status> {
 }
 
 #[tonic::async_trait]
-impl<RT: AsyncRuntime> Seat for SeatService<RT> {
+impl<RT: AsyncRuntime> Seat for WorkspaceService<RT> {
     async fn get_card(
         &self,
         request: Request<api::GetCardRequest>,
     ) -> Result<Response<api::Card>, Status> {
-        self.card(agent(&request)?, request.into_inner()).await.map(Response::new)
+        self.screen_pop(agent(&request)?, request.into_inner()).await.map(Response::new)
     }
 
     async fn get_day(
         &self,
         request: Request<api::GetDayRequest>,
     ) -> Result<Response<api::Day>, Status> {
-        self.day(agent(&request)?).await.map(Response::new)
+        self.daily_stats(agent(&request)?).await.map(Response::new)
     }
 
     async fn list_targets(
@@ -68,7 +72,7 @@ impl<RT: AsyncRuntime> Seat for SeatService<RT> {
         &self,
         request: Request<api::GetReturnedRequest>,
     ) -> Result<Response<api::Returned>, Status> {
-        self.returned(agent(&request)?, request.into_inner()).await.map(Response::new)
+        self.reassigned_contact(agent(&request)?, request.into_inner()).await.map(Response::new)
     }
 
     async fn get_names(

@@ -4,16 +4,16 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use super::SeatService;
+use super::WorkspaceService;
 use crate::api::reads::{Viewer, page_rows};
 
-impl<RT: AsyncRuntime> SeatService<RT> {
+impl<RT: AsyncRuntime> WorkspaceService<RT> {
     pub(super) async fn names(&self, request: api::GetNamesRequest) -> Result<api::Names, Status> {
         let api::GetNamesRequest { agents, queues, sites } = request;
         for ids in [&agents, &queues, &sites] {
             page_rows(u32::try_from(ids.len()).unwrap_or(u32::MAX))?;
         }
-        let looked = self.reads.look(
+        let scan = self.reads.scan(
             Viewer::Unscoped,
             false,
             |_, _| Ok(()),
@@ -23,7 +23,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
                 sites: board.names_of_sites(&sites),
             },
         );
-        let (_, names) = looked.await?;
+        let (_, names) = scan.await?;
         Ok(names)
     }
 }

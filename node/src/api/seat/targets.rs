@@ -10,26 +10,26 @@ use proto::api::v1 as api;
 use proto::api::v1::targets::{Colleague, Queue};
 use tonic::Status;
 
-use super::SeatService;
+use super::WorkspaceService;
 use crate::api::reads::{Viewer, parse_search_text};
 
 /// Maximum number of queues, and of colleagues, per response. Agents filter by name to find others.
 const ROWS_MAX: usize = 100;
 
-impl<RT: AsyncRuntime> SeatService<RT> {
+impl<RT: AsyncRuntime> WorkspaceService<RT> {
     pub(super) async fn targets(
         &self,
         agent: AgentId,
         request: api::ListTargetsRequest,
     ) -> Result<api::Targets, Status> {
         let text = parse_search_text(&request.filter)?;
-        let looked = self.reads.look(
+        let scan = self.reads.scan(
             Viewer::Unscoped,
             false,
             |_, _| Ok(()),
             move |board, _, ()| targets(board, &agent, &text),
         );
-        let (_, targets) = looked.await?;
+        let (_, targets) = scan.await?;
         Ok(targets)
     }
 }
@@ -61,8 +61,8 @@ fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
         in_service && agent.open_media() != Media::NONE
     };
     let colleagues = board.agents().filter(|agent| {
-        let is_there = agent.live_session().is_some() && agent.id() != own;
-        is_there && has_text(agent.id().as_str(), agent.name().as_str())
+        let is_present = agent.live_session().is_some() && agent.id() != own;
+        is_present && has_text(agent.id().as_str(), agent.name().as_str())
     });
     let mut colleagues: Vec<_> = colleagues.map(|agent| (!is_ready(agent), agent)).collect();
     colleagues.sort_by_cached_key(|(is_busy, agent)| {

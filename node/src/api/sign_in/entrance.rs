@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use acd::Centre;
 use acd::codec::{roles_to_stored, scope_to_stored};
-use acd::command::{DutyCommand, NewSession, Submission};
+use acd::command::{NewSession, OperationsCommand, Submission};
 use acd::ids::{AgentId, PrincipalId};
 use acd::limits::SESSION_MAX;
 use acd::roles::{Role, Roles};
@@ -15,8 +15,8 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use crate::node::Node;
-use crate::rpc::not_done;
-use crate::sessions::{Sessions, key_of, new_secret};
+use crate::rpc::not_started;
+use crate::sessions::{Sessions, hash_secret, new_secret};
 use crate::submit::Answer;
 
 /// Timeout for a quorum to confirm that this node has the current passwords.
@@ -39,7 +39,7 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
     pub async fn catch_up(&self) -> Result<(), Status> {
         match RT::timeout(QUORUM_TIMEOUT, self.node.catch_up()).await {
             Ok(Ok(_)) => Ok(()),
-            _ => Err(not_done("cannot verify the sign-in: no quorum; try again")),
+            _ => Err(not_started("cannot verify the sign-in: no quorum; try again")),
         }
     }
 
@@ -47,8 +47,8 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
     pub async fn submit(&self, submission: &Submission) -> Result<(), Status> {
         match self.node.router().call(submission).await {
             Answer::Committed { .. } => Ok(()),
-            Answer::Refused { message, .. } => Err(Status::failed_precondition(message)),
-            Answer::Unavailable { message, .. } => Err(not_done(&message)),
+            Answer::Rejected { message, .. } => Err(Status::failed_precondition(message)),
+            Answer::Unavailable { message, .. } => Err(not_started(&message)),
             Answer::Unknown { message } => Err(Status::unavailable(message)),
         }
     }
@@ -58,23 +58,23 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
     pub async fn sign_in(
         &self,
         principal: PrincipalId,
-        way: &str,
+        origin: &str,
         vouched: bool,
     ) -> Result<api::SignedIn, Status> {
-        let way = Label::new(way).map_err(|why| Status::internal(why.to_string()))?;
+        let origin = Label::new(origin).map_err(|why| Status::internal(why.to_string()))?;
         let secret = new_secret::<RT>();
-        let key = key_of(secret.as_bytes());
+        let key = hash_secret(secret.as_bytes());
         let expires = self.sessions.now(self.node.state().view().centre()).plus(SESSION_MAX);
         let session = Some(NewSession { key, expires, ssh_key: None, vouched });
-        let signs_in = DutyCommand::SignIn { way, session }.into();
+        let signs_in = OperationsCommand::SignIn { way: origin, session }.into();
         self.submit(&Submission::new(principal.clone(), signs_in)).await?;
-        let person = person(self.node.state().view().centre(), &principal, expires, vouched);
+        let person = user_profile(self.node.state().view().centre(), &principal, expires, vouched);
         Ok(api::SignedIn { secret, person: Some(person) })
     }
 }
 
 /// Returns the profile of a signed-in user.
-pub(super) fn person(
+pub(super) fn user_profile(
     centre: &Centre,
     principal: &PrincipalId,
     until: LogTime,
@@ -104,11 +104,11 @@ mod tests {
     use acd::scope::Scope;
 
     use super::*;
-    use crate::replica::State;
+    use crate::replica::ReplicaState;
 
     #[test]
     fn profile_includes_supervisor_scope() {
-        let (state, now) = (State::alone(10), LogTime(1_795_420_800_000));
+        let (state, now) = (ReplicaState::standalone(10), LogTime(1_795_420_800_000));
         let [olena, petro] = ["olena", "petro"].map(|who| PrincipalId::new(who).unwrap());
         let must = |command: Command| {
             state.apply(now, Submission::new(olena.clone(), command)).1.unwrap();
@@ -123,13 +123,13 @@ mod tests {
         }));
         let (principal, roles) = (petro.clone(), Roles::of(&[Role::Supervisor]));
         must(ConfigCommand::PutPrincipal { principal, roles, site: None, expected: None }.into());
-        let told = || {
-            let told = person(state.view().centre(), &petro, now, false);
-            [told.supervises, told.closes]
+        let profile = || {
+            let profile = user_profile(state.view().centre(), &petro, now, false);
+            [profile.supervises, profile.closes]
         };
-        assert_eq!(told(), [None, None]);
+        assert_eq!(profile(), [None, None]);
         let (principal, scope) = (petro.clone(), Scope { sites: vec![kyiv], ..Scope::default() });
         must(ConfigCommand::PutScope { principal, scope, expected: None }.into());
-        assert!(told().iter().all(|limit| limit.as_ref().unwrap().sites == ["kyiv"]));
+        assert!(profile().iter().all(|limit| limit.as_ref().unwrap().sites == ["kyiv"]));
     }
 }

@@ -6,7 +6,7 @@ use argon2::{Argon2, PasswordHasher, PasswordVerifier};
 
 /// A dummy hash that matches no password, so that verification takes equally long for users without
 /// one.
-const NOBODY: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+const DUMMY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// Hashes a new password.
 ///
@@ -21,8 +21,8 @@ pub(super) fn hash(password: &str, salt: [u8; 16]) -> Result<PasswordHash, Strin
 
 /// Returns whether `password` matches `hash`. Without a hash, takes equally long and returns
 /// `false`.
-pub(super) fn is_right(password: &str, hash: Option<&PasswordHash>) -> bool {
-    let hash = hash.map_or(NOBODY, PasswordHash::as_str);
+pub(super) fn verify(password: &str, hash: Option<&PasswordHash>) -> bool {
+    let hash = hash.map_or(DUMMY_HASH, PasswordHash::as_str);
     Argon2::default().verify_password(password.as_bytes(), hash).is_ok()
 }
 
@@ -32,15 +32,15 @@ mod tests {
 
     #[test]
     fn password_verifies_only_against_its_hash() {
-        let known = hash("correct horse battery", [7; 16]).unwrap();
-        let parameters = NOBODY.split_inclusive('$').take(4).collect::<String>();
+        let stored_hash = hash("correct horse battery", [7; 16]).unwrap();
+        let parameters = DUMMY_HASH.split_inclusive('$').take(4).collect::<String>();
         assert_eq!(parameters, "$argon2id$v=19$m=19456,t=2,p=1$");
-        assert!(known.as_str().starts_with(&parameters), "{}", known.as_str());
-        assert!(is_right("correct horse battery", Some(&known)));
-        assert!(!is_right("correct horse batterie", Some(&known)));
-        assert!(!is_right("", None));
-        assert_ne!(hash("correct horse battery", [8; 16]).unwrap(), known);
-        let of_nobody = Argon2::default().verify_password(b"", NOBODY);
+        assert!(stored_hash.as_str().starts_with(&parameters), "{}", stored_hash.as_str());
+        assert!(verify("correct horse battery", Some(&stored_hash)));
+        assert!(!verify("correct horse batterie", Some(&stored_hash)));
+        assert!(!verify("", None));
+        assert_ne!(hash("correct horse battery", [8; 16]).unwrap(), stored_hash);
+        let of_nobody = Argon2::default().verify_password(b"", DUMMY_HASH);
         assert_eq!(
             of_nobody,
             Err(argon2::password_hash::Error::PasswordInvalid),

@@ -17,7 +17,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use acd::command::{DutyCommand, Submission};
+use acd::command::{OperationsCommand, Submission};
 use acd::ids::PrincipalId;
 use acd::password::Invitation;
 use acd::ssh_key::PublicKey;
@@ -30,13 +30,13 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use self::entrance::{SignInRecorder, person};
+use self::entrance::{SignInRecorder, user_profile};
 use self::provider::RelyingParty;
-use self::tries::{SignInLimiter, Try};
-use super::intake::who;
+use self::tries::{SignInAttempt, SignInLimiter};
+use super::intake::authenticated_caller;
 use crate::identity::sha256;
 use crate::node::Node;
-use crate::rpc::{Caller, Proof, not_done};
+use crate::rpc::{Caller, CallerCredential, not_started};
 use crate::sessions::Sessions;
 use crate::submit::answer_to_wire;
 
@@ -48,34 +48,34 @@ const HASH_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 const BROWSER_ID_BYTES_MAX: usize = 64;
 
 pub(super) struct SignInService<RT: AsyncRuntime> {
-    entrance: SignInRecorder<RT>,
-    party: Arc<RelyingParty<RT>>,
-    tries: Arc<Mutex<SignInLimiter<RT::Instant>>>,
-    turns: Arc<Semaphore>,
+    recorder: SignInRecorder<RT>,
+    relying_party: Arc<RelyingParty<RT>>,
+    limiter: Arc<Mutex<SignInLimiter<RT::Instant>>>,
+    hash_permits: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> SignInService<RT> {
     pub fn new(node: Node<RT>, sessions: Sessions<RT>) -> Self {
-        let entrance = SignInRecorder { node, sessions };
-        let party = Arc::new(RelyingParty::new(entrance.clone()));
-        let turns = Arc::new(Semaphore::new(CONCURRENT_HASHES_MAX));
-        Self { entrance, party, tries: Arc::default(), turns }
+        let recorder = SignInRecorder { node, sessions };
+        let relying_party = Arc::new(RelyingParty::new(recorder.clone()));
+        let hash_permits = Arc::new(Semaphore::new(CONCURRENT_HASHES_MAX));
+        Self { recorder, relying_party, limiter: Arc::default(), hash_permits }
     }
 
     /// Applies the rate limit, so that throttled attempts do not cost a quorum round trip.
-    fn check(&self, tried: &Try) -> Result<(), Status> {
-        lock(&self.tries).check(tried, RT::Instant::now()).map_err(too_many)
+    fn check_rate_limit(&self, attempt: &SignInAttempt) -> Result<(), Status> {
+        lock(&self.limiter).check(attempt, RT::Instant::now()).map_err(rate_limit_error)
     }
 
     /// Applies the rate limit and counts this attempt.
-    fn count(&self, tried: &Try) -> Result<(), Status> {
-        lock(&self.tries).begin(tried, RT::Instant::now()).map_err(too_many)
+    fn count_attempt(&self, attempt: &SignInAttempt) -> Result<(), Status> {
+        lock(&self.limiter).record_attempt(attempt, RT::Instant::now()).map_err(rate_limit_error)
     }
 
-    async fn turn(&self) -> Result<OwnedSemaphorePermit, Status> {
-        match RT::timeout(HASH_PERMIT_TIMEOUT, self.turns.clone().acquire_owned()).await {
+    async fn acquire_permit(&self) -> Result<OwnedSemaphorePermit, Status> {
+        match RT::timeout(HASH_PERMIT_TIMEOUT, self.hash_permits.clone().acquire_owned()).await {
             Ok(Ok(turn)) => Ok(turn),
-            _ => Err(not_done("this node is handling too many sign-ins; try again")),
+            _ => Err(not_started("this node is handling too many sign-ins; try again")),
         }
     }
 
@@ -93,61 +93,66 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     }
 
     /// Verifies a password. Takes the same time whether or not the user exists.
-    async fn is_right(&self, tried: &Try, password: String) -> Result<bool, Status> {
+    async fn verify_password(
+        &self,
+        attempt: &SignInAttempt,
+        password: String,
+    ) -> Result<bool, Status> {
         if password.len() > password_policy::BYTES_MAX {
             return Ok(false);
         }
-        let turn = self.turn().await?;
-        self.count(tried)?;
-        let known = tried.name.as_ref().and_then(|principal| {
-            let view = self.entrance.node.state().view();
-            view.centre().password_of(principal).map(|known| known.hash.clone())
+        let turn = self.acquire_permit().await?;
+        self.count_attempt(attempt)?;
+        let stored = attempt.name.as_ref().and_then(|principal| {
+            let view = self.recorder.node.state().view();
+            view.centre().password_of(principal).map(|stored| stored.hash.clone())
         });
-        let is_known = known.is_some();
-        let (tries, asked) = (self.tries.clone(), tried.clone());
+        let is_known = stored.is_some();
+        let (tries, attempt_copy) = (self.limiter.clone(), attempt.clone());
         let is_right = move || {
-            let is_right = hashing::is_right(&password, known.as_ref());
+            let is_right = hashing::verify(&password, stored.as_ref());
             // Do this here so that a correct password never counts as a failure, even if the
             // gateway has cancelled the call.
             if is_right {
-                lock(&tries).on_success(&asked);
+                lock(&tries).on_success(&attempt_copy);
             }
             is_right
         };
         let is_right = Self::hash(turn, is_right).await?;
-        if let Some(principal) = tried.name.as_ref().filter(|_| is_known && !is_right) {
+        if let Some(principal) = attempt.name.as_ref().filter(|_| is_known && !is_right) {
             let why = "sign-in failed: incorrect password";
-            tracing::warn!(%principal, address = %tried.address, "{why}");
+            tracing::warn!(%principal, address = %attempt.address, "{why}");
         }
         Ok(is_right)
     }
 
     /// Returns the invitee and the invitation, if it is still valid or was already used.
     fn invitation(&self, key: &PublicKey) -> Option<(api::Person, Invitation)> {
-        let view = self.entrance.node.state().view();
-        let (centre, now) = (view.centre(), self.entrance.sessions.now(view.centre()));
-        let known = centre.invitation(key, now)?.clone();
-        Some((person(centre, &known.principal, now, false), known))
+        let view = self.recorder.node.state().view();
+        let (centre, now) = (view.centre(), self.recorder.sessions.now(view.centre()));
+        let stored = centre.invitation(key, now)?.clone();
+        Some((user_profile(centre, &stored.principal, now, false), stored))
     }
 
     /// Sets the invitee's password.
-    async fn choose(
+    async fn choose_password(
         &self,
         principal: &PrincipalId,
         invitation: PublicKey,
         password: String,
         address: IpAddr,
     ) -> Result<(), Status> {
-        let turn = self.turn().await?;
+        let turn = self.acquire_permit().await?;
         let salt: [u8; 16] = RT::thread_rng().random();
         let hash = Self::hash(turn, move || hashing::hash(&password, salt)).await?;
         let password = Some(hash.map_err(Status::internal)?);
-        let chooses = DutyCommand::SetPassword { invitation, password }.into();
-        let is_audited = self.entrance.node.state().view().centre().version() >= acd::trail::SINCE;
-        let way = acd::text::Label::new(&format!("invitation from {address}")).ok();
-        let way = way.filter(|_| is_audited);
-        self.entrance
-            .submit(&Submission { way, ..Submission::new(principal.clone(), chooses) })
+        let chooses = OperationsCommand::SetPassword { invitation, password }.into();
+        let is_audited =
+            self.recorder.node.state().view().centre().version() >= acd::audit_log::SINCE;
+        let origin = acd::text::Label::new(&format!("invitation from {address}")).ok();
+        let origin = origin.filter(|_| is_audited);
+        self.recorder
+            .submit(&Submission { way: origin, ..Submission::new(principal.clone(), chooses) })
             .await
     }
 
@@ -157,8 +162,8 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         principal: PrincipalId,
         address: IpAddr,
     ) -> Result<Response<api::SignedIn>, Status> {
-        let way = format!("password from {address}");
-        Ok(Response::new(self.entrance.sign_in(principal, &way, false).await?))
+        let origin = format!("password from {address}");
+        Ok(Response::new(self.recorder.sign_in(principal, &origin, false).await?))
     }
 }
 
@@ -172,17 +177,17 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
     ) -> Result<Response<api::SignedIn>, Status> {
         let api::WithPasswordRequest { principal, password, address, browser } =
             request.into_inner();
-        let tried = Try {
+        let attempt = SignInAttempt {
             // User names are case-insensitive.
             name: PrincipalId::new(&principal.trim().to_lowercase()).ok(),
-            address: read_address(&address)?,
+            address: parse_address(&address)?,
             browser: browser.filter(|browser| browser.len() <= BROWSER_ID_BYTES_MAX),
         };
-        self.check(&tried)?;
-        self.entrance.catch_up().await?;
-        let is_right = self.is_right(&tried, password).await?;
-        match tried.name.filter(|_| is_right) {
-            Some(principal) => self.sign_in(principal, tried.address).await,
+        self.check_rate_limit(&attempt)?;
+        self.recorder.catch_up().await?;
+        let is_right = self.verify_password(&attempt, password).await?;
+        match attempt.name.filter(|_| is_right) {
+            Some(principal) => self.sign_in(principal, attempt.address).await,
             None => Err(Status::unauthenticated("incorrect user name or password")),
         }
     }
@@ -192,39 +197,41 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         request: Request<api::WithInvitationRequest>,
     ) -> Result<Response<api::SignedIn>, Status> {
         let api::WithInvitationRequest { invitation, password, address } = request.into_inner();
-        let tried = Try { name: None, address: read_address(&address)?, browser: None };
-        self.check(&tried)?;
+        let attempt =
+            SignInAttempt { name: None, address: parse_address(&address)?, browser: None };
+        self.check_rate_limit(&attempt)?;
         let key = PublicKey::of_invitation(sha256(&[invitation.as_bytes()]));
-        self.entrance.catch_up().await?;
+        self.recorder.catch_up().await?;
         let not_good =
             || Status::unauthenticated("this invitation has been used, has expired or was revoked");
         let Some((invited, Invitation { principal, used, .. })) = self.invitation(&key) else {
             // Count the attempt, since the invitation may be a guess.
-            self.count(&tried)?;
+            self.count_attempt(&attempt)?;
             return Err(not_good());
         };
         // A client that missed the response retries with the same password, which is verified
         // below.
-        let tried = Try { name: Some(principal.clone()), ..tried };
+        let attempt = SignInAttempt { name: Some(principal.clone()), ..attempt };
         if !used {
             password_policy::check(&password, &invited).map_err(Status::invalid_argument)?;
-            let chosen =
-                self.choose(&principal, key.clone(), password.clone(), tried.address).await;
+            let chosen = self
+                .choose_password(&principal, key.clone(), password.clone(), attempt.address)
+                .await;
             match chosen {
                 // A concurrent attempt, possibly by the same user, may have redeemed the invitation
                 // first.
                 Err(refused) if refused.code() == Code::FailedPrecondition => {
-                    self.entrance.catch_up().await?;
-                    if !self.invitation(&key).is_some_and(|(_, known)| known.used) {
+                    self.recorder.catch_up().await?;
+                    if !self.invitation(&key).is_some_and(|(_, stored)| stored.used) {
                         return Err(refused);
                     }
                 }
                 Err(other) => return Err(other),
-                Ok(()) => return self.sign_in(principal, tried.address).await,
+                Ok(()) => return self.sign_in(principal, attempt.address).await,
             }
         }
-        match self.is_right(&tried, password).await? {
-            true => self.sign_in(principal, tried.address).await,
+        match self.verify_password(&attempt, password).await? {
+            true => self.sign_in(principal, attempt.address).await,
             false => Err(not_good()),
         }
     }
@@ -233,7 +240,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         &self,
         _: Request<api::GetProviderRequest>,
     ) -> Result<Response<api::GetProviderResponse>, Status> {
-        let view = self.entrance.node.state().view();
+        let view = self.recorder.node.state().view();
         let name = view.centre().provider().map(|provider| provider.name.to_string());
         Ok(Response::new(api::GetProviderResponse { name }))
     }
@@ -242,8 +249,8 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         &self,
         request: Request<Streaming<api::WithProviderRequest>>,
     ) -> Result<Response<Self::WithProviderStream>, Status> {
-        let gateway = who(&request)?.principal;
-        Ok(Response::new(self.party.clone().talk(gateway, request.into_inner())))
+        let gateway = authenticated_caller(&request)?.principal;
+        Ok(Response::new(self.relying_party.clone().handle_call(gateway, request.into_inner())))
     }
 
     async fn get_person(
@@ -251,15 +258,15 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         request: Request<api::GetPersonRequest>,
     ) -> Result<Response<api::Person>, Status> {
         let (principal, session) = session_of(&request)?;
-        let view = self.entrance.node.state().view();
+        let view = self.recorder.node.state().view();
         let centre = view.centre();
-        let now = self.entrance.sessions.now(centre);
+        let now = self.recorder.sessions.now(centre);
         let until = centre.owner_of(&session, now).and_then(|(_, until)| until);
         let until = until.ok_or_else(|| Status::unauthenticated("this session has ended"))?;
         // IdP assertions are renewed, so report the session's expiry rather than the assertion's.
-        let known = centre.sign_in_session(&session).filter(|known| known.vouched);
-        let until = known.map_or(until, |known| known.expires);
-        Ok(Response::new(person(centre, &principal, until, known.is_some())))
+        let stored = centre.sign_in_session(&session).filter(|stored| stored.vouched);
+        let until = stored.map_or(until, |stored| stored.expires);
+        Ok(Response::new(user_profile(centre, &principal, until, stored.is_some())))
     }
 
     async fn sign_out(
@@ -267,8 +274,8 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         request: Request<api::SignOutRequest>,
     ) -> Result<Response<api::Answer>, Status> {
         let (principal, session) = session_of(&request)?;
-        let signs_out = Submission::new(principal, DutyCommand::SignOut { session }.into());
-        Ok(Response::new(answer_to_wire(self.entrance.node.router().call(&signs_out).await)))
+        let signs_out = Submission::new(principal, OperationsCommand::SignOut { session }.into());
+        Ok(Response::new(answer_to_wire(self.recorder.node.router().call(&signs_out).await)))
     }
 }
 
@@ -279,24 +286,24 @@ fn lock<I>(tries: &Mutex<SignInLimiter<I>>) -> MutexGuard<'_, SignInLimiter<I>> 
 
 /// Returns the principal and session key of a call that is authenticated by a session.
 fn session_of<T>(request: &Request<T>) -> Result<(PrincipalId, PublicKey), Status> {
-    match who(request)? {
-        Caller { principal, proof: Proof::Key(key), .. } if key.is_session() => {
+    match authenticated_caller(request)? {
+        Caller { principal, credential: CallerCredential::Key(key), .. } if key.is_session() => {
             Ok((principal, key))
         }
         _ => Err(Status::unauthenticated("the request has no session")),
     }
 }
 
-fn read_address(address: &str) -> Result<IpAddr, Status> {
+fn parse_address(address: &str) -> Result<IpAddr, Status> {
     let no_address = |_| Status::invalid_argument(format!("{address:?} is not a valid IP address"));
     address.parse().map_err(no_address)
 }
 
 /// Builds the rate-limit error, with `wait` as the retry delay.
-fn too_many(wait: Duration) -> Status {
+fn rate_limit_error(wait: Duration) -> Status {
     let seconds = wait.as_millis().div_ceil(1_000);
-    let words = format!("too many failed sign-in attempts: try again in {seconds} s");
-    let mut status = Status::resource_exhausted(words);
+    let message = format!("too many failed sign-in attempts: try again in {seconds} s");
+    let mut status = Status::resource_exhausted(message);
     if let Ok(seconds) = MetadataValue::try_from(seconds.to_string()) {
         status.metadata_mut().insert(proto::RETRY_AFTER, seconds);
     }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 /// Minimum number of characters, not counting the user's names.
 const CHARACTERS_MIN: usize = 12;
 /// Minimum number of distinct characters, which rules out passwords such as `111111111111`.
-const DIFFERENT_MIN: usize = 5;
+const DISTINCT_CHARACTERS_MIN: usize = 5;
 /// Minimum length of a name part that is discounted. Shorter parts occur in many ordinary words.
 const NAME_PART_MIN: usize = 3;
 pub(super) const BYTES_MAX: usize = 256;
@@ -22,10 +22,10 @@ pub(super) fn check(password: &str, person: &api::Person) -> Result<(), String> 
         }
     }
     let different: BTreeSet<_> = rest.chars().collect();
-    if rest.chars().count() < CHARACTERS_MIN || different.len() < DIFFERENT_MIN {
+    if rest.chars().count() < CHARACTERS_MIN || different.len() < DISTINCT_CHARACTERS_MIN {
         return Err(format!(
             "the password must have at least {CHARACTERS_MIN} characters, not counting your \
-             name, and at least {DIFFERENT_MIN} of them must be different"
+             name, and at least {DISTINCT_CHARACTERS_MIN} of them must be different"
         ));
     }
     if password.len() > BYTES_MAX {
@@ -45,10 +45,11 @@ mod tests {
             agent_name: Some("Анна Шевченко".to_owned()),
             ..api::Person::default()
         };
-        let may = |password: &str| check(password, &person).is_ok();
-        for good in ["correct horse battery", "чотири слова", "anna likes her bike", "Ω≠ab 12345 &"]
+        let is_accepted = |password: &str| check(password, &person).is_ok();
+        for accepted in
+            ["correct horse battery", "чотири слова", "anna likes her bike", "Ω≠ab 12345 &"]
         {
-            assert!(may(good), "{good}");
+            assert!(is_accepted(accepted), "{accepted}");
         }
         let long = "correct horse ".repeat(20);
         for bad in [
@@ -61,7 +62,7 @@ mod tests {
             "annaannaannaanna",
             &long,
         ] {
-            assert!(!may(bad), "{bad}");
+            assert!(!is_accepted(bad), "{bad}");
         }
     }
 }

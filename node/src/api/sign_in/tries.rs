@@ -13,7 +13,7 @@ use acd::ids::PrincipalId;
 use openraft_rt::Instant;
 
 /// Number of failures per name before the first delay.
-const FREE: u32 = 5;
+const FAILURES_BEFORE_BACKOFF: u32 = 5;
 /// The first delay, which doubles with each further failure.
 const BACKOFF_MIN: Duration = Duration::from_secs(15);
 const BACKOFF_MAX: Duration = Duration::from_secs(15 * 60);
@@ -30,7 +30,7 @@ const TRACKED_ENTRIES_MAX: usize = 10_000;
 
 /// A sign-in attempt, without its secret.
 #[derive(Clone, Debug)]
-pub(super) struct Try {
+pub(super) struct SignInAttempt {
     /// `None` if the name is invalid or is to be derived from the secret.
     pub name: Option<PrincipalId>,
     pub address: IpAddr,
@@ -38,22 +38,22 @@ pub(super) struct Try {
     pub browser: Option<String>,
 }
 
-impl Try {
+impl SignInAttempt {
     /// Returns the key for the per-name limit.
-    fn person(&self) -> Option<(PrincipalId, Option<String>)> {
+    fn name_key(&self) -> Option<(PrincipalId, Option<String>)> {
         Some((self.name.clone()?, self.browser.clone()))
     }
 
     /// Returns the key for the per-address limit, or `None` for a known browser, which is exempt.
-    fn network(&self) -> Option<IpAddr> {
-        self.browser.is_none().then(|| network(self.address))
+    fn address_key(&self) -> Option<IpAddr> {
+        self.browser.is_none().then(|| subscriber_prefix(self.address))
     }
 }
 
 struct NameFailures<I> {
-    wrong: u32,
+    failures: u32,
     /// The end of the current delay.
-    until: I,
+    blocked_until: I,
 }
 
 pub(super) struct SignInLimiter<I> {
@@ -71,9 +71,11 @@ impl<I> Default for SignInLimiter<I> {
 
 impl<I: Instant> SignInLimiter<I> {
     /// Checks the limits without counting the attempt. The error is the remaining delay.
-    pub fn check(&self, tried: &Try, now: I) -> Result<(), Duration> {
-        let of_name = tried.person().and_then(|person| Some(self.names.get(&person)?.until));
-        let of_address = tried.network().and_then(|network| self.addresses.get(&network).copied());
+    pub fn check(&self, attempt: &SignInAttempt, now: I) -> Result<(), Duration> {
+        let of_name =
+            attempt.name_key().and_then(|person| Some(self.names.get(&person)?.blocked_until));
+        let of_address =
+            attempt.address_key().and_then(|network| self.addresses.get(&network).copied());
         let after = |end: Option<I>, start: I| {
             end.map_or(Duration::ZERO, |end| end.saturating_duration_since(start))
         };
@@ -84,36 +86,39 @@ impl<I: Instant> SignInLimiter<I> {
 
     /// Counts an attempt as failed before it is verified, since many may be verified concurrently.
     /// The error is the remaining delay.
-    pub fn begin(&mut self, tried: &Try, now: I) -> Result<(), Duration> {
-        self.check(tried, now)?;
-        if let Some(network) = tried.network() {
+    pub fn record_attempt(&mut self, attempt: &SignInAttempt, now: I) -> Result<(), Duration> {
+        self.check(attempt, now)?;
+        if let Some(network) = attempt.address_key() {
             let forgotten = self.addresses.get(&network).map_or(now, |at| now.max(*at));
             evict_if_full(&mut self.addresses, |at| *at <= now, |at| *at);
             self.addresses.insert(network, forgotten + ADDRESS_REFILL_INTERVAL);
         }
-        if let Some(person) = tried.person() {
-            let is_over = |known: &NameFailures<I>| known.until + FAILURE_TTL <= now;
-            let known = self.names.get(&person).filter(|known| !is_over(known));
-            let wrong = known.map_or(0, |known| known.wrong) + 1;
-            evict_if_full(&mut self.names, is_over, |known| (known.wrong, known.until));
-            self.names.insert(person, NameFailures { wrong, until: now + backoff_after(wrong) });
+        if let Some(person) = attempt.name_key() {
+            let is_over = |entry: &NameFailures<I>| entry.blocked_until + FAILURE_TTL <= now;
+            let entry = self.names.get(&person).filter(|entry| !is_over(entry));
+            let failures = entry.map_or(0, |entry| entry.failures) + 1;
+            evict_if_full(&mut self.names, is_over, |entry| (entry.failures, entry.blocked_until));
+            self.names.insert(
+                person,
+                NameFailures { failures, blocked_until: now + backoff_after(failures) },
+            );
         }
         Ok(())
     }
 
     /// Undoes `begin` after a successful attempt.
-    pub fn on_success(&mut self, tried: &Try) {
-        if let Some(person) = tried.person() {
+    pub fn on_success(&mut self, attempt: &SignInAttempt) {
+        if let Some(person) = attempt.name_key() {
             self.names.remove(&person);
         }
-        if let Some(forgotten) = tried.network().and_then(|of| self.addresses.get_mut(&of)) {
+        if let Some(forgotten) = attempt.address_key().and_then(|of| self.addresses.get_mut(&of)) {
             *forgotten -= ADDRESS_REFILL_INTERVAL;
         }
     }
 }
 
-fn backoff_after(wrong: u32) -> Duration {
-    match wrong.checked_sub(FREE) {
+fn backoff_after(failures: u32) -> Duration {
+    match failures.checked_sub(FAILURES_BEFORE_BACKOFF) {
         Some(more) => (BACKOFF_MIN * (1 << more.min(10))).min(BACKOFF_MAX),
         None => Duration::ZERO,
     }
@@ -121,7 +126,7 @@ fn backoff_after(wrong: u32) -> Duration {
 
 /// Returns the part of an address that identifies one subscriber: the whole IPv4 address, or the
 /// IPv6 /64 prefix.
-fn network(address: IpAddr) -> IpAddr {
+fn subscriber_prefix(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (u128::MAX << 64)).into(),
         address @ IpAddr::V4(_) => address,
@@ -136,9 +141,9 @@ fn evict_if_full<K: Clone + Ord, V, W: Ord>(
     if all.len() < TRACKED_ENTRIES_MAX {
         return;
     }
-    all.retain(|_, known| !is_over(known));
+    all.retain(|_, entry| !is_over(entry));
     if all.len() >= TRACKED_ENTRIES_MAX {
-        let least = all.iter().min_by_key(|(_, known)| weight(known)).map(|(key, _)| key.clone());
+        let least = all.iter().min_by_key(|(_, entry)| weight(entry)).map(|(key, _)| key.clone());
         least.map(|least| all.remove(&least));
     }
 }
@@ -160,33 +165,37 @@ mod tests {
         Ipv6Addr::from_bits((number as u128 + 1) << 64).into()
     }
 
-    fn from(address: IpAddr, id: &str) -> Try {
-        Try { name: Some(name(id)), address, browser: None }
+    fn from(address: IpAddr, id: &str) -> SignInAttempt {
+        SignInAttempt { name: Some(name(id)), address, browser: None }
     }
 
     /// Returns an attempt from the office.
-    fn of(id: &str) -> Try {
+    fn of(id: &str) -> SignInAttempt {
         from(OFFICE, id)
     }
 
     /// Returns an attempt from the office without a valid name.
-    fn of_nobody() -> Try {
-        Try { name: None, address: OFFICE, browser: None }
+    fn nameless_attempt() -> SignInAttempt {
+        SignInAttempt { name: None, address: OFFICE, browser: None }
     }
 
     #[test]
     fn delay_doubles_after_five_failures_up_to_15_minutes() {
         let (mut tries, mut now) = (SignInLimiter::default(), Instant::now());
-        for _ in 0..FREE {
-            assert_eq!(tries.begin(&of("anna"), now), Ok(()));
+        for _ in 0..FAILURES_BEFORE_BACKOFF {
+            assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
         }
         let mut waits = Vec::new();
         for _ in 0..8 {
-            let wait = tries.begin(&of("anna"), now).unwrap_err();
-            assert_eq!(tries.begin(&of("ihor"), now), Ok(()), "another user is not limited");
+            let wait = tries.record_attempt(&of("anna"), now).unwrap_err();
+            assert_eq!(
+                tries.record_attempt(&of("ihor"), now),
+                Ok(()),
+                "another user is not limited"
+            );
             tries.on_success(&of("ihor"));
             now += wait;
-            assert_eq!(tries.begin(&of("anna"), now), Ok(()));
+            assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
             waits.push(wait.as_secs());
         }
         assert_eq!(waits, [15, 30, 60, 120, 240, 480, 900, 900]);
@@ -196,67 +205,70 @@ mod tests {
     fn success_or_one_hour_resets_delay() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
         let fill = |tries: &mut SignInLimiter<Instant>, now| {
-            while tries.begin(&of("anna"), now).is_ok() {}
+            while tries.record_attempt(&of("anna"), now).is_ok() {}
         };
         fill(&mut tries, now);
         tries.on_success(&of("anna"));
-        assert_eq!(tries.begin(&of("anna"), now), Ok(()));
+        assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
         fill(&mut tries, now);
         let later = now + BACKOFF_MIN + FAILURE_TTL;
-        for _ in 0..FREE {
-            assert_eq!(tries.begin(&of("anna"), later), Ok(()));
+        for _ in 0..FAILURES_BEFORE_BACKOFF {
+            assert_eq!(tries.record_attempt(&of("anna"), later), Ok(()));
         }
     }
 
     #[test]
     fn address_allows_burst_then_throttles() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
-        let mut wrong = 0;
-        while tries.begin(&of_nobody(), now).is_ok() {
-            wrong += 1;
+        let mut failures = 0;
+        while tries.record_attempt(&nameless_attempt(), now).is_ok() {
+            failures += 1;
         }
-        assert_eq!(wrong, ADDRESS_BURST_MAX);
-        assert_eq!(tries.begin(&of("anna"), now), Err(ADDRESS_REFILL_INTERVAL));
+        assert_eq!(failures, ADDRESS_BURST_MAX);
+        assert_eq!(tries.record_attempt(&of("anna"), now), Err(ADDRESS_REFILL_INTERVAL));
         assert_eq!(
-            tries.begin(&from(other(1), "anna"), now),
+            tries.record_attempt(&from(other(1), "anna"), now),
             Ok(()),
             "another address is not limited"
         );
-        assert_eq!(tries.begin(&of_nobody(), now + ADDRESS_REFILL_INTERVAL), Ok(()));
-        assert!(tries.begin(&of_nobody(), now + ADDRESS_REFILL_INTERVAL).is_err());
+        assert_eq!(
+            tries.record_attempt(&nameless_attempt(), now + ADDRESS_REFILL_INTERVAL),
+            Ok(())
+        );
+        assert!(tries.record_attempt(&nameless_attempt(), now + ADDRESS_REFILL_INTERVAL).is_err());
     }
 
     #[test]
     fn known_browser_cannot_be_locked_out() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
-        while tries.begin(&of("anna"), now).is_ok() {}
-        while tries.begin(&of_nobody(), now).is_ok() {}
-        let hers = Try { browser: Some("a".to_owned()), ..of("anna") };
-        for _ in 0..FREE {
-            assert_eq!(tries.begin(&hers, now), Ok(()));
+        while tries.record_attempt(&of("anna"), now).is_ok() {}
+        while tries.record_attempt(&nameless_attempt(), now).is_ok() {}
+        let hers = SignInAttempt { browser: Some("a".to_owned()), ..of("anna") };
+        for _ in 0..FAILURES_BEFORE_BACKOFF {
+            assert_eq!(tries.record_attempt(&hers, now), Ok(()));
         }
         assert_eq!(
-            tries.begin(&hers, now),
+            tries.record_attempt(&hers, now),
             Err(BACKOFF_MIN),
             "a known browser is still rate-limited"
         );
         tries.on_success(&hers);
-        assert_eq!(tries.begin(&hers, now), Ok(()));
-        assert!(tries.begin(&of("anna"), now).is_err());
+        assert_eq!(tries.record_attempt(&hers, now), Ok(()));
+        assert!(tries.record_attempt(&of("anna"), now).is_err());
     }
 
     #[test]
     fn successes_do_not_count_against_address() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
         for _ in 0..2 * ADDRESS_BURST_MAX {
-            assert_eq!(tries.begin(&of("anna"), now), Ok(()));
+            assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
             tries.on_success(&of("anna"));
         }
     }
 
     #[test]
     fn ipv6_network_counts_as_one_address() {
-        let of = |text: &str| network(text.parse().unwrap());
+        let of = |text: &str| subscriber_prefix(text.parse().unwrap());
         assert_eq!(of("2001:db8:1:2::1"), of("2001:db8:1:2:ffff::9"));
         assert_ne!(of("2001:db8:1:2::1"), of("2001:db8:1:3::1"));
         assert_eq!(of("::ffff:10.0.0.5"), OFFICE);
@@ -265,15 +277,15 @@ mod tests {
     #[test]
     fn table_is_bounded_and_keeps_most_attacked_names() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
-        while tries.begin(&of("anna"), now).is_ok() {}
+        while tries.record_attempt(&of("anna"), now).is_ok() {}
         for number in 0..=TRACKED_ENTRIES_MAX {
             let someone = from(other(number), &format!("x{number}"));
-            assert_eq!(tries.begin(&someone, now), Ok(()));
+            assert_eq!(tries.record_attempt(&someone, now), Ok(()));
         }
         assert_eq!(
             (tries.names.len(), tries.addresses.len()),
             (TRACKED_ENTRIES_MAX, TRACKED_ENTRIES_MAX)
         );
-        assert!(tries.begin(&of("anna"), now).is_err());
+        assert!(tries.record_attempt(&of("anna"), now).is_err());
     }
 }

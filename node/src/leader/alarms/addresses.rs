@@ -9,8 +9,8 @@ use acd::ids::AlarmId;
 use acd::text::Label;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::rules::Wanted;
-use crate::leader::duties::LeaderTasks;
+use super::rules::WantedAlarm;
+use crate::leader::tasks::LeaderTasks;
 use crate::peers::ADDRESS_BYTES_MAX;
 use crate::raft::{Member, NodeId};
 
@@ -24,39 +24,39 @@ struct NodeReachability {
     /// The address at which peers dial the node.
     at: String,
     /// The address in the node's own configuration, if known.
-    says: Option<String>,
+    advertised: Option<String>,
     /// Whether the node makes outbound calls but does not answer at `at`.
-    is_unreached: bool,
+    is_unreachable: bool,
     /// Whether the round-trip time exceeds what the Raft timing allows.
-    is_far: bool,
+    is_too_distant: bool,
 }
 
 /// Truncates an ASCII address to fit into an alarm.
-fn short(address: &str) -> String {
+fn truncate_address(address: &str) -> String {
     address.get(..ADDRESS_BYTES_MAX).unwrap_or(address).to_owned()
 }
 
 /// Returns the alarms for the given nodes.
-fn wanted(places: &[NodeReachability]) -> BTreeMap<AlarmId, Wanted> {
+fn address_alarms(places: &[NodeReachability]) -> BTreeMap<AlarmId, WantedAlarm> {
     let mut all = BTreeMap::new();
     let mut want = |critical, kind: &str, node: &NodeId, text: String| {
         // The id and text consist of names and numbers, so they are always valid.
         if let (Ok(id), Ok(text)) = (AlarmId::new(&format!("{kind}:{node}")), Label::new(&text)) {
-            all.insert(id, Wanted { text, critical });
+            all.insert(id, WantedAlarm { text, critical });
         }
     };
-    for NodeReachability { node, at, says, is_unreached, is_far } in places {
-        match says {
-            Some(says) if says != at => {
-                let text = alarm::node_elsewhere(node, at, says);
-                want(*is_unreached, "address-differs", node, text);
+    for NodeReachability { node, at, advertised, is_unreachable, is_too_distant } in places {
+        match advertised {
+            Some(advertised) if advertised != at => {
+                let text = alarm::node_elsewhere(node, at, advertised);
+                want(*is_unreachable, "address-differs", node, text);
             }
-            _ if *is_unreached => {
+            _ if *is_unreachable => {
                 want(true, "node-unreachable", node, alarm::node_unreachable(node, at));
             }
             _ => {}
         }
-        if *is_far {
+        if *is_too_distant {
             want(false, "profile-too-fast", node, alarm::node_far(node));
         }
     }
@@ -68,30 +68,33 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     ///
     /// `since` tracks when this leader first saw each problem. Alarms in `standing` are already
     /// active and apply immediately.
-    pub(super) fn misplaced(
+    pub(super) fn reachability_alarms(
         &self,
         since: &mut BTreeMap<AlarmId, RT::Instant>,
-        standing: &[Alarm],
-    ) -> BTreeMap<AlarmId, Wanted> {
-        let (copies, unreached) = (self.directory.copies(), self.neighbours.unreached(self.node));
-        let readings = self.neighbours.readings();
+        active_alarms: &[Alarm],
+    ) -> BTreeMap<AlarmId, WantedAlarm> {
+        let (copies, unreached) =
+            (self.directory.clone_detector(), self.peer_probes.unreachable_nodes(self.node));
+        let readings = self.peer_probes.readings();
         let place = |(node, member): (NodeId, Member)| NodeReachability {
             node,
-            at: short(&member.address),
-            says: match node == self.node {
-                true => self.directory.own_address().map(short),
-                false => copies.says(node),
+            at: truncate_address(&member.address),
+            advertised: match node == self.node {
+                true => self.directory.own_address().map(truncate_address),
+                false => copies.advertised_address(node),
             },
-            is_unreached: unreached.contains(&node),
-            is_far: readings.get(&node).is_some_and(|it| it.round_trip > self.round_trip_max),
+            is_unreachable: unreached.contains(&node),
+            is_too_distant: readings
+                .get(&node)
+                .is_some_and(|it| it.round_trip > self.round_trip_max),
         };
         let places: Vec<_> = self.directory.all().into_iter().map(place).collect();
-        let (mut all, now) = (wanted(&places), RT::Instant::now());
+        let (mut all, now) = (address_alarms(&places), RT::Instant::now());
         since.retain(|id, _| all.contains_key(id));
         all.retain(|id, _| {
             let since = *since.entry(id.clone()).or_insert(now);
-            let is_told = standing.iter().any(|alarm| alarm.id == *id);
-            is_told || now.saturating_duration_since(since) >= ALARM_DELAY
+            let is_active = active_alarms.iter().any(|alarm| alarm.id == *id);
+            is_active || now.saturating_duration_since(since) >= ALARM_DELAY
         });
         all
     }
@@ -104,12 +107,12 @@ mod tests {
     #[test]
     fn misaddressed_unreachable_and_distant_nodes_raise_alarms() {
         let (long, other) = ("x".repeat(ADDRESS_BYTES_MAX), "y".repeat(ADDRESS_BYTES_MAX));
-        let place = |node, says: Option<&String>, is_unreached| NodeReachability {
+        let place = |node, advertised: Option<&String>, is_unreachable| NodeReachability {
             node,
             at: long.clone(),
-            says: says.cloned(),
-            is_unreached,
-            is_far: node == 2,
+            advertised: advertised.cloned(),
+            is_unreachable,
+            is_too_distant: node == 2,
         };
         let places = [
             place(1, Some(&long), false),
@@ -120,7 +123,7 @@ mod tests {
             place(5, Some(&long), true),
             place(6, None, true),
         ];
-        let wanted = wanted(&places);
+        let wanted = address_alarms(&places);
         let wanted: Vec<_> = wanted.iter().map(|(id, all)| (id.as_str(), all.critical)).collect();
         assert_eq!(
             wanted,

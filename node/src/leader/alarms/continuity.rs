@@ -11,8 +11,8 @@ use acd::alarm::Alarm;
 use acd::event::SiteState;
 use acd::ids::{AlarmId, QueueId};
 
-use super::due::has_ended;
-use super::rules::{Facts, Wanted};
+use super::debounce::has_ended;
+use super::rules::{AlarmFacts, WantedAlarm};
 use crate::raft::NodeId;
 
 /// How long a node must answer this leader before its measurements count. Peers report their links every 5 s.
@@ -36,9 +36,9 @@ pub(super) fn is_handled(alarm: &Alarm) -> bool {
 
 /// Adds to `wanted` the handled alarms whose recovery is not proven, and keeps their severity from dropping.
 pub(super) fn keep_unproven(
-    wanted: &mut BTreeMap<AlarmId, Wanted>,
+    wanted: &mut BTreeMap<AlarmId, WantedAlarm>,
     active: &[Alarm],
-    facts: &Facts,
+    facts: &AlarmFacts,
     visibility: &Visibility,
 ) {
     for alarm in active.iter().filter(|alarm| is_handled(alarm) && !has_ended(alarm)) {
@@ -73,7 +73,7 @@ pub(super) fn keep_unproven(
             Some(now) => alarm.critical && !now.critical,
         };
         if is_unobservable && keeps {
-            wanted.insert(alarm.id.clone(), Wanted::as_raised(alarm));
+            wanted.insert(alarm.id.clone(), WantedAlarm::as_raised(alarm));
         }
     }
 }
@@ -83,34 +83,39 @@ mod tests {
     use acd::ids::{PrincipalId, SiteId};
 
     use super::*;
-    use crate::leader::alarms::due::tests::{some, standing};
+    use crate::leader::alarms::debounce::tests::{active_alarms, wanted_alarms};
     use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts, SiteFacts};
     use crate::peers::Vitals;
 
     /// Returns the severity at which an acknowledged alarm stays, given the severity that the rules report.
-    fn kept(id: &str, was: bool, reported: Option<bool>, visibility: &Visibility) -> Option<bool> {
+    fn retained_severity(
+        id: &str,
+        was: bool,
+        reported: Option<bool>,
+        visibility: &Visibility,
+    ) -> Option<bool> {
         let (site, name) = (SiteId::new("lviv").unwrap(), PrincipalId::new("pbx").unwrap());
         let node = NodeFacts {
             node: 2,
             site: site.clone(),
-            votes: true,
-            silent: Duration::ZERO,
-            clock_is_off: false,
+            is_voter: true,
+            unreachable_for: Duration::ZERO,
+            has_clock_skew: false,
             vitals: Vitals::default(),
         };
         let sites = vec![SiteFacts {
             id: site.clone(),
             state: SiteState::Lost,
-            silent: true,
+            is_unreachable: true,
             drain_expired: false,
             off_as_planned: false,
             may_be_island: false,
         }];
         let connectors = vec![ConnectorFacts::new(name.clone(), site, Duration::ZERO, &[])];
-        let facts = Facts { sites, nodes: vec![node], connectors, ..Facts::default() };
-        let mut active = standing(&some([(id.to_owned(), was)]));
+        let facts = AlarmFacts { sites, nodes: vec![node], connectors, ..AlarmFacts::default() };
+        let mut active = active_alarms(&wanted_alarms([(id.to_owned(), was)]));
         active[0].acknowledged_by = Some(name);
-        let mut wanted = some(reported.map(|critical| (id.to_owned(), critical)));
+        let mut wanted = wanted_alarms(reported.map(|critical| (id.to_owned(), critical)));
         keep_unproven(&mut wanted, &active, &facts, visibility);
         wanted.pop_first().map(|(_, alarm)| alarm.critical)
     }
@@ -122,32 +127,60 @@ mod tests {
     #[test]
     fn node_alarm_survives_downtime_and_leader_change_until_recovery_is_observed() {
         for id in ["disk-full:2", "clock-off:2", "address-differs:2", "profile-too-fast:2"] {
-            assert_eq!(kept(id, true, None, &Visibility::default()), Some(true), "{id}");
-            assert_eq!(kept(id, true, None, &answering_for(Duration::ZERO)), Some(true), "{id}");
-            assert_eq!(kept(id, true, None, &answering_for(SETTLE_TIME)), None, "{id}");
+            assert_eq!(
+                retained_severity(id, true, None, &Visibility::default()),
+                Some(true),
+                "{id}"
+            );
+            assert_eq!(
+                retained_severity(id, true, None, &answering_for(Duration::ZERO)),
+                Some(true),
+                "{id}"
+            );
+            assert_eq!(
+                retained_severity(id, true, None, &answering_for(SETTLE_TIME)),
+                None,
+                "{id}"
+            );
         }
-        assert_eq!(kept("disk-full:3", true, None, &Visibility::default()), None, "removed");
+        assert_eq!(
+            retained_severity("disk-full:3", true, None, &Visibility::default()),
+            None,
+            "removed"
+        );
     }
 
     #[test]
     fn unobservable_alarm_can_escalate_but_not_drop() {
         let (id, down) = ("address-differs:2", Visibility::default());
-        assert_eq!(kept(id, false, Some(true), &down), Some(true));
-        assert_eq!(kept(id, true, Some(false), &down), Some(true));
-        assert_eq!(kept(id, false, Some(true), &answering_for(Duration::ZERO)), Some(false));
+        assert_eq!(retained_severity(id, false, Some(true), &down), Some(true));
+        assert_eq!(retained_severity(id, true, Some(false), &down), Some(true));
+        assert_eq!(
+            retained_severity(id, false, Some(true), &answering_for(Duration::ZERO)),
+            Some(false)
+        );
     }
 
     #[test]
     fn masked_alarm_survives() {
         let mut visibility = Visibility::default();
-        assert_eq!(kept("node-silent:2", false, None, &visibility), Some(false));
-        assert_eq!(kept("node-silent:2", false, None, &answering_for(Duration::ZERO)), None);
-        assert_eq!(kept("connector-gone:pbx", true, None, &visibility), Some(true));
-        assert_eq!(kept("site-returning-by-hand:lviv", false, None, &visibility), Some(false));
-        assert_eq!(kept("site-returning-by-hand:kyiv", false, None, &visibility), None);
-        assert_eq!(kept("connector-gone:other", true, None, &visibility), None);
-        assert_eq!(kept("queue-unserved:sales", true, None, &visibility), None);
+        assert_eq!(retained_severity("node-silent:2", false, None, &visibility), Some(false));
+        assert_eq!(
+            retained_severity("node-silent:2", false, None, &answering_for(Duration::ZERO)),
+            None
+        );
+        assert_eq!(retained_severity("connector-gone:pbx", true, None, &visibility), Some(true));
+        assert_eq!(
+            retained_severity("site-returning-by-hand:lviv", false, None, &visibility),
+            Some(false)
+        );
+        assert_eq!(
+            retained_severity("site-returning-by-hand:kyiv", false, None, &visibility),
+            None
+        );
+        assert_eq!(retained_severity("connector-gone:other", true, None, &visibility), None);
+        assert_eq!(retained_severity("queue-unserved:sales", true, None, &visibility), None);
         visibility.stranded.insert(QueueId::new("sales").unwrap());
-        assert_eq!(kept("queue-unserved:sales", true, None, &visibility), Some(true));
+        assert_eq!(retained_severity("queue-unserved:sales", true, None, &visibility), Some(true));
     }
 }

@@ -9,9 +9,9 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
 
-use super::rules::Wanted;
+use super::rules::WantedAlarm;
 use crate::identity::{CredentialKind, Expiry, expiries, utc_date};
-use crate::leader::duties::LeaderTasks;
+use crate::leader::tasks::LeaderTasks;
 
 /// The remaining validity at which an essential credential's alarm becomes critical.
 pub(super) const CRITICAL_THRESHOLD: Millis = Millis::days(7);
@@ -31,10 +31,10 @@ enum Remedy {
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Returns the credential alarms that should be active.
-    pub(super) fn credential_alarms(&self, active: &[Alarm]) -> BTreeMap<AlarmId, Wanted> {
-        let has_ca_key = self.key_kept.is_so()
-            || self.neighbours.heard().values().any(|(reading, _)| reading.keeps_authority);
-        let (now, https) = (LogTime(self.wall.now_ms()), &self.vitals.https_reports);
+    pub(super) fn credential_alarms(&self, active: &[Alarm]) -> BTreeMap<AlarmId, WantedAlarm> {
+        let has_ca_key = self.ca_key_presence.is_present()
+            || self.peer_probes.aged_readings().values().any(|(reading, _)| reading.has_ca_key);
+        let (now, https) = (LogTime(self.wall_clock.now_ms()), &self.vitals.https_reports);
         let view = self.state.view();
         let centre = view.centre();
         let mut due = expiries(centre, &self.vitals.credentials, https, now, now.plus(CA_WARNING));
@@ -42,9 +42,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             expiry.kind == CredentialKind::CaCertificate
                 || expiry.expires < now.plus(CERTIFICATE_LEFT_MIN)
         });
-        let remedy = |principal: &PrincipalId| match centre.holder(principal) {
+        let remedy = |principal: &PrincipalId| match centre.subject(principal) {
             _ if has_ca_key => Remedy::Online,
-            Some(holder) if holder.good_since().is_none() => Remedy::InstallCaKey,
+            Some(subject) if subject.good_since().is_none() => Remedy::InstallCaKey,
             _ => Remedy::Offline,
         };
         let mut alarms = alarms_for_expiries(&due, now, active, remedy);
@@ -57,9 +57,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     && !centre.is_revoked(&gateway)
             })
         };
-        let kept =
-            active.iter().filter(is_unreported).filter(|alarm| !super::due::has_ended(alarm));
-        alarms.extend(kept.map(|alarm| (alarm.id.clone(), Wanted::as_raised(alarm))));
+        let retained =
+            active.iter().filter(is_unreported).filter(|alarm| !super::debounce::has_ended(alarm));
+        alarms.extend(retained.map(|alarm| (alarm.id.clone(), WantedAlarm::as_raised(alarm))));
         alarms
     }
 }
@@ -70,7 +70,7 @@ fn alarms_for_expiries(
     now: LogTime,
     active: &[Alarm],
     remedy: impl Fn(&PrincipalId) -> Remedy,
-) -> BTreeMap<AlarmId, Wanted> {
+) -> BTreeMap<AlarmId, WantedAlarm> {
     let id = |expiry: &Expiry| {
         let subject = expiry.principal.as_ref().map_or("cluster", PrincipalId::as_str);
         AlarmId::new(&format!("{}-expires:{subject}", expiry.kind.name())).ok()
@@ -82,14 +82,14 @@ fn alarms_for_expiries(
     others.truncate(ALARMS_MAX);
     let alarms = essential.into_iter().chain(others).filter_map(|(id, expiry)| {
         let critical = expiry.is_essential && expiry.expires < now.plus(CRITICAL_THRESHOLD);
-        Some((id, Wanted { text: describe(expiry, now, &remedy)?, critical }))
+        Some((id, WantedAlarm { text: describe(expiry, now, &remedy)?, critical }))
     });
     let mut alarms: BTreeMap<_, _> = alarms.collect();
     if has_more
         && let Ok(id) = AlarmId::new("credentials-expire:more")
         && let Ok(text) = Label::new(&alarm::more_credentials_expire())
     {
-        alarms.insert(id, Wanted { text, critical: false });
+        alarms.insert(id, WantedAlarm { text, critical: false });
     }
     alarms
 }
@@ -132,7 +132,7 @@ fn describe(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::leader::alarms::due::tests::{some, standing};
+    use crate::leader::alarms::debounce::tests::{active_alarms, wanted_alarms};
 
     /// 2024-10-04.
     const NOW: LogTime = LogTime(20_000 * 86_400_000);
@@ -181,7 +181,8 @@ mod tests {
         let mut due: Vec<_> =
             (0..500).map(|n| certificate(&format!("a{n}"), 20_001, false)).collect();
         due.push(certificate("pbx", 20_020, true));
-        let active = standing(&some([("certificate-expires:a499".to_owned(), false)]));
+        let active =
+            active_alarms(&wanted_alarms([("certificate-expires:a499".to_owned(), false)]));
         let alarms = alarms_for_expiries(&due, NOW, &active, |_| Remedy::Online);
         assert_eq!(alarms.len(), ALARMS_MAX + 2);
         for id in ["certificate-expires:pbx", "certificate-expires:a499", "credentials-expire:more"]

@@ -14,10 +14,10 @@ use acd::time::{LogTime, Millis};
 use acd::webhook::Webhook;
 
 use super::credentials::CRITICAL_THRESHOLD;
-use super::recent::ServiceCounts;
+use super::recent_service::ServiceCounts;
+use crate::environment::DiskSpace;
 use crate::peers::{CLOCK_ERROR_MAX_MS, Vitals};
 use crate::raft::NodeId;
-use crate::seams::DiskSpace;
 
 /// Time after which a node counts as unreachable: three missed polls.
 const NODE_UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -26,7 +26,7 @@ const CONNECTOR_DOWN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Alarm kind for a disconnected connector.
 const CONNECTOR_ALARM: &str = "connector-gone";
 /// Alarm kind for a queue that misses its service level target.
-pub(super) const BEHIND_ALARM: &str = "queue-behind";
+pub(super) const SERVICE_LEVEL_ALARM: &str = "queue-behind";
 /// How long before its expiry a calendar or the list of reporting days raises an alarm.
 pub(super) const CALENDAR_EXPIRY_WARNING: Millis = Millis::days(14);
 /// Multiple of the queue's target answer time at which a wait raises an alarm, subject to
@@ -44,7 +44,7 @@ pub(super) struct SiteFacts {
     pub(super) id: SiteId,
     pub(super) state: SiteState,
     /// Whether all of the site's nodes are unreachable.
-    pub(super) silent: bool,
+    pub(super) is_unreachable: bool,
     /// Whether the drain expired while the site was unhealthy.
     pub(super) drain_expired: bool,
     /// Whether the site was drained and then shut down.
@@ -58,10 +58,10 @@ pub(super) struct SiteFacts {
 pub(super) struct NodeFacts {
     pub(super) node: NodeId,
     pub(super) site: SiteId,
-    pub(super) votes: bool,
+    pub(super) is_voter: bool,
     /// The time since the node last responded.
-    pub(super) silent: Duration,
-    pub(super) clock_is_off: bool,
+    pub(super) unreachable_for: Duration,
+    pub(super) has_clock_skew: bool,
     pub(super) vitals: Vitals,
 }
 
@@ -71,16 +71,21 @@ pub(super) struct ConnectorFacts {
     pub(super) id: PrincipalId,
     pub(super) site: SiteId,
     /// How long this leader has seen the connector disconnected.
-    pub(super) gone: Duration,
+    pub(super) disconnected_for: Duration,
     /// Whether the alarm is already active, possibly raised by an earlier leader.
-    pub(super) is_told: bool,
+    pub(super) is_alarm_active: bool,
 }
 
 impl ConnectorFacts {
-    pub(super) fn new(id: PrincipalId, site: SiteId, gone: Duration, standing: &[Alarm]) -> Self {
+    pub(super) fn new(
+        id: PrincipalId,
+        site: SiteId,
+        disconnected_for: Duration,
+        active_alarms: &[Alarm],
+    ) -> Self {
         let alarm = format!("{CONNECTOR_ALARM}:{id}");
-        let is_told = standing.iter().any(|known| known.id.as_str() == alarm);
-        Self { id, site, gone, is_told }
+        let is_alarm_active = active_alarms.iter().any(|existing| existing.id.as_str() == alarm);
+        Self { id, site, disconnected_for, is_alarm_active }
     }
 }
 
@@ -89,7 +94,7 @@ pub(super) struct QueueFacts {
     pub(super) id: QueueId,
     pub(super) target: ServiceTarget,
     /// Counts for the current interval, plus the previous one if the sample is too small.
-    pub(super) now: ServiceCounts,
+    pub(super) current: ServiceCounts,
     /// Counts since the start of the day.
     pub(super) today: ServiceCounts,
     /// Counts for the last few minutes. Zero if this node has only just become leader.
@@ -98,7 +103,7 @@ pub(super) struct QueueFacts {
     /// Whether there are waiting contacts that no on-duty agent can take now or soon.
     pub(super) is_unserved: bool,
     /// Whether the queue's service level alarm is active.
-    pub(super) is_told: bool,
+    pub(super) is_alarm_active: bool,
 }
 
 impl QueueFacts {
@@ -107,14 +112,14 @@ impl QueueFacts {
     /// An active alarm clears early if the last few minutes were well above target, even though the
     /// 15-minute figure lags. It returns only if they fall below target again. This hysteresis
     /// matters because a flapping alarm would lose its operators' notes.
-    fn is_behind(&self) -> bool {
+    fn is_below_target(&self) -> bool {
         let target = u64::from(self.target.percent);
-        let reaches = |ServiceCounts { in_target, all }, percent: u64| {
-            u64::from(in_target) * 100 >= percent * u64::from(all)
+        let reaches = |ServiceCounts { in_target, total }, percent: u64| {
+            u64::from(in_target) * 100 >= percent * u64::from(total)
         };
-        let enough = if self.is_told { target.midpoint(100) } else { target };
-        let is_mended = self.recent.all >= RECOVERY_CONTACTS_MIN && reaches(self.recent, enough);
-        self.now.all >= JUDGED_MIN && !reaches(self.now, target) && !is_mended
+        let enough = if self.is_alarm_active { target.midpoint(100) } else { target };
+        let is_mended = self.recent.total >= RECOVERY_CONTACTS_MIN && reaches(self.recent, enough);
+        self.current.total >= JUDGED_MIN && !reaches(self.current, target) && !is_mended
     }
 }
 
@@ -122,7 +127,7 @@ impl QueueFacts {
 pub(super) struct WebhookFacts {
     pub(super) id: WebhookId,
     /// How long events have been waiting for delivery.
-    pub(super) waited: Millis,
+    pub(super) delivery_lag: Millis,
     /// Whether events were dropped recently.
     pub(super) missed: bool,
 }
@@ -135,14 +140,15 @@ impl WebhookFacts {
     pub(super) fn of(webhook: &Webhook, now: LogTime) -> Self {
         let Webhook { config, progress, reserved, .. } = webhook;
         let oldest = if progress.waiting > 0 { progress.upto } else { now };
-        let waited = if progress.gone { Millis::ZERO } else { now.since(oldest.min(*reserved)) };
-        Self { id: config.id.clone(), waited, missed: progress.missed.is_some() }
+        let delivery_lag =
+            if progress.gone { Millis::ZERO } else { now.since(oldest.min(*reserved)) };
+        Self { id: config.id.clone(), delivery_lag, missed: progress.missed.is_some() }
     }
 }
 
 /// The input to the alarm rules.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Facts {
+pub(super) struct AlarmFacts {
     pub(super) sites: Vec<SiteFacts>,
     /// The site, if this node is an island.
     pub(super) island: Option<SiteId>,
@@ -154,7 +160,7 @@ pub(super) struct Facts {
     pub(super) calendars: Vec<CalendarId>,
     /// Whether the list of reporting days ends soon, after which days would start at the wrong
     /// hour.
-    pub(super) days_end: bool,
+    pub(super) reporting_days_expiring: bool,
     /// Calendars that were replaced without their timetable and are no longer extended
     /// automatically. `None` denotes the reporting days.
     pub(super) outdated: Vec<Option<CalendarId>>,
@@ -164,29 +170,30 @@ pub(super) struct Facts {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Wanted {
+pub(super) struct WantedAlarm {
     pub(super) text: Label,
     pub(super) critical: bool,
 }
 
-impl Wanted {
+impl WantedAlarm {
     /// Returns an active alarm unchanged.
     pub(super) fn as_raised(alarm: &Alarm) -> Self {
         Self { text: alarm.text.clone(), critical: alarm.critical }
     }
 }
 
-pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
+pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlarm> {
     let mut all = BTreeMap::new();
     let mut want = |critical: bool, kind: &str, object: &dyn Display, text: String| {
         // The id and text consist of names and numbers, so they are always valid.
         if let (Ok(id), Ok(text)) = (AlarmId::new(&format!("{kind}:{object}")), Label::new(&text)) {
-            all.insert(id, Wanted { text, critical });
+            all.insert(id, WantedAlarm { text, critical });
         }
     };
     for site in &facts.sites {
-        let SiteFacts { id, state, silent, drain_expired, off_as_planned, may_be_island } = site;
-        let is_silent = *silent || *state == SiteState::Suspect;
+        let SiteFacts { id, state, is_unreachable, drain_expired, off_as_planned, may_be_island } =
+            site;
+        let is_silent = *is_unreachable || *state == SiteState::Suspect;
         if *off_as_planned {
             want(false, "site-lost", id, alarm::site_off(id));
         } else if *state == SiteState::Lost {
@@ -202,17 +209,20 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
         }
         // If the site's connectors are attached elsewhere, their callers are served there and no
         // island exists.
-        if *may_be_island && facts.connectors.iter().any(|gone| gone.site == *id) {
+        if *may_be_island
+            && facts.connectors.iter().any(|disconnected_for| disconnected_for.site == *id)
+        {
             want(false, "island", id, alarm::may_be_island(id));
         }
     }
     if let Some(site) = &facts.island {
         want(true, "island", site, alarm::island(site));
     }
-    let is_heard = |node: &&NodeFacts| node.silent < NODE_UNREACHABLE_TIMEOUT;
-    let heard: BTreeSet<_> = facts.nodes.iter().filter(is_heard).map(|node| &node.site).collect();
-    for known in &facts.nodes {
-        let NodeFacts { node, site, clock_is_off, vitals, .. } = known;
+    let is_reachable = |node: &&NodeFacts| node.unreachable_for < NODE_UNREACHABLE_TIMEOUT;
+    let reachable: BTreeSet<_> =
+        facts.nodes.iter().filter(is_reachable).map(|node| &node.site).collect();
+    for existing in &facts.nodes {
+        let NodeFacts { node, site, has_clock_skew, vitals, .. } = existing;
         if vitals
             .disk
             .is_some_and(|DiskSpace { free, size }| free < size / 100 * DISK_FREE_PERCENT_MIN)
@@ -220,7 +230,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
             let text = alarm::disk_full(node, site, 100 - DISK_FREE_PERCENT_MIN);
             want(true, "disk-full", node, text);
         }
-        let left = vitals.certificate_until_ms.map(|at| Millis(at.saturating_sub(facts.now_ms)));
+        let left = vitals.certificate_expiry_ms.map(|at| Millis(at.saturating_sub(facts.now_ms)));
         if let Some(left) = left.filter(|left| *left < CERTIFICATE_LEFT_MIN) {
             let text = match left {
                 Millis::ZERO => alarm::node_certificate_expired(node, site),
@@ -229,24 +239,26 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
             want(left < CRITICAL_THRESHOLD, "certificate-ends", node, text);
         }
         // A wholly unreachable site has its own alarm.
-        if !is_heard(&known) && heard.contains(site) {
+        if !is_reachable(&existing) && reachable.contains(site) {
             want(false, "node-silent", node, alarm::node_silent(node, site));
         }
-        if *clock_is_off {
+        if *has_clock_skew {
             want(false, "clock-off", node, alarm::clock_off(node, site, CLOCK_ERROR_MAX_MS));
         }
     }
-    for ConnectorFacts { id, site, gone, is_told } in &facts.connectors {
+    for ConnectorFacts { id, site, disconnected_for, is_alarm_active } in &facts.connectors {
         // A lost site has its own alarm.
-        let is_lost =
-            facts.sites.iter().any(|known| known.id == *site && known.state == SiteState::Lost);
-        if (*is_told || *gone >= CONNECTOR_DOWN_TIMEOUT) && !is_lost {
+        let is_lost = facts
+            .sites
+            .iter()
+            .any(|existing| existing.id == *site && existing.state == SiteState::Lost);
+        if (*is_alarm_active || *disconnected_for >= CONNECTOR_DOWN_TIMEOUT) && !is_lost {
             want(true, CONNECTOR_ALARM, id, alarm::connector_gone(id, site));
         }
     }
-    let cities: BTreeSet<_> = facts.nodes.iter().map(|node| &node.site).collect();
-    if cities.len() > 1 {
-        let voters = facts.nodes.iter().filter(|node| node.votes).map(|node| &node.site);
+    let sites: BTreeSet<_> = facts.nodes.iter().map(|node| &node.site).collect();
+    if sites.len() > 1 {
+        let voters = facts.nodes.iter().filter(|node| node.is_voter).map(|node| &node.site);
         for site in survival(voters).needed {
             want(false, "no-spare-city", &site, alarm::no_spare_city(&site));
         }
@@ -254,7 +266,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
     for calendar in &facts.calendars {
         want(false, "calendar-ends", calendar, alarm::calendar_ends(calendar));
     }
-    if facts.days_end {
+    if facts.reporting_days_expiring {
         want(false, "days-end", &"settings", alarm::days_end());
     }
     for outdated in &facts.outdated {
@@ -265,8 +277,8 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
             None => want(false, "days-outdated", &"settings", alarm::days_outdated()),
         }
     }
-    for WebhookFacts { id, waited, missed } in &facts.webhooks {
-        if *waited > WEBHOOK_BACKLOG_AGE_MAX {
+    for WebhookFacts { id, delivery_lag, missed } in &facts.webhooks {
+        if *delivery_lag > WEBHOOK_BACKLOG_AGE_MAX {
             want(false, "webhook-behind", id, alarm::webhook_behind(id));
         }
         if *missed {
@@ -279,9 +291,9 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
             want(true, "queue-unserved", id, alarm::queue_unserved(id));
         }
         let ServiceTarget { percent, within, .. } = target;
-        if queue.is_behind() {
+        if queue.is_below_target() {
             let seconds = within.0.div_ceil(1_000);
-            want(false, BEHIND_ALARM, id, alarm::queue_behind(id, percent, seconds));
+            want(false, SERVICE_LEVEL_ALARM, id, alarm::queue_behind(id, percent, seconds));
         }
         let most = Millis(within.0.saturating_mul(WAIT_TARGET_MULTIPLE)).max(ALARM_WAIT_MIN);
         if longest_wait.is_some_and(|wait| wait > most) {
@@ -299,39 +311,44 @@ pub(super) fn queue_facts() -> QueueFacts {
     QueueFacts {
         id: QueueId::new("billing").unwrap(),
         target: ServiceTarget { percent: 80, within, short_abandon: Millis::ZERO },
-        now: ServiceCounts { in_target: 16, all: 20 },
+        current: ServiceCounts { in_target: 16, total: 20 },
         today: ServiceCounts::default(),
         recent: ServiceCounts::default(),
         longest_wait: Some(Millis::seconds(200)),
         is_unserved: false,
-        is_told: false,
+        is_alarm_active: false,
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::leader::alarms::due::tests::{some, standing};
+    use crate::leader::alarms::debounce::tests::{active_alarms, wanted_alarms};
 
     fn site(id: &str) -> SiteId {
         SiteId::new(id).unwrap()
     }
 
-    fn webhook(waited: Millis, missed: bool) -> WebhookFacts {
-        WebhookFacts { id: WebhookId::new("crm").unwrap(), waited, missed }
+    fn webhook(delivery_lag: Millis, missed: bool) -> WebhookFacts {
+        WebhookFacts { id: WebhookId::new("crm").unwrap(), delivery_lag, missed }
     }
 
-    fn connector(gone: Duration, standing: &[Alarm]) -> ConnectorFacts {
-        ConnectorFacts::new(PrincipalId::new("pbx-lviv").unwrap(), site("lviv"), gone, standing)
+    fn connector(gone: Duration, active_alarms: &[Alarm]) -> ConnectorFacts {
+        ConnectorFacts::new(
+            PrincipalId::new("pbx-lviv").unwrap(),
+            site("lviv"),
+            gone,
+            active_alarms,
+        )
     }
 
     /// Returns a healthy cluster of three sites with one voter each, and one queue.
-    fn well() -> Facts {
-        let cities = ["kyiv", "lviv", "dnipro"];
+    fn healthy() -> AlarmFacts {
+        let sites = ["kyiv", "lviv", "dnipro"];
         let site_facts = |id| SiteFacts {
             id: site(id),
             state: SiteState::Active,
-            silent: false,
+            is_unreachable: false,
             drain_expired: false,
             off_as_planned: false,
             may_be_island: false,
@@ -339,19 +356,19 @@ mod tests {
         let node_facts = |(node, id)| NodeFacts {
             node,
             site: site(id),
-            votes: true,
-            silent: Duration::from_millis(900),
-            clock_is_off: false,
+            is_voter: true,
+            unreachable_for: Duration::from_millis(900),
+            has_clock_skew: false,
             vitals: Vitals::default(),
         };
-        Facts {
-            sites: cities.map(site_facts).into(),
+        AlarmFacts {
+            sites: sites.map(site_facts).into(),
             island: None,
-            nodes: (1..).zip(cities).map(node_facts).collect(),
+            nodes: (1..).zip(sites).map(node_facts).collect(),
             connectors: vec![connector(CONNECTOR_DOWN_TIMEOUT / 2, &[])],
             queues: vec![queue_facts()],
             calendars: Vec::new(),
-            days_end: false,
+            reporting_days_expiring: false,
             outdated: Vec::new(),
             webhooks: vec![webhook(WEBHOOK_BACKLOG_AGE_MAX, false)],
             now_ms: 0,
@@ -359,34 +376,40 @@ mod tests {
     }
 
     /// Returns the ids of the alarms raised after applying `change` to a healthy cluster.
-    fn wrong(change: impl FnOnce(&mut Facts)) -> Vec<String> {
-        let mut facts = well();
+    fn alarms_after(change: impl FnOnce(&mut AlarmFacts)) -> Vec<String> {
+        let mut facts = healthy();
         change(&mut facts);
-        wanted(&facts).keys().map(AlarmId::to_string).collect()
+        evaluate_rules(&facts).keys().map(AlarmId::to_string).collect()
     }
 
     #[test]
     fn healthy_cluster_has_no_alarms() {
-        assert_eq!(wrong(|_| {}), [""; 0]);
-        assert_eq!(wanted(&Facts::default()), BTreeMap::new());
+        assert_eq!(alarms_after(|_| {}), [""; 0]);
+        assert_eq!(evaluate_rules(&AlarmFacts::default()), BTreeMap::new());
     }
 
     #[test]
     fn lost_suspect_and_returning_sites_raise_alarms() {
-        let state = |state| move |facts: &mut Facts| facts.sites[1].state = state;
-        assert_eq!(wrong(state(SiteState::Lost)), ["site-lost:lviv"]);
-        assert_eq!(wrong(state(SiteState::Suspect)), ["site-silent:lviv"]);
+        let state = |state| move |facts: &mut AlarmFacts| facts.sites[1].state = state;
+        assert_eq!(alarms_after(state(SiteState::Lost)), ["site-lost:lviv"]);
+        assert_eq!(alarms_after(state(SiteState::Suspect)), ["site-silent:lviv"]);
         let by_hand = SiteState::Returning { until: None };
-        assert_eq!(wrong(state(by_hand)), ["site-returning-by-hand:lviv"]);
+        assert_eq!(alarms_after(state(by_hand)), ["site-returning-by-hand:lviv"]);
         let by_itself = SiteState::Returning { until: Some(LogTime(9)) };
-        assert_eq!(wrong(state(by_itself)), [""; 0]);
-        assert_eq!(wrong(|facts| facts.sites[1].silent = true), ["site-silent:lviv"]);
-        assert_eq!(wrong(|facts| facts.sites[0].drain_expired = true), ["drain-expired:kyiv"]);
-        let mut facts = well();
-        (facts.sites[1].state, facts.sites[1].silent) = (SiteState::Lost, true);
+        assert_eq!(alarms_after(state(by_itself)), [""; 0]);
+        assert_eq!(
+            alarms_after(|facts| facts.sites[1].is_unreachable = true),
+            ["site-silent:lviv"]
+        );
+        assert_eq!(
+            alarms_after(|facts| facts.sites[0].drain_expired = true),
+            ["drain-expired:kyiv"]
+        );
+        let mut facts = healthy();
+        (facts.sites[1].state, facts.sites[1].is_unreachable) = (SiteState::Lost, true);
         for off_as_planned in [false, true] {
             facts.sites[1].off_as_planned = off_as_planned;
-            let all = wanted(&facts);
+            let all = evaluate_rules(&facts);
             assert!(all.len() == 1, "{all:?}");
             assert!(all.values().all(|alarm| alarm.critical != off_as_planned), "{all:?}");
         }
@@ -394,77 +417,93 @@ mod tests {
 
     #[test]
     fn island_alarm_is_raised_on_both_sides() {
-        let lost = |facts: &mut Facts| {
+        let lost = |facts: &mut AlarmFacts| {
             (facts.sites[1].state, facts.sites[1].may_be_island) = (SiteState::Lost, true);
         };
-        assert_eq!(wrong(lost), ["island:lviv", "site-lost:lviv"]);
-        let lost_alone = |facts: &mut Facts| {
+        assert_eq!(alarms_after(lost), ["island:lviv", "site-lost:lviv"]);
+        let lost_alone = |facts: &mut AlarmFacts| {
             lost(facts);
             facts.connectors.clear();
         };
         assert_eq!(
-            wrong(lost_alone),
+            alarms_after(lost_alone),
             ["site-lost:lviv"],
             "the site's connector is reachable elsewhere"
         );
-        assert_eq!(wrong(|facts| facts.island = Some(site("lviv"))), ["island:lviv"]);
+        assert_eq!(alarms_after(|facts| facts.island = Some(site("lviv"))), ["island:lviv"]);
     }
 
     #[test]
     fn node_alarm_requires_rest_of_site_reachable() {
-        let silent = |facts: &mut Facts| facts.nodes[1].silent = NODE_UNREACHABLE_TIMEOUT;
-        assert_eq!(wrong(silent), [""; 0], "no node alarm when the whole site is unreachable");
-        let with_another = |facts: &mut Facts| {
-            silent(facts);
+        let make_unreachable =
+            |facts: &mut AlarmFacts| facts.nodes[1].unreachable_for = NODE_UNREACHABLE_TIMEOUT;
+        assert_eq!(
+            alarms_after(make_unreachable),
+            [""; 0],
+            "no node alarm when the whole site is unreachable"
+        );
+        let with_another = |facts: &mut AlarmFacts| {
+            make_unreachable(facts);
             let other = NodeFacts {
                 node: 4,
-                votes: false,
-                silent: Duration::ZERO,
+                is_voter: false,
+                unreachable_for: Duration::ZERO,
                 ..facts.nodes[1].clone()
             };
             facts.nodes.push(other);
         };
-        assert_eq!(wrong(with_another), ["node-silent:2"]);
-        assert_eq!(wrong(|facts| facts.nodes[2].clock_is_off = true), ["clock-off:3"]);
+        assert_eq!(alarms_after(with_another), ["node-silent:2"]);
+        assert_eq!(alarms_after(|facts| facts.nodes[2].has_clock_skew = true), ["clock-off:3"]);
     }
 
     #[test]
     fn disconnected_connector_raises_alarm_until_it_returns() {
-        let gone =
-            |facts: &mut Facts| facts.connectors = vec![connector(CONNECTOR_DOWN_TIMEOUT, &[])];
-        assert_eq!(wrong(gone), ["connector-gone:pbx-lviv"]);
+        let gone = |facts: &mut AlarmFacts| {
+            facts.connectors = vec![connector(CONNECTOR_DOWN_TIMEOUT, &[])]
+        };
+        assert_eq!(alarms_after(gone), ["connector-gone:pbx-lviv"]);
         // A new leader has only just noticed the disconnection.
-        let standing = standing(&some([("connector-gone:pbx-lviv".to_owned(), true)]));
-        let known = |facts: &mut Facts| {
+        let standing =
+            active_alarms(&wanted_alarms([("connector-gone:pbx-lviv".to_owned(), true)]));
+        let existing = |facts: &mut AlarmFacts| {
             facts.connectors = vec![connector(Duration::ZERO, &standing)];
         };
-        assert_eq!(wrong(known), ["connector-gone:pbx-lviv"]);
-        let lost = |facts: &mut Facts| {
+        assert_eq!(alarms_after(existing), ["connector-gone:pbx-lviv"]);
+        let lost = |facts: &mut AlarmFacts| {
             gone(facts);
             facts.sites[1].state = SiteState::Lost;
         };
-        assert_eq!(wrong(lost), ["site-lost:lviv"]);
+        assert_eq!(alarms_after(lost), ["site-lost:lviv"]);
     }
 
     #[test]
     fn site_essential_for_quorum_raises_alarm() {
-        assert_eq!(wrong(|facts| facts.nodes[2].site = site("kyiv")), ["no-spare-city:kyiv"]);
-        let two_of_two = wrong(|facts| facts.nodes.truncate(2));
+        assert_eq!(
+            alarms_after(|facts| facts.nodes[2].site = site("kyiv")),
+            ["no-spare-city:kyiv"]
+        );
+        let two_of_two = alarms_after(|facts| facts.nodes.truncate(2));
         assert_eq!(two_of_two, ["no-spare-city:kyiv", "no-spare-city:lviv"]);
-        assert_eq!(wrong(|facts| facts.nodes.truncate(1)), [""; 0], "there is only one site");
+        assert_eq!(
+            alarms_after(|facts| facts.nodes.truncate(1)),
+            [""; 0],
+            "there is only one site"
+        );
     }
 
     #[test]
     fn queue_below_service_target_raises_alarm() {
-        let behind =
-            |all, in_target| wrong(|facts| facts.queues[0].now = ServiceCounts { in_target, all });
-        assert_eq!(behind(20, 15), ["queue-behind:billing"]);
-        assert_eq!(behind(19, 0), [""; 0], "the sample is too small");
-        let lately = |is_told, all, in_target| {
-            wrong(|facts| {
+        let below_target = |total, in_target| {
+            alarms_after(|facts| facts.queues[0].current = ServiceCounts { in_target, total })
+        };
+        assert_eq!(below_target(20, 15), ["queue-behind:billing"]);
+        assert_eq!(below_target(19, 0), [""; 0], "the sample is too small");
+        let lately = |is_alarm_active, total, in_target| {
+            alarms_after(|facts| {
                 let queue = &mut facts.queues[0];
-                queue.now = ServiceCounts { in_target: 100, all: 200 };
-                (queue.recent, queue.is_told) = (ServiceCounts { in_target, all }, is_told);
+                queue.current = ServiceCounts { in_target: 100, total: 200 };
+                (queue.recent, queue.is_alarm_active) =
+                    (ServiceCounts { in_target, total }, is_alarm_active);
             })
         };
         assert_eq!(
@@ -481,23 +520,29 @@ mod tests {
         );
         assert_eq!(lately(true, 9, 9), ["queue-behind:billing"], "the sample is too small");
         let waiting = |target, longest| {
-            wrong(|facts| {
+            alarms_after(|facts| {
                 facts.queues[0].target.within = Millis::seconds(target);
                 facts.queues[0].longest_wait = Some(Millis::seconds(longest));
             })
         };
         assert_eq!(waiting(20, 201), ["queue-waiting:billing"]);
         assert_eq!(waiting(5, 119), [""; 0], "the threshold is at least two minutes");
-        assert_eq!(wrong(|facts| facts.queues[0].is_unserved = true), ["queue-unserved:billing"]);
+        assert_eq!(
+            alarms_after(|facts| facts.queues[0].is_unserved = true),
+            ["queue-unserved:billing"]
+        );
         let calendar = CalendarId::new("office").unwrap();
-        assert_eq!(wrong(|facts| facts.calendars.push(calendar)), ["calendar-ends:office"]);
+        assert_eq!(alarms_after(|facts| facts.calendars.push(calendar)), ["calendar-ends:office"]);
     }
 
     #[test]
     fn expiring_or_outdated_timetables_raise_alarms() {
-        assert_eq!(wrong(|facts| facts.days_end = true), ["days-end:settings"]);
+        assert_eq!(
+            alarms_after(|facts| facts.reporting_days_expiring = true),
+            ["days-end:settings"]
+        );
         let office = Some(CalendarId::new("office").unwrap());
-        let outdated = wrong(|facts| facts.outdated = vec![None, office]);
+        let outdated = alarms_after(|facts| facts.outdated = vec![None, office]);
         assert_eq!(outdated, ["calendar-outdated:office", "days-outdated:settings"]);
     }
 
@@ -505,19 +550,19 @@ mod tests {
     fn stalled_webhook_raises_alarm() {
         let day = Millis::days(1);
         assert_eq!(
-            wrong(|facts| facts.webhooks = vec![webhook(day, false)]),
+            alarms_after(|facts| facts.webhooks = vec![webhook(day, false)]),
             ["webhook-behind:crm"]
         );
-        let missed = |facts: &mut Facts| facts.webhooks = vec![webhook(Millis::ZERO, true)];
-        assert_eq!(wrong(missed), ["webhook-missed:crm"]);
+        let missed = |facts: &mut AlarmFacts| facts.webhooks = vec![webhook(Millis::ZERO, true)];
+        assert_eq!(alarms_after(missed), ["webhook-missed:crm"]);
     }
 
     #[test]
     fn certificate_alarm_escalates_as_expiry_nears() {
         let at = |day| {
-            let mut facts = Facts { now_ms: Millis::days(day).0, ..well() };
-            facts.nodes[0].vitals.certificate_until_ms = Some(Millis::days(90).0);
-            let (_, alarm) = wanted(&facts).pop_first()?;
+            let mut facts = AlarmFacts { now_ms: Millis::days(day).0, ..healthy() };
+            facts.nodes[0].vitals.certificate_expiry_ms = Some(Millis::days(90).0);
+            let (_, alarm) = evaluate_rules(&facts).pop_first()?;
             Some((alarm.critical, alarm.text.as_str().ends_with("has expired")))
         };
         let expected = [None, Some((false, false)), Some((true, false)), Some((true, true))];
@@ -527,18 +572,19 @@ mod tests {
     #[test]
     fn maximum_length_names_fit_in_alarms() {
         let long = "x".repeat(acd::limits::SLUG_BYTES_MAX);
-        let mut facts = well();
+        let mut facts = healthy();
         for site in &mut facts.sites {
-            (site.id, site.silent, site.drain_expired) = (SiteId::new(&long).unwrap(), true, true);
+            (site.id, site.is_unreachable, site.drain_expired) =
+                (SiteId::new(&long).unwrap(), true, true);
             site.state = SiteState::Returning { until: None };
         }
         for node in &mut facts.nodes[..2] {
-            (node.site, node.clock_is_off) = (SiteId::new(&long).unwrap(), true);
+            (node.site, node.has_clock_skew) = (SiteId::new(&long).unwrap(), true);
         }
-        facts.nodes[0].silent = Duration::MAX;
+        facts.nodes[0].unreachable_for = Duration::MAX;
         let queue = &mut facts.queues[0];
         queue.id = QueueId::new(&long).unwrap();
-        (queue.now.in_target, queue.longest_wait) = (0, Some(Millis(u64::MAX)));
+        (queue.current.in_target, queue.longest_wait) = (0, Some(Millis(u64::MAX)));
         queue.is_unserved = true;
         facts.calendars.push(CalendarId::new(&long).unwrap());
         facts.outdated.push(Some(CalendarId::new(&long).unwrap()));
@@ -546,6 +592,6 @@ mod tests {
         facts.webhooks.push(WebhookFacts { id, ..webhook(Millis::days(1), true) });
         let (id, site) = (PrincipalId::new(&long).unwrap(), SiteId::new(&long).unwrap());
         facts.connectors.push(ConnectorFacts::new(id, site, CONNECTOR_DOWN_TIMEOUT, &[]));
-        assert_eq!(wanted(&facts).len(), 15);
+        assert_eq!(evaluate_rules(&facts).len(), 15);
     }
 }

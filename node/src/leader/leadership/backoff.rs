@@ -11,7 +11,7 @@ use crate::raft::NodeId;
 
 /// Minimum time in office before a leader transfers leadership for priority reasons. This also
 /// limits how often leadership moves.
-pub const PAUSE: Duration = Duration::from_secs(60);
+pub const TENURE_MIN: Duration = Duration::from_secs(60);
 /// Maximum backoff for a node that keeps losing leadership quickly. The backoff doubles each time.
 pub const BACKOFF_MAX: Duration = Duration::from_secs(3_600);
 /// Time in office after which losing leadership no longer counts as quick.
@@ -21,54 +21,55 @@ const URGENT_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// The leader history seen by this node. Times are durations since a fixed earlier instant.
 #[derive(Debug, Default)]
-pub struct Backoff {
+pub struct TransferBackoff {
     /// The current leader and when it took office.
-    leads: Option<(NodeId, Duration)>,
+    current: Option<(NodeId, Duration)>,
     /// Former leaders, and nodes to which a transfer failed.
-    past: BTreeMap<NodeId, LeaderHistory>,
+    history: BTreeMap<NodeId, LeaderHistory>,
     /// The time of the last transfer attempt.
-    tried: Option<Duration>,
+    last_attempt: Option<Duration>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct LeaderHistory {
     ended: Duration,
     /// Number of consecutive quick losses of leadership.
-    soon: u32,
+    quick_losses: u32,
 }
 
-impl Backoff {
+impl TransferBackoff {
     /// Records the current leader. `None` does not end the previous leader's tenure.
-    pub fn note(&mut self, now: Duration, leader: Option<NodeId>) {
+    pub fn record_leader(&mut self, now: Duration, leader: Option<NodeId>) {
         let Some(leader) = leader else { return };
-        match self.leads {
+        match self.current {
             Some((same, _)) if same == leader => return,
             Some((before, since)) => {
-                self.ended(now, before, now.saturating_sub(since) < STABLE_TENURE)
+                self.record_tenure_end(now, before, now.saturating_sub(since) < STABLE_TENURE)
             }
             None => {}
         }
-        self.leads = Some((leader, now));
+        self.current = Some((leader, now));
     }
 
     /// Records a transfer attempt and whether it succeeded.
-    pub fn tried(&mut self, now: Duration, to: NodeId, was_taken: bool) {
-        self.tried = Some(now);
+    pub fn record_attempt(&mut self, now: Duration, to: NodeId, was_taken: bool) {
+        self.last_attempt = Some(now);
         if !was_taken {
-            self.ended(now, to, true);
+            self.record_tenure_end(now, to, true);
         }
     }
 
-    fn ended(&mut self, now: Duration, node: NodeId, soon: bool) {
-        let before = self.past.get(&node).map_or(0, |past| past.soon);
-        let soon = if soon { before.saturating_add(1) } else { 0 };
-        self.past.insert(node, LeaderHistory { ended: now, soon });
+    fn record_tenure_end(&mut self, now: Duration, node: NodeId, quick_losses: bool) {
+        let before = self.history.get(&node).map_or(0, |past| past.quick_losses);
+        let quick_losses = if quick_losses { before.saturating_add(1) } else { 0 };
+        self.history.insert(node, LeaderHistory { ended: now, quick_losses });
     }
 
     /// Returns whether the leader may transfer now in order to reach a lost site. Only a recent
     /// attempt delays this, because callers are waiting.
     pub fn allows_urgent(&self, now: Duration) -> bool {
-        self.tried.is_none_or(|tried| now.saturating_sub(tried) >= URGENT_RETRY_DELAY)
+        self.last_attempt
+            .is_none_or(|attempted_at| now.saturating_sub(attempted_at) >= URGENT_RETRY_DELAY)
     }
 
     /// Returns whether leader `own` may transfer leadership to `to` now.
@@ -76,15 +77,16 @@ impl Backoff {
     /// If `leaves` is set, the leader's site is being drained, and it waits only for the target's
     /// backoff or after a recent attempt.
     pub fn allows(&self, now: Duration, own: NodeId, to: NodeId, leaves: bool) -> bool {
-        let since = |moment: Duration| now.saturating_sub(moment);
-        let rests = self.past.get(&to).is_some_and(|past| {
-            let pause = PAUSE.saturating_mul(1 << past.soon.min(16)).min(BACKOFF_MAX);
-            past.soon > 0 && since(past.ended) < pause
+        let since = |instant: Duration| now.saturating_sub(instant);
+        let rests = self.history.get(&to).is_some_and(|past| {
+            let pause = TENURE_MIN.saturating_mul(1 << past.quick_losses.min(16)).min(BACKOFF_MAX);
+            past.quick_losses > 0 && since(past.ended) < pause
         });
-        let again_after = if leaves { URGENT_RETRY_DELAY } else { PAUSE };
-        let was_tried = self.tried.is_some_and(|tried| since(tried) < again_after);
+        let again_after = if leaves { URGENT_RETRY_DELAY } else { TENURE_MIN };
+        let was_tried =
+            self.last_attempt.is_some_and(|attempted_at| since(attempted_at) < again_after);
         let leads_long =
-            self.leads.is_some_and(|(node, began)| node == own && since(began) >= PAUSE);
+            self.current.is_some_and(|(node, started)| node == own && since(started) >= TENURE_MIN);
         !rests && !was_tried && (leaves || leads_long)
     }
 }
@@ -101,76 +103,76 @@ mod tests {
 
     /// Returns a history in which node 1 leads first, followed by `leads` as `(second, node)`
     /// pairs.
-    fn seen(leads: &[(u64, NodeId)]) -> Backoff {
-        let mut backoff = Backoff::default();
-        backoff.note(at(0), Some(1));
+    fn with_history(leads: &[(u64, NodeId)]) -> TransferBackoff {
+        let mut backoff = TransferBackoff::default();
+        backoff.record_leader(at(0), Some(1));
         for (second, node) in leads {
-            backoff.note(at(*second), Some(*node));
+            backoff.record_leader(at(*second), Some(*node));
         }
         backoff
     }
 
     /// Returns the first second, starting at `from`, at which node 1 may transfer to node 2.
-    fn first(backoff: &Backoff, from: u64, leaves: bool) -> u64 {
+    fn first_allowed(backoff: &TransferBackoff, from: u64, leaves: bool) -> u64 {
         (from..100_000).find(|second| backoff.allows(at(*second), 1, 2, leaves)).expect("ever")
     }
 
     #[test]
     fn leader_waits_a_minute_before_transfer() {
-        let backoff = seen(&[]);
-        assert_eq!(first(&backoff, 0, false), MINUTE);
+        let backoff = with_history(&[]);
+        assert_eq!(first_allowed(&backoff, 0, false), MINUTE);
         assert!(
-            !seen(&[(5, 3)]).allows(at(500), 1, 2, false),
+            !with_history(&[(5, 3)]).allows(at(500), 1, 2, false),
             "a non-leader transfers no leadership"
         );
     }
 
     #[test]
     fn draining_leader_transfers_immediately() {
-        assert_eq!(first(&seen(&[]), 0, true), 0);
+        assert_eq!(first_allowed(&with_history(&[]), 0, true), 0);
     }
 
     #[test]
     fn backoff_doubles_after_each_quick_loss() {
         let mut now = 0;
-        let mut backoff = seen(&[]);
+        let mut backoff = with_history(&[]);
         for minutes in [2, 4, 8, 16, 32, 60, 60, 60] {
-            now = first(&backoff, now, false);
-            backoff.note(at(now), Some(2));
+            now = first_allowed(&backoff, now, false);
+            backoff.record_leader(at(now), Some(2));
             now += 20;
             // There is no leader in between.
-            backoff.note(at(now - 1), None);
-            backoff.note(at(now), Some(1));
-            assert_eq!(first(&backoff, now, false), now + minutes * MINUTE);
+            backoff.record_leader(at(now - 1), None);
+            backoff.record_leader(at(now), Some(1));
+            assert_eq!(first_allowed(&backoff, now, false), now + minutes * MINUTE);
         }
     }
 
     #[test]
     fn draining_leader_respects_target_backoff() {
-        let backoff = seen(&[(10, 2), (30, 1)]);
-        assert_eq!(first(&backoff, 30, true), 30 + 2 * MINUTE);
+        let backoff = with_history(&[(10, 2), (30, 1)]);
+        assert_eq!(first_allowed(&backoff, 30, true), 30 + 2 * MINUTE);
         assert!(backoff.allows(at(31), 1, 3, true), "the backoff does not apply to other targets");
     }
 
     #[test]
     fn long_tenure_resets_backoff() {
         let long = STABLE_TENURE.as_secs();
-        let backoff = seen(&[(60, 2), (80, 1), (300, 2), (300 + long, 1)]);
-        assert_eq!(first(&backoff, 300 + long, false), 300 + long + MINUTE);
+        let backoff = with_history(&[(60, 2), (80, 1), (300, 2), (300 + long, 1)]);
+        assert_eq!(first_allowed(&backoff, 300 + long, false), 300 + long + MINUTE);
     }
 
     #[test]
     fn backoff_is_per_node() {
-        let backoff = seen(&[(60, 2), (80, 1)]);
+        let backoff = with_history(&[(60, 2), (80, 1)]);
         assert!(backoff.allows(at(80 + MINUTE), 1, 3, false));
         assert!(!backoff.allows(at(80 + MINUTE), 1, 2, false));
     }
 
     #[test]
     fn failed_transfer_counts_as_quick_loss() {
-        let mut backoff = seen(&[]);
-        backoff.tried(at(60), 2, false);
-        assert_eq!(first(&backoff, 60, false), 60 + 2 * MINUTE);
+        let mut backoff = with_history(&[]);
+        backoff.record_attempt(at(60), 2, false);
+        assert_eq!(first_allowed(&backoff, 60, false), 60 + 2 * MINUTE);
         assert!(
             !backoff.allows(at(61), 1, 3, false),
             "at most one transfer per minute, to any target"
@@ -184,9 +186,9 @@ mod tests {
 
     #[test]
     fn re_election_does_not_restart_tenure() {
-        let mut backoff = seen(&[]);
-        backoff.note(at(30), None);
-        backoff.note(at(31), Some(1));
-        assert_eq!(first(&backoff, 31, false), MINUTE);
+        let mut backoff = with_history(&[]);
+        backoff.record_leader(at(30), None);
+        backoff.record_leader(at(31), Some(1));
+        assert_eq!(first_allowed(&backoff, 31, false), MINUTE);
     }
 }

@@ -2,11 +2,11 @@
 //! when the leader's disk stalls.
 
 mod backoff;
-mod hand_over;
 mod policy;
-mod reach;
+mod raft_transfer;
+mod reachability;
 mod stall;
 mod task;
 mod transfer;
 
-pub use transfer::{Leadership, Transferred};
+pub use transfer::{Leadership, TransferOutcome};

@@ -5,7 +5,7 @@
 //!
 //! Leadership belongs to the highest-priority site with an eligible voter, and does not move
 //! between sites of equal priority. It moves automatically only while the cluster is stable: no
-//! site is unreachable and the membership is settled. [`Backoff`] limits how often, but the leader
+//! site is unreachable and the membership is settled. [`TransferBackoff`] limits how often, but the leader
 //! of a drained site does not wait out its minimum tenure.
 //!
 //! Reachability takes precedence over priority. If the leader has lost a site that another voter
@@ -30,24 +30,24 @@ use acd::limits::LABEL_BYTES_MAX;
 use acd::site::{NodeRole, Site};
 use acd::text::Label;
 
-use super::backoff::Backoff;
-use super::reach::Links;
-use crate::leader::failure_detector::CAUGHT_UP_WITHIN;
+use super::backoff::TransferBackoff;
+use super::reachability::Links;
+use crate::leader::failure_detector::CAUGHT_UP_LAG_MAX;
 use crate::raft::NodeId;
 
 /// The leader's view of a voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VoterHealth {
     /// Whether the voter has responded recently.
-    pub answers: bool,
+    pub is_responsive: bool,
     /// Whether the voter's wall clock is known to be close to the cluster median.
-    pub clock_is_right: bool,
+    pub is_clock_synced: bool,
     /// The number of the leader's entries that the voter may lack.
-    pub behind: u64,
+    pub lag: u64,
 }
 
 pub struct PolicyInput<'a> {
-    pub own: NodeId,
+    pub own_id: NodeId,
     /// The state, including everything committed before this term.
     pub centre: &'a Centre,
     pub voters: BTreeMap<NodeId, VoterHealth>,
@@ -60,25 +60,27 @@ pub struct PolicyInput<'a> {
 pub enum LeadershipObstacle {
     NotVoter,
     /// The node has not responded recently.
-    Silent,
+    Unresponsive,
     /// The node's clock is wrong or unknown.
-    Clock,
-    Behind(u64),
+    BadClock,
+    Lagging(u64),
     /// The node's site is out of service, in the given state.
-    Site(SiteId, &'static str),
+    SiteOutOfService(SiteId, &'static str),
     /// The node has no site yet because the cluster is being bootstrapped.
     NoSite,
     Leaving,
 }
 
 impl LeadershipObstacle {
-    fn words(&self, node: NodeId) -> String {
+    fn describe(&self, node: NodeId) -> String {
         match self {
             Self::NotVoter => format!("node {node} is not a voter"),
-            Self::Silent => format!("node {node} is not responding"),
-            Self::Clock => format!("the clock of node {node} is skewed or unverified"),
-            Self::Behind(entries) => format!("node {node} is {entries} log entries behind"),
-            Self::Site(site, state) => format!("node {node} is at site {site}, which is {state}"),
+            Self::Unresponsive => format!("node {node} is not responding"),
+            Self::BadClock => format!("the clock of node {node} is skewed or unverified"),
+            Self::Lagging(entries) => format!("node {node} is {entries} log entries behind"),
+            Self::SiteOutOfService(site, state) => {
+                format!("node {node} is at site {site}, which is {state}")
+            }
             Self::Leaving => format!("node {node} is being retired"),
             Self::NoSite => format!("node {node} does not belong to a site yet"),
         }
@@ -87,32 +89,34 @@ impl LeadershipObstacle {
 
 /// Why leadership cannot be transferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Stays {
-    Membership,
+pub enum TransferBlocker {
+    MembershipChanging,
     /// A transfer is in progress.
     TransferInProgress,
     /// The only requested node is not eligible.
-    Node(NodeId, LeadershipObstacle),
+    Ineligible(NodeId, LeadershipObstacle),
     /// None of the requested nodes is eligible, for the listed reasons. Empty if no node matches.
-    Nobody(Vec<(NodeId, LeadershipObstacle)>),
+    NoCandidate(Vec<(NodeId, LeadershipObstacle)>),
 }
 
-impl fmt::Display for Stays {
+impl fmt::Display for TransferBlocker {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Membership => f.write_str("a membership change is in progress"),
+            Self::MembershipChanging => f.write_str("a membership change is in progress"),
             Self::TransferInProgress => f.write_str("a leadership transfer is already in progress"),
-            Self::Node(node, obstacle) => f.write_str(&obstacle.words(*node)),
-            Self::Nobody(nodes) if nodes.is_empty() => f.write_str("the target has no other voter"),
-            Self::Nobody(nodes) => {
-                let words = nodes.iter().map(|(node, obstacle)| obstacle.words(*node));
-                f.write_str(&words.collect::<Vec<_>>().join("; "))
+            Self::Ineligible(node, obstacle) => f.write_str(&obstacle.describe(*node)),
+            Self::NoCandidate(nodes) if nodes.is_empty() => {
+                f.write_str("the target has no other voter")
+            }
+            Self::NoCandidate(nodes) => {
+                let reasons = nodes.iter().map(|(node, obstacle)| obstacle.describe(*node));
+                f.write_str(&reasons.collect::<Vec<_>>().join("; "))
             }
         }
     }
 }
 
-impl Stays {
+impl TransferBlocker {
     /// Returns the reason for the audit log, truncated to the label limit.
     pub fn label(&self) -> Label {
         let mut text = self.to_string();
@@ -124,13 +128,13 @@ impl Stays {
 
 /// A transfer that is due.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Move {
+pub struct DueTransfer {
     pub to: NodeId,
-    pub why: Why,
+    pub why: TransferReason,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Why {
+pub enum TransferReason {
     /// The leader's site is being drained.
     Drained,
     /// A site with a higher priority is eligible.
@@ -146,46 +150,50 @@ impl PolicyInput<'_> {
     /// # Errors
     ///
     /// Returns the reason why no requested node can take over.
-    pub fn choose(&self, choice: &LeaderChoice) -> Result<Option<NodeId>, Stays> {
-        let is_meant = |node| choice.is(acd::ids::NodeId(node), self.site_of(node).map(Site::id));
-        if is_meant(self.own) {
+    pub fn choose(&self, choice: &LeaderChoice) -> Result<Option<NodeId>, TransferBlocker> {
+        let is_requested =
+            |node| choice.is(acd::ids::NodeId(node), self.site_of(node).map(Site::id));
+        if is_requested(self.own_id) {
             return Ok(None);
         }
         if !self.is_settled {
-            return Err(Stays::Membership);
+            return Err(TransferBlocker::MembershipChanging);
         }
         if let LeaderChoice::Node(node) = choice {
             return match self.obstacle(node.0) {
                 None => Ok(Some(node.0)),
-                Some(obstacle) => Err(Stays::Node(node.0, obstacle)),
+                Some(obstacle) => Err(TransferBlocker::Ineligible(node.0, obstacle)),
             };
         }
-        let meant = || self.voters.keys().copied().filter(|node| is_meant(*node));
-        let fit = meant().filter(|node| self.obstacle(*node).is_none());
+        let requested = || self.voters.keys().copied().filter(|node| is_requested(*node));
+        let fit = requested().filter(|node| self.obstacle(*node).is_none());
         let best = fit.max_by_key(|node| self.rank(*node));
-        let nobody = || {
-            let kept = meant().filter_map(|node| Some((node, self.obstacle(node)?)));
-            Stays::Nobody(kept.collect())
+        let no_candidate = || {
+            let obstacles = requested().filter_map(|node| Some((node, self.obstacle(node)?)));
+            TransferBlocker::NoCandidate(obstacles.collect())
         };
-        best.map(Some).ok_or_else(nobody)
+        best.map(Some).ok_or_else(no_candidate)
     }
 
     /// Returns the transfer that is due because of site priority or a drain, if any.
-    pub fn next(&self, backoff: &Backoff, now: Duration) -> Option<Move> {
+    pub fn next(&self, backoff: &TransferBackoff, now: Duration) -> Option<DueTransfer> {
         let is_silent = |site: &Site| site.silent || site.state == SiteState::Suspect;
         if !self.is_settled || self.centre.tables().sites().any(is_silent) {
             return None;
         }
-        let leaves = self.leaves();
-        let own = self.priority(self.own);
+        let leaves = self.is_site_draining();
+        let own = self.priority(self.own_id);
         let better = self.voters.keys().copied().filter(|node| {
             self.priority(*node) > own
                 && self.obstacle(*node).is_none()
                 && self.links.sites_lost_by(*node, self.centre) == 0
-                && backoff.allows(now, self.own, *node, leaves)
+                && backoff.allows(now, self.own_id, *node, leaves)
         });
         let to = better.max_by_key(|node| self.rank(*node))?;
-        Some(Move { to, why: if leaves { Why::Drained } else { Why::Priority } })
+        Some(DueTransfer {
+            to,
+            why: if leaves { TransferReason::Drained } else { TransferReason::Priority },
+        })
     }
 
     /// Returns whether an undrained site is lost because the leader's links to it are down.
@@ -202,7 +210,7 @@ impl PolicyInput<'_> {
         }
         let gained = |node: NodeId| self.links.sites_gained_by(node, self.centre);
         let candidates = self.voters.keys().copied().filter(|node| {
-            matches!(self.obstacle(*node), None | Some(LeadershipObstacle::Site(..)))
+            matches!(self.obstacle(*node), None | Some(LeadershipObstacle::SiteOutOfService(..)))
                 && gained(*node) > 0
                 && self.links.sites_lost_by(*node, self.centre) == 0
         });
@@ -210,15 +218,15 @@ impl PolicyInput<'_> {
     }
 
     /// Returns whether the leader's site is draining or drained.
-    pub fn leaves(&self) -> bool {
-        let state = self.site_of(self.own).map(|site| site.state);
+    pub fn is_site_draining(&self) -> bool {
+        let state = self.site_of(self.own_id).map(|site| site.state);
         matches!(state, Some(SiteState::Draining | SiteState::Drained))
     }
 
     /// Returns why no node can take over from the leader of a drained site. Returns `None` if one
     /// can or the leader may stay.
-    pub fn stuck(&self) -> Option<Stays> {
-        let site = self.site_of(self.own).filter(|_| self.leaves())?;
+    pub fn drain_blocker(&self) -> Option<TransferBlocker> {
+        let site = self.site_of(self.own_id).filter(|_| self.is_site_draining())?;
         self.choose(&LeaderChoice::NotSite(site.id().clone())).err()
     }
 
@@ -226,10 +234,10 @@ impl PolicyInput<'_> {
     /// clock, regardless of its site's state.
     pub fn successor(&self) -> Option<NodeId> {
         let fit = self.voters.iter().filter(|(node, voter)| {
-            voter.answers && voter.clock_is_right && !self.is_leaving(**node)
+            voter.is_responsive && voter.is_clock_synced && !self.is_leaving(**node)
         });
         let rank = |(node, voter): &(&NodeId, &VoterHealth)| {
-            (voter.behind <= CAUGHT_UP_WITHIN, self.rank(**node))
+            (voter.lag <= CAUGHT_UP_LAG_MAX, self.rank(**node))
         };
         fit.max_by_key(rank).map(|(node, _)| *node)
     }
@@ -241,25 +249,25 @@ impl PolicyInput<'_> {
         if self.is_leaving(node) {
             return Some(LeadershipObstacle::Leaving);
         }
-        if !voter.answers {
-            return Some(LeadershipObstacle::Silent);
+        if !voter.is_responsive {
+            return Some(LeadershipObstacle::Unresponsive);
         }
-        if !voter.clock_is_right {
-            return Some(LeadershipObstacle::Clock);
+        if !voter.is_clock_synced {
+            return Some(LeadershipObstacle::BadClock);
         }
-        if voter.behind > CAUGHT_UP_WITHIN {
-            return Some(LeadershipObstacle::Behind(voter.behind));
+        if voter.lag > CAUGHT_UP_LAG_MAX {
+            return Some(LeadershipObstacle::Lagging(voter.lag));
         }
         let state = if site.silent { SiteState::Suspect } else { site.state };
         (state != SiteState::Active)
-            .then(|| LeadershipObstacle::Site(site.id().clone(), state.word()))
+            .then(|| LeadershipObstacle::SiteOutOfService(site.id().clone(), state.word()))
     }
 
     /// Ranks an eligible node by fewest sites lost, then priority, then log length, then lowest id.
     fn rank(&self, node: NodeId) -> (Reverse<usize>, Option<u8>, Reverse<u64>, Reverse<NodeId>) {
-        let behind = self.voters.get(&node).map_or(0, |voter| voter.behind);
+        let lag = self.voters.get(&node).map_or(0, |voter| voter.lag);
         let lost = self.links.sites_lost_by(node, self.centre);
-        (Reverse(lost), self.priority(node), Reverse(behind), Reverse(node))
+        (Reverse(lost), self.priority(node), Reverse(lag), Reverse(node))
     }
 
     /// Returns a node's priority, or `None` if its site is out of service. Witnesses have priority
@@ -267,14 +275,14 @@ impl PolicyInput<'_> {
     fn priority(&self, node: NodeId) -> Option<u8> {
         let site = self.site_of(node)?;
         let is_in_service = site.state == SiteState::Active && !site.silent;
-        let known = self.centre.node(acd::ids::NodeId(node));
-        let is_witness = known.is_some_and(|known| known.role == NodeRole::Witness);
+        let member = self.centre.node(acd::ids::NodeId(node));
+        let is_witness = member.is_some_and(|member| member.role == NodeRole::Witness);
         let priority = if is_witness { 0 } else { site.config.leader_priority };
         is_in_service.then_some(priority)
     }
 
     fn is_leaving(&self, node: NodeId) -> bool {
-        self.centre.node(acd::ids::NodeId(node)).is_some_and(|known| known.leaving)
+        self.centre.node(acd::ids::NodeId(node)).is_some_and(|member| member.leaving)
     }
 
     fn site_of(&self, node: NodeId) -> Option<&Site> {

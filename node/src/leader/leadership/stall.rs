@@ -20,7 +20,7 @@ use openraft_rt::AsyncRuntime;
 use openraft_rt::watch::WatchReceiver;
 
 use super::Leadership;
-use crate::leader::quorum::answers;
+use crate::leader::quorum::last_responses;
 use crate::raft::NodeId;
 
 /// Time without a durable write after which the disk counts as stalled. This is 50 times the
@@ -42,25 +42,25 @@ struct LogEnd {
 #[derive(Debug, Default)]
 struct StallDetector {
     /// The time and durable index of the previous check.
-    before: Option<(Duration, Option<u64>)>,
+    previous: Option<(Duration, Option<u64>)>,
     /// How long entries have been pending without any becoming durable.
-    stalled: Duration,
+    stalled_for: Duration,
 }
 
 impl StallDetector {
     /// Returns whether the disk has stalled. `now` is relative to a fixed instant, and `log` is
     /// `None` while this node is not the leader.
     fn detect_stall(&mut self, now: Duration, log: Option<LogEnd>) -> bool {
-        let before = replace(&mut self.before, log.map(|log| (now, log.durable)));
-        self.stalled = match (before, log) {
+        let before = replace(&mut self.previous, log.map(|log| (now, log.durable)));
+        self.stalled_for = match (before, log) {
             (Some((then, durable)), Some(log))
                 if log.durable == durable && log.durable < log.last =>
             {
-                self.stalled + now.saturating_sub(then).min(CHECK_GAP_MAX)
+                self.stalled_for + now.saturating_sub(then).min(CHECK_GAP_MAX)
             }
             _ => Duration::ZERO,
         };
-        self.stalled >= STALL_TIMEOUT
+        self.stalled_for >= STALL_TIMEOUT
     }
 }
 
@@ -70,16 +70,16 @@ pub struct DiskWatch {
     detector: StallDetector,
     is_stalled: bool,
     /// Whether a transfer has been triggered for the current stall.
-    has_left: bool,
+    transfer_triggered: bool,
 }
 
 impl DiskWatch {
     /// Transfers leadership if the disk has stalled and the other voters form a quorum. Returns
     /// whether the disk has stalled.
-    pub async fn look<RT: AsyncRuntime>(&mut self, lead: &Leadership<RT>, now: Duration) -> bool {
+    pub async fn check<RT: AsyncRuntime>(&mut self, lead: &Leadership<RT>, now: Duration) -> bool {
         let is_stalled = self.detector.detect_stall(now, lead.log_end());
         if is_stalled != self.is_stalled {
-            (self.is_stalled, self.has_left) = (is_stalled, false);
+            (self.is_stalled, self.transfer_triggered) = (is_stalled, false);
             match is_stalled {
                 true => tracing::warn!(
                     seconds = STALL_TIMEOUT.as_secs(),
@@ -90,13 +90,13 @@ impl DiskWatch {
             }
         }
         if is_stalled
-            && !self.has_left
+            && !self.transfer_triggered
             && let Some(to) = lead.successor_of_stalled()
         {
             tracing::warn!(to, "transferring leadership: this node's disk has stalled");
             // Do not wait for the result: until the disk responds, this node cannot even record a
             // new leader. An error means that Raft has stopped.
-            self.has_left = lead.raft.trigger().transfer_leader(to).await.is_ok();
+            self.transfer_triggered = lead.raft.trigger().transfer_leader(to).await.is_ok();
         }
         is_stalled
     }
@@ -115,11 +115,11 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     /// Returns a successor for a leader that cannot write, or `None` if the other responsive voters
     /// do not form a quorum.
     fn successor_of_stalled(&self) -> Option<NodeId> {
-        let answers = answers(&self.raft)?;
+        let answers = last_responses(&self.raft)?;
         let voters: Vec<_> = self.raft.voter_ids().collect();
         let others = voters.iter().copied().filter(|node| *node != self.node);
         let others: Vec<_> =
-            others.filter(|node| answers.has_answered(*node, self.suspect)).collect();
+            others.filter(|node| answers.has_responded(*node, self.suspect_delay)).collect();
         // A leader with a wrong clock is better than one that commits nothing.
         (others.len() > voters.len() / 2).then(|| self.successor().unwrap_or(others[0]))
     }
@@ -129,7 +129,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
 mod tests {
     use super::*;
 
-    const BEAT: Duration = Duration::from_millis(250);
+    const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
     fn log(last: u64, durable: u64) -> Option<LogEnd> {
         Some(LogEnd { last: Some(last), durable: Some(durable) })
@@ -137,26 +137,31 @@ mod tests {
 
     /// Returns when the disk is first considered stalled, or `None` if that does not happen within
     /// ten minutes.
-    fn stalls(log: impl Fn(Duration) -> Option<LogEnd>) -> Option<Duration> {
+    fn stall_time(log: impl Fn(Duration) -> Option<LogEnd>) -> Option<Duration> {
         let mut detector = StallDetector::default();
-        (0..2_400).map(|beat| BEAT * beat).find(|now| detector.detect_stall(*now, log(*now)))
+        (0..2_400)
+            .map(|beat| CHECK_INTERVAL * beat)
+            .find(|now| detector.detect_stall(*now, log(*now)))
     }
 
     #[test]
     fn disk_without_progress_for_seconds_is_stalled() {
-        assert_eq!(stalls(|_| log(9, 7)), Some(STALL_TIMEOUT));
+        assert_eq!(stall_time(|_| log(9, 7)), Some(STALL_TIMEOUT));
         let more_and_more = |now: Duration| log(8 + now.as_secs(), 7);
-        assert_eq!(stalls(more_and_more), Some(STALL_TIMEOUT));
+        assert_eq!(stall_time(more_and_more), Some(STALL_TIMEOUT));
         let after_a_minute = |now: Duration| log(7 + now.as_secs() / 60, 7);
-        assert_eq!(stalls(after_a_minute), Some(Duration::from_secs(60) + STALL_TIMEOUT - BEAT));
+        assert_eq!(
+            stall_time(after_a_minute),
+            Some(Duration::from_secs(60) + STALL_TIMEOUT - CHECK_INTERVAL)
+        );
     }
 
     #[test]
     fn slow_or_idle_disk_is_not_stalled() {
         let slow = |now: Duration| log(1_000, now.as_secs() / 4);
-        assert_eq!(stalls(slow), None);
-        assert_eq!(stalls(|_| log(7, 7)), None);
-        assert_eq!(stalls(|_| None), None, "the node follows another leader");
+        assert_eq!(stall_time(slow), None);
+        assert_eq!(stall_time(|_| log(7, 7)), None);
+        assert_eq!(stall_time(|_| None), None, "the node follows another leader");
     }
 
     #[test]

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::backoff::Backoff;
-use super::policy::{Move, Why};
-use super::reach::Debounce;
+use super::backoff::TransferBackoff;
+use super::policy::{DueTransfer, TransferReason};
+use super::reachability::Debounce;
 use super::stall::DiskWatch;
-use crate::leader::duties::LeaderTasks;
+use crate::leader::tasks::LeaderTasks;
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Transfers leadership when due. Followers also record the leader history, since any of them
@@ -17,21 +17,25 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     pub(in crate::leader) async fn place_leader(self: Arc<Self>) {
         let started = RT::Instant::now();
         let since_start = || RT::Instant::now().saturating_duration_since(started);
-        let mut backoff = Backoff::default();
+        let mut backoff = TransferBackoff::default();
         let mut disk = DiskWatch::default();
         let mut debounce = Debounce::default();
         let mut was_stuck = false;
         loop {
             self.pulse.beat().await;
-            backoff.note(since_start(), self.lead.leader());
-            if disk.look(&self.lead, since_start()).await {
+            backoff.record_leader(since_start(), self.leadership.leader());
+            if disk.check(&self.leadership, since_start()).await {
                 continue;
             }
-            let seen = self.lead.look(|sight| {
-                if sight.has_unreachable_site() {
-                    self.lead.neighbours.watch_links();
+            let seen = self.leadership.with_policy_input(|input| {
+                if input.has_unreachable_site() {
+                    self.leadership.peer_probes.watch_links();
                 }
-                (sight.better_connected(), sight.next(&backoff, since_start()), sight.stuck())
+                (
+                    input.better_connected(),
+                    input.next(&backoff, since_start()),
+                    input.drain_blocker(),
+                )
             });
             let better = seen.as_ref().and_then(|(better, ..)| *better);
             let is_urgent = debounce.observe(since_start(), better.is_some())
@@ -48,28 +52,30 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 );
             }
             was_stuck = stuck.is_some();
-            let urgent = better.filter(|_| is_urgent).map(|to| Move { to, why: Why::Reachability });
+            let urgent = better
+                .filter(|_| is_urgent)
+                .map(|to| DueTransfer { to, why: TransferReason::Reachability });
             let Some(due) = urgent.or(due) else { continue };
             // An operator's transfer in progress takes precedence.
-            let Ok(_moving) = self.lead.moving.try_lock() else { continue };
+            let Ok(_moving) = self.leadership.transfer_lock.try_lock() else { continue };
             match due.why {
-                Why::Drained => {
+                TransferReason::Drained => {
                     tracing::info!(to = due.to, "transferring leadership away from a drained site")
                 }
-                Why::Reachability => tracing::warn!(
+                TransferReason::Reachability => tracing::warn!(
                     to = due.to,
                     "partial partition: transferring leadership to a voter that reaches more sites"
                 ),
-                Why::Priority => {
+                TransferReason::Priority => {
                     tracing::info!(
                         to = due.to,
                         "transferring leadership to a site with a higher priority"
                     );
                 }
             }
-            let patience: Duration = 2 * self.silence;
-            let was_taken = self.lead.hand_over(due.to, patience).await;
-            backoff.tried(since_start(), due.to, was_taken);
+            let timeout: Duration = 2 * self.lease;
+            let was_taken = self.leadership.transfer_to(due.to, timeout).await;
+            backoff.record_attempt(since_start(), due.to, was_taken);
         }
     }
 }

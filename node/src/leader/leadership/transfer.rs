@@ -22,19 +22,19 @@ use proto::api::v1::TransferLeaderResponse;
 use proto::peer::v1::HandOverRequest;
 use tokio::sync::Mutex;
 
-use super::hand_over::hand_over;
-use super::policy::{PolicyInput, Stays, VoterHealth};
-use super::reach::Links;
-use crate::leader::quorum::answers;
-use crate::peers::{Directory, PeerProbes, Peers};
+use super::policy::{PolicyInput, TransferBlocker, VoterHealth};
+use super::raft_transfer::transfer_leadership;
+use super::reachability::Links;
+use crate::leader::quorum::last_responses;
+use crate::peers::{MemberDirectory, PeerProbes, Peers};
 use crate::raft::NodeId;
-use crate::replica::{Raft, State};
+use crate::replica::{Raft, ReplicaState};
 use crate::rpc::RpcError;
 use crate::submit::{Answer, COMMAND_DEADLINE, CommandRouter, answer_from_wire, answer_to_wire};
 
 /// The outcome of a leadership transfer request.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Transferred {
+pub struct TransferOutcome {
     /// The answer to the request. `Unknown` if this node stepped down and no new leader is known
     /// yet.
     pub answer: Answer,
@@ -43,13 +43,13 @@ pub struct Transferred {
     pub leader: Option<NodeId>,
 }
 
-impl From<Answer> for Transferred {
+impl From<Answer> for TransferOutcome {
     fn from(answer: Answer) -> Self {
         Self { answer, leader: None }
     }
 }
 
-impl Transferred {
+impl TransferOutcome {
     pub fn to_wire(self) -> TransferLeaderResponse {
         let Self { answer, leader } = self;
         TransferLeaderResponse { answer: Some(answer_to_wire(answer)), leader }
@@ -65,19 +65,19 @@ impl Transferred {
 pub struct Leadership<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
-    pub state: State,
+    pub state: ReplicaState,
     pub router: CommandRouter<RT>,
-    pub directory: Directory,
+    pub directory: MemberDirectory,
     pub peers: Peers<RT>,
-    pub neighbours: PeerProbes,
+    pub peer_probes: PeerProbes,
     /// Time without a response after which a node counts as unresponsive.
-    pub suspect: Duration,
+    pub suspect_delay: Duration,
     /// The leader's lease: how long followers wait before starting an election.
-    pub silence: Duration,
+    pub lease: Duration,
     /// The highest feature level that this binary supports.
-    pub rules: u32,
+    pub max_feature_level: u32,
     /// Held during a transfer, so that only one runs at a time.
-    pub moving: Arc<Mutex<()>>,
+    pub transfer_lock: Arc<Mutex<()>>,
 }
 
 impl<RT: AsyncRuntime> Clone for Leadership<RT> {
@@ -89,11 +89,11 @@ impl<RT: AsyncRuntime> Clone for Leadership<RT> {
             router: self.router.clone(),
             directory: self.directory.clone(),
             peers: self.peers.clone(),
-            neighbours: self.neighbours.clone(),
-            suspect: self.suspect,
-            silence: self.silence,
-            rules: self.rules,
-            moving: self.moving.clone(),
+            peer_probes: self.peer_probes.clone(),
+            suspect_delay: self.suspect_delay,
+            lease: self.lease,
+            max_feature_level: self.max_feature_level,
+            transfer_lock: self.transfer_lock.clone(),
         }
     }
 }
@@ -101,37 +101,40 @@ impl<RT: AsyncRuntime> Clone for Leadership<RT> {
 impl<RT: AsyncRuntime> Leadership<RT> {
     /// Calls `look` with the current policy input. Returns `None` if this node is not the leader or
     /// has only just been elected.
-    pub(in crate::leader) fn look<T>(&self, look: impl FnOnce(&PolicyInput<'_>) -> T) -> Option<T> {
-        let answers = answers(&self.raft)?;
-        let fit = self.neighbours.accurate_readings();
+    pub(in crate::leader) fn with_policy_input<T>(
+        &self,
+        read: impl FnOnce(&PolicyInput<'_>) -> T,
+    ) -> Option<T> {
+        let answers = last_responses(&self.raft)?;
+        let fit = self.peer_probes.accurate_readings();
         let (voters, is_settled) = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
             let replication = metrics.replication.as_ref()?;
             let last = metrics.last_log_index.unwrap_or_default();
-            let standing = |node: NodeId| {
+            let voter_health = |node: NodeId| {
                 let matched = replication.get(&node).cloned().flatten();
                 VoterHealth {
-                    answers: answers.has_answered(node, self.suspect),
-                    clock_is_right: fit.contains_key(&node),
-                    behind: matched.map_or(u64::MAX, |id| last.saturating_sub(id.index)),
+                    is_responsive: answers.has_responded(node, self.suspect_delay),
+                    is_clock_synced: fit.contains_key(&node),
+                    lag: matched.map_or(u64::MAX, |id| last.saturating_sub(id.index)),
                 }
             };
             let membership = metrics.membership_config.membership();
             let others = membership.voter_ids().filter(|node| *node != self.node);
-            let voters: BTreeMap<_, _> = others.map(|node| (node, standing(node))).collect();
+            let voters: BTreeMap<_, _> = others.map(|node| (node, voter_health(node))).collect();
             let is_joint = membership.get_joint_config().len() > 1;
             let is_committed = metrics.committed_membership_config == metrics.membership_config;
             (voters, is_committed && !is_joint)
         };
-        let links = Links { own: self.neighbours.lines(), peers: self.neighbours.peer_links() };
+        let links = Links { own: self.peer_probes.links(), peers: self.peer_probes.peer_links() };
         let view = self.state.view();
         // Entries of earlier terms are known to be applied once an entry of this term is.
         if *view.applied()?.committed_leader_id() != answers.leader {
             return None;
         }
-        Some(look(&PolicyInput {
-            own: self.node,
+        Some(read(&PolicyInput {
+            own_id: self.node,
             centre: view.centre(),
             voters,
             links,
@@ -147,25 +150,25 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     /// Returns the node that should take over when this node must step down.
     pub fn successor(&self) -> Option<NodeId> {
         // A new leader has no responses yet, but has polled its peers' clocks.
-        self.look(|sight| sight.successor()).flatten().or_else(|| {
+        self.with_policy_input(|input| input.successor()).flatten().or_else(|| {
             let voters: Vec<_> = self.raft.voter_ids().collect();
-            self.neighbours.most_up_to_date(&voters)
+            self.peer_probes.most_up_to_date(&voters)
         })
     }
 
     /// Transfers leadership, blocking writes in the meantime. Returns whether this node's
     /// leadership ended within `patience`.
-    pub async fn hand_over(&self, to: NodeId, patience: Duration) -> bool {
-        hand_over(&self.raft, to, patience).await
+    pub async fn transfer_to(&self, to: NodeId, timeout: Duration) -> bool {
+        transfer_leadership(&self.raft, to, timeout).await
     }
 
     /// Handles a transfer request, forwarding it to the leader if necessary. Takes about as long as
     /// an election, and at most [`COMMAND_DEADLINE`].
-    pub async fn transfer(&self, wish: Submission) -> Transferred {
+    pub async fn transfer(&self, submission: Submission) -> TransferOutcome {
         let transferred = RT::timeout(COMMAND_DEADLINE, async {
             match self.raft.as_leader() {
-                Ok(_) => self.transfer_as_leader(wish).await,
-                Err(elsewhere) => self.forward_to_leader(elsewhere.leader_id, &wish).await,
+                Ok(_) => self.transfer_as_leader(submission).await,
+                Err(redirect) => self.forward_to_leader(redirect.leader_id, &submission).await,
             }
         });
         let too_late = |_| Answer::unknown("no response before the timeout").into();
@@ -174,12 +177,16 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         // one.
         if let Some(leader) = transferred.leader {
             // Leadership may have moved again, which the next request will discover.
-            let _ = self.wait_for_leader(|known| known == leader).await;
+            let _ = self.wait_for_leader(|current| current == leader).await;
         }
         transferred
     }
 
-    async fn forward_to_leader(&self, leader: Option<NodeId>, wish: &Submission) -> Transferred {
+    async fn forward_to_leader(
+        &self,
+        leader: Option<NodeId>,
+        wish: &Submission,
+    ) -> TransferOutcome {
         let member = leader.and_then(|leader| Some((leader, self.directory.get(leader)?)));
         let Some((leader, member)) = member else {
             return Answer::unavailable("no leader is currently known", leader).into();
@@ -187,13 +194,14 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         let submission = encode_submission(wish).into();
         let mut peer = self.peers.urgent(leader, &member);
         match peer.hand_over(HandOverRequest { submission }).await {
-            Ok(response) => Transferred::from_wire(response.into_inner()),
+            Ok(response) => TransferOutcome::from_wire(response.into_inner()),
             Err(status) => {
-                let words = format!("the connection to the leader was lost: {}", status.message());
+                let message =
+                    format!("the connection to the leader was lost: {}", status.message());
                 // If the connection failed, nothing was sent.
                 match RpcError::of(&status) {
-                    Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
-                    _ => Answer::unknown(&words),
+                    Some(RpcError::Connect { .. }) => Answer::unavailable(&message, Some(leader)),
+                    _ => Answer::unknown(&message),
                 }
                 .into()
             }
@@ -204,40 +212,42 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     ///
     /// The outcome is written to the audit log before the transfer. The command carries any
     /// rejection reason, which only the leader knows.
-    pub async fn transfer_as_leader(&self, wish: Submission) -> Transferred {
-        let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = &wish.command else {
+    pub async fn transfer_as_leader(&self, submission: Submission) -> TransferOutcome {
+        let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = &submission.command
+        else {
             return Answer::rejected_locally("malformed", "not a leadership transfer command")
                 .into();
         };
         let to = to.clone();
-        let moving = self.moving.try_lock();
-        let chosen = match (self.look(|sight| sight.choose(&to)), &moving) {
+        let moving = self.transfer_lock.try_lock();
+        let chosen = match (self.with_policy_input(|input| input.choose(&to)), &moving) {
             (None, _) => {
                 let leader = self.leader().filter(|leader| *leader != self.node);
-                let words =
+                let message =
                     "this node is not the leader, or was only just elected; try again shortly";
-                return Answer::unavailable(words, leader).into();
+                return Answer::unavailable(message, leader).into();
             }
-            (Some(_), Err(_)) => Err(Stays::TransferInProgress),
+            (Some(_), Err(_)) => Err(TransferBlocker::TransferInProgress),
             (Some(chosen), Ok(_)) => chosen,
         };
-        let answer = self.router.call_local(&audit_command(wish, chosen.as_ref().err())).await;
+        let answer =
+            self.router.call_local(&audit_command(submission, chosen.as_ref().err())).await;
         let index = match answer {
             Answer::Committed { index, .. } => index,
             refused => return refused.into(),
         };
         let Ok(Some(successor)) = chosen else {
             // This node already leads and matches the request.
-            return Transferred { answer, leader: Some(self.node) };
+            return TransferOutcome { answer, leader: Some(self.node) };
         };
         tracing::info!(index, to = successor, asked = %to, "transferring leadership on request");
         let term = || self.raft.as_leader().ok().map(|leader| leader.leader_id().term);
         let before = term();
-        self.hand_over(successor, 2 * self.silence).await;
+        self.transfer_to(successor, 2 * self.lease).await;
         // This node may have been re-elected.
         let is_new = |leader| leader != self.node || term() != before;
         match self.wait_for_leader(is_new).await {
-            Some(leader) => Transferred { answer, leader: Some(leader) },
+            Some(leader) => TransferOutcome { answer, leader: Some(leader) },
             None => Answer::unknown(
                 "leadership was released, but the new leader is not known yet: check which node \
                  is the leader",
@@ -252,7 +262,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         will_do: impl Fn(NodeId) -> bool + Send + Sync,
     ) -> Option<NodeId> {
         let mut metrics = self.raft.server_metrics();
-        let known = async {
+        let current = async {
             loop {
                 let leader = metrics.borrow_watched().current_leader;
                 if let Some(leader) = leader.filter(|leader| will_do(*leader)) {
@@ -263,18 +273,18 @@ impl<RT: AsyncRuntime> Leadership<RT> {
                 }
             }
         };
-        RT::timeout(2 * self.silence, known).await.ok().flatten()
+        RT::timeout(2 * self.lease, current).await.ok().flatten()
     }
 }
 
 /// Builds the command that audits a request. Rejections are transient, so they omit the request id
 /// and a retry is evaluated afresh.
-fn audit_command(wish: Submission, stays: Option<&Stays>) -> Submission {
-    let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = wish.command else {
-        return wish;
+fn audit_command(submission: Submission, blocker: Option<&TransferBlocker>) -> Submission {
+    let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = submission.command else {
+        return submission;
     };
-    let request = wish.request.filter(|_| stays.is_none());
-    let stays = stays.map(Stays::label);
-    let command = ClusterCommand::TransferLeader { to, stays }.into();
-    Submission { request, command, ..wish }
+    let request = submission.request.filter(|_| blocker.is_none());
+    let blocker = blocker.map(TransferBlocker::label);
+    let command = ClusterCommand::TransferLeader { to, stays: blocker }.into();
+    Submission { request, command, ..submission }
 }

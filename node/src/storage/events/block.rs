@@ -12,7 +12,7 @@ use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::EntryEvents;
-use crate::storage::give_way;
+use crate::storage::yield_cpu;
 
 /// Size in bytes at which a block is full, about 300 events. Entries are never split.
 const BLOCK_BYTES: usize = 64 << 10;
@@ -62,20 +62,20 @@ impl BlockHeader {
 
 /// The events of a log range. Entries without events take no space.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Block {
-    pub(super) head: BlockHeader,
+pub struct EventBlock {
+    pub(super) header: BlockHeader,
     pub(super) bytes: Bytes,
 }
 
-impl Block {
+impl EventBlock {
     /// Creates a block from a header and its bytes. Returns `None` if they do not match.
-    pub fn checked(head: BlockHeader, bytes: Bytes) -> Option<Self> {
-        let is_whole = bytes.len() == head.length as usize && xxh3_64(&bytes) == head.checksum;
-        (is_whole && head.from <= head.to).then_some(Self { head, bytes })
+    pub fn verified(header: BlockHeader, bytes: Bytes) -> Option<Self> {
+        let is_whole = bytes.len() == header.length as usize && xxh3_64(&bytes) == header.checksum;
+        (is_whole && header.from <= header.to).then_some(Self { header, bytes })
     }
 
-    pub fn head(&self) -> BlockHeader {
-        self.head
+    pub fn header(&self) -> BlockHeader {
+        self.header
     }
 
     pub fn bytes(&self) -> &Bytes {
@@ -89,7 +89,7 @@ impl Block {
     /// Fails if an entry cannot be decoded. Given a valid checksum, that means a newer release
     /// wrote it.
     pub fn entries(&self) -> Result<Vec<Arc<EntryEvents>>, String> {
-        self.messages()?.into_iter().map(|(kept, _)| entry(kept).map(Arc::new)).collect()
+        self.messages()?.into_iter().map(|(stored, _)| decode_entry(stored).map(Arc::new)).collect()
     }
 
     /// Returns the part of the block within `range`, or `None` if there is no overlap.
@@ -98,55 +98,55 @@ impl Block {
     ///
     /// See [`entries`](Self::entries).
     pub(super) fn within(&self, range: RangeInclusive<u64>) -> Result<Option<Self>, String> {
-        let (from, to) = (self.head.from.max(*range.start()), self.head.to.min(*range.end()));
+        let (from, to) = (self.header.from.max(*range.start()), self.header.to.min(*range.end()));
         if from > to {
             return Ok(None);
         }
-        if (from, to) == (self.head.from, self.head.to) {
+        if (from, to) == (self.header.from, self.header.to) {
             return Ok(Some(self.clone()));
         }
-        let mut writer = Writer::new(from);
-        for (kept, message) in self.messages()? {
-            if (from..=to).contains(&kept.index) {
-                writer.push(LogTime(kept.stamp_ms), |bytes| bytes.put_slice(&message));
+        let mut writer = BlockWriter::new(from);
+        for (stored, message) in self.messages()? {
+            if (from..=to).contains(&stored.index) {
+                writer.push(LogTime(stored.stamp_ms), |bytes| bytes.put_slice(&message));
             }
         }
         Ok(Some(writer.finish(to)))
     }
 
     fn messages(&self) -> Result<Vec<(v1::KeptEntry, Bytes)>, String> {
-        const CHANGED: &str = "malformed entry framing";
+        const BAD_FRAMING: &str = "malformed entry framing";
         let mut rest = self.bytes.clone();
         let mut all = Vec::new();
         while rest.has_remaining() {
-            let length = rest.try_get_u32().map_err(|_| CHANGED)? as usize;
+            let length = rest.try_get_u32().map_err(|_| BAD_FRAMING)? as usize;
             if length > rest.len() {
-                return Err(CHANGED.into());
+                return Err(BAD_FRAMING.into());
             }
             let message = rest.split_to(length);
-            let kept = v1::KeptEntry::decode(message.clone()).map_err(|_| CHANGED)?;
-            all.push((kept, message));
+            let stored = v1::KeptEntry::decode(message.clone()).map_err(|_| BAD_FRAMING)?;
+            all.push((stored, message));
         }
         Ok(all)
     }
 }
 
-fn entry(kept: v1::KeptEntry) -> Result<EntryEvents, String> {
-    let v1::KeptEntry { index, stamp_ms, events } = kept;
+fn decode_entry(stored: v1::KeptEntry) -> Result<EntryEvents, String> {
+    let v1::KeptEntry { index, stamp_ms, events } = stored;
     let events = events.into_iter().map(event_from_stored).collect::<Result<_, _>>();
     let events = events.map_err(|refused| refused.to_string())?;
-    Ok(EntryEvents { index, stamp: LogTime(stamp_ms), events })
+    Ok(EntryEvents { index, timestamp: LogTime(stamp_ms), events })
 }
 
 /// A block under construction.
-pub(super) struct Writer {
+pub(super) struct BlockWriter {
     from: u64,
     oldest: Option<LogTime>,
     newest: LogTime,
     bytes: Vec<u8>,
 }
 
-impl Writer {
+impl BlockWriter {
     pub fn new(from: u64) -> Self {
         Self { from, oldest: None, newest: LogTime(0), bytes: Vec::new() }
     }
@@ -166,21 +166,21 @@ impl Writer {
     fn push(&mut self, stamp: LogTime, write: impl FnOnce(&mut Vec<u8>)) {
         self.oldest.get_or_insert(stamp);
         self.newest = stamp;
-        let begins = self.bytes.len();
-        let from = begins + LENGTH_BYTES;
+        let start = self.bytes.len();
+        let from = start + LENGTH_BYTES;
         self.bytes.resize(from, 0);
         write(&mut self.bytes);
         // The length fits in a `u32`: 4 GiB would be 10 million events in one log entry.
         let length = (self.bytes.len() - from) as u32;
-        self.bytes[begins..from].copy_from_slice(&length.to_be_bytes());
+        self.bytes[start..from].copy_from_slice(&length.to_be_bytes());
     }
 
     /// Appends an entry with its events.
-    pub fn push_events(&mut self, EntryEvents { index, stamp, events }: &EntryEvents) {
-        let head = v1::KeptEntry { index: *index, stamp_ms: stamp.0, events: Vec::new() };
+    pub fn push_events(&mut self, EntryEvents { index, timestamp, events }: &EntryEvents) {
+        let head = v1::KeptEntry { index: *index, stamp_ms: timestamp.0, events: Vec::new() };
         // A nearly full block still takes one more entry, typically as large as the first.
         let room = if self.bytes.is_empty() { BLOCK_BYTES } else { 0 };
-        self.push(*stamp, |bytes| {
+        self.push(*timestamp, |bytes| {
             bytes.reserve(room + events.len() * EVENT_BYTES);
             // Encoding into a `Vec` cannot fail.
             let _ = head.encode(bytes);
@@ -189,30 +189,30 @@ impl Writer {
     }
 
     /// Returns the header for the block, ending at log index `to`.
-    pub fn head(&self, to: u64) -> BlockHeader {
+    pub fn header(&self, to: u64) -> BlockHeader {
         let Self { from, oldest, newest, ref bytes } = *self;
         let (length, checksum) = (bytes.len() as u32, xxh3_64(bytes));
         BlockHeader { from, to, oldest: oldest.unwrap_or_default(), newest, length, checksum }
     }
 
-    fn finish(self, to: u64) -> Block {
-        Block { head: self.head(to), bytes: self.bytes.into() }
+    fn finish(self, to: u64) -> EventBlock {
+        EventBlock { header: self.header(to), bytes: self.bytes.into() }
     }
 }
 
 /// Encodes the events of a log range as one or more blocks.
-pub(super) fn blocks<'a>(
+pub(super) fn encode_blocks<'a>(
     range: RangeInclusive<u64>,
     entries: impl IntoIterator<Item = &'a EntryEvents>,
-) -> Vec<Block> {
-    let (mut all, mut writer) = (Vec::new(), Writer::new(*range.start()));
+) -> Vec<EventBlock> {
+    let (mut all, mut writer) = (Vec::new(), BlockWriter::new(*range.start()));
     for entry in entries {
         debug_assert!(range.contains(&entry.index));
         if writer.bytes.len() >= BLOCK_BYTES {
-            let full = std::mem::replace(&mut writer, Writer::new(entry.index));
+            let full = std::mem::replace(&mut writer, BlockWriter::new(entry.index));
             all.push(full.finish(entry.index - 1));
             if all.len().is_multiple_of(8) {
-                give_way();
+                yield_cpu();
             }
         }
         writer.push_events(entry);

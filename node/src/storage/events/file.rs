@@ -12,25 +12,25 @@ use std::sync::Arc;
 use prost::Message;
 use proto::stored::v1;
 
-use super::block::{Block, BlockHeader};
-use crate::seams::Disk;
+use super::block::{BlockHeader, EventBlock};
+use crate::environment::Disk;
 use crate::storage::StorageError;
-use crate::storage::forgotten::FORGOTTEN_FILE;
+use crate::storage::erasure_progress::PROGRESS_FILE;
 use crate::storage::framed::{
-    Format, TEMPORARY, path, remove_temporary, write_atomically, write_unsynced,
+    FileFormat, TEMPORARY_SUFFIX, path, remove_temporary, write_atomically, write_unsynced,
 };
 
 /// The events subdirectory of the data directory.
 pub const EVENT_DIR: &str = "events";
 const SUFFIX: &str = ".events";
 
-const FORMAT: Format<Vec<BlockHeader>> = Format {
+const FORMAT: FileFormat<Vec<BlockHeader>> = FileFormat {
     magic: *b"QC-EVTS\n",
-    readers: &[(1, read_1)],
+    readers: &[(1, read_v1)],
     damaged: |file, what| StorageError::SegmentDamaged { file, what },
 };
 
-fn read_1(message: &[u8]) -> Result<Vec<BlockHeader>, String> {
+fn read_v1(message: &[u8]) -> Result<Vec<BlockHeader>, String> {
     let stored = v1::EventFileHead::decode(message).map_err(|_| "invalid header")?;
     let blocks: Vec<_> = stored.blocks.iter().map(BlockHeader::decode_stored).collect();
     let follow = |pair: &[BlockHeader]| pair[0].to.checked_add(1) == Some(pair[1].from);
@@ -62,9 +62,9 @@ impl EventFile {
     pub(super) fn new(blocks: Vec<BlockHeader>, mut at: u64) -> Option<Self> {
         let (from, to) = (blocks.first()?.from, blocks.last()?.to);
         let place = |block: BlockHeader| {
-            let begins = at;
+            let offset = at;
             at += u64::from(block.length);
-            (block, begins)
+            (block, offset)
         };
         let blocks = blocks.into_iter().map(place).collect();
         Some(Self { from, to, blocks, bytes: at })
@@ -100,10 +100,10 @@ impl EventFile {
     /// Writes consecutive blocks, replacing any file with the same range.
     pub(super) fn write(
         disk: &dyn Disk,
-        blocks: &[Block],
+        blocks: &[EventBlock],
         durable: SyncPolicy,
     ) -> Result<Self, StorageError> {
-        let heads: Vec<_> = blocks.iter().map(Block::head).collect();
+        let heads: Vec<_> = blocks.iter().map(EventBlock::header).collect();
         let head = encode_header(&heads);
         let written = Self::new(heads, head.len() as u64);
         let written = written.unwrap_or_else(|| unreachable!("a file has at least one block"));
@@ -133,11 +133,11 @@ impl EventFile {
     }
 
     /// Returns whether all blocks match their checksums.
-    pub(super) fn is_whole(&self, disk: &dyn Disk) -> bool {
+    pub(super) fn is_intact(&self, disk: &dyn Disk) -> bool {
         (0..self.blocks.len()).all(|at| self.block(disk, at).is_ok())
     }
 
-    pub(super) fn block(&self, disk: &dyn Disk, at: usize) -> Result<Block, StorageError> {
+    pub(super) fn block(&self, disk: &dyn Disk, at: usize) -> Result<EventBlock, StorageError> {
         let full = path(EVENT_DIR, &self.name());
         let damaged = || StorageError::SegmentDamaged {
             file: full.clone(),
@@ -148,7 +148,7 @@ impl EventFile {
         let mut bytes = vec![0; head.length as usize];
         let read = file.read_at(place, &mut bytes).map_err(StorageError::io("read", &full))?;
         bytes.truncate(read);
-        Block::checked(head, bytes.into()).ok_or_else(damaged)
+        EventBlock::verified(head, bytes.into()).ok_or_else(damaged)
     }
 }
 
@@ -162,7 +162,7 @@ pub(super) fn encode_header(blocks: &[BlockHeader]) -> Vec<u8> {
 /// Returns a file's temporary and final paths, relative to the data directory.
 pub(super) fn temporary_name(from: u64, to: u64) -> (String, String) {
     let name = path(EVENT_DIR, &name(from, to));
-    (format!("{name}{TEMPORARY}"), name)
+    (format!("{name}{TEMPORARY_SUFFIX}"), name)
 }
 
 fn name(from: u64, to: u64) -> String {
@@ -175,7 +175,7 @@ fn is_event_file(name: &str) -> bool {
 
 /// The event files found in a data directory.
 #[derive(Default)]
-pub(super) struct Opened {
+pub(super) struct OpenedFiles {
     /// Usable files, keyed by first log index.
     pub(super) files: BTreeMap<u64, Arc<EventFile>>,
     /// Corrupt files that precede all usable ones and have not been deleted yet.
@@ -183,8 +183,8 @@ pub(super) struct Opened {
 }
 
 /// Opens all usable files, and deletes corrupt ones that follow the first usable file.
-pub(super) fn open_files(disk: &dyn Disk) -> Opened {
-    let mut opened = Opened::default();
+pub(super) fn open_files(disk: &dyn Disk) -> OpenedFiles {
+    let mut opened = OpenedFiles::default();
     let names = remove_temporary(disk, EVENT_DIR)
         .and_then(|()| disk.list(EVENT_DIR).map_err(StorageError::io("list", EVENT_DIR)));
     let names = names.unwrap_or_else(|error| {
@@ -192,7 +192,7 @@ pub(super) fn open_files(disk: &dyn Disk) -> Opened {
         Vec::new()
     });
     let mut covered = None;
-    for name in names.iter().filter(|name| *name != FORGOTTEN_FILE) {
+    for name in names.iter().filter(|name| *name != PROGRESS_FILE) {
         let full = path(EVENT_DIR, name);
         if !is_event_file(name) {
             tracing::warn!(file = full, "ignoring file: not an event file");

@@ -15,17 +15,17 @@
 //! The cost is one lock and one reference per applied entry, 200 bytes of disk per event, and 40
 //! bytes of memory per 64 KiB on disk.
 //!
-//! All methods except [`note`](EventStore::note) block and must run on a blocking thread.
+//! All methods except [`buffer`](EventStore::buffer) block and must run on a blocking thread.
 
+mod backfill;
 mod block;
+mod erasure;
 mod file;
-mod forgetting;
-mod peers;
 mod reading;
-mod strays;
 mod syncing;
 #[cfg(test)]
 mod tests;
+mod unclosed;
 mod writing;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -38,15 +38,15 @@ use acd::event::Event;
 use acd::time::{LogTime, Millis};
 use tokio::sync::Notify;
 
-use self::block::blocks;
-pub use self::block::{Block, BlockHeader};
+use self::block::encode_blocks;
+pub use self::block::{BlockHeader, EventBlock};
+use self::erasure::EventErasure;
+pub use self::erasure::names_erased_customer;
 pub use self::file::EVENT_DIR;
-use self::file::{EventFile, Opened, SyncPolicy, open_files};
-use self::forgetting::Forgetting;
-pub use self::forgetting::names_erased_customer;
+use self::file::{EventFile, OpenedFiles, SyncPolicy, open_files};
 use super::framed::path;
 use super::{StorageError, without_yielding};
-use crate::seams::{Disk, DiskSpace};
+use crate::environment::{Disk, DiskSpace};
 
 /// Number of events per file: about 6 MB, or 3,000 contacts.
 const EVENTS_PER_FILE: usize = 32_768;
@@ -64,15 +64,15 @@ const ENTRIES_PER_READ: usize = 256;
 #[derive(Clone, Debug, PartialEq)]
 pub struct EntryEvents {
     pub index: u64,
-    pub stamp: LogTime,
+    pub timestamp: LogTime,
     /// In log order. Never empty.
     pub events: Vec<Event>,
 }
 
 impl EntryEvents {
     /// Returns `None` if `events` is empty.
-    pub fn of(index: u64, stamp: LogTime, events: Vec<Event>) -> Option<Arc<Self>> {
-        (!events.is_empty()).then(|| Arc::new(Self { index, stamp, events }))
+    pub fn of(index: u64, timestamp: LogTime, events: Vec<Event>) -> Option<Arc<Self>> {
+        (!events.is_empty()).then(|| Arc::new(Self { index, timestamp, events }))
     }
 }
 
@@ -80,18 +80,18 @@ impl EntryEvents {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventRetention {
     /// The maximum age.
-    pub time: Millis,
+    pub age_max: Millis,
     /// The maximum total file size in bytes. 0 disables storing events on disk.
     pub bytes: u64,
 }
 
 /// An error returned when the requested events are no longer stored on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Gone;
+pub struct EventsGone;
 
 /// A log range whose events are missing on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Gap {
+pub struct EventGap {
     pub range: RangeInclusive<u64>,
     /// Whether the gap precedes all stored events, in which case no node may have them.
     pub is_oldest: bool,
@@ -99,27 +99,27 @@ pub struct Gap {
 
 pub struct EventStore {
     disk: Arc<dyn Disk>,
-    keep: EventRetention,
+    retention: EventRetention,
     /// Keyed by first log index.
     files: Mutex<BTreeMap<u64, Arc<EventFile>>>,
     /// Corrupt files found at startup that precede all usable files, pending deletion.
     damaged: Mutex<Vec<String>>,
     /// First log indexes of the files to sync with the next snapshot.
     unsynced: Mutex<BTreeSet<u64>>,
-    recent: Mutex<Recent>,
+    buffered: Mutex<BufferedEntries>,
     /// Held while files are written or deleted.
-    writing: Mutex<Forgetting>,
+    write_lock: Mutex<EventErasure>,
     /// Notified when there are events to write.
-    due: Notify,
+    write_due: Notify,
     /// Notified when there may be a new gap.
-    torn: Notify,
+    gap_opened: Notify,
     /// Events before this log index were deliberately deleted and do not count as a gap.
-    given_up: AtomicU64,
+    expired_before: AtomicU64,
 }
 
 /// Entries not yet written to a file.
 #[derive(Default)]
-struct Recent {
+struct BufferedEntries {
     /// The buffer has all events from this log index on.
     from: u64,
     entries: VecDeque<Arc<EntryEvents>>,
@@ -127,10 +127,10 @@ struct Recent {
     events: usize,
     /// The last entry of a snapshot that was taken although events could not be written. The log no
     /// longer reproduces those events.
-    owed: Option<u64>,
+    overdue_up_to: Option<u64>,
 }
 
-impl Recent {
+impl BufferedEntries {
     fn drop_up_to(&mut self, to: u64) {
         while self.entries.front().is_some_and(|entry| entry.index <= to)
             && let Some(entry) = self.entries.pop_front()
@@ -148,22 +148,22 @@ fn is_nearly_full(DiskSpace { free, size }: DiskSpace) -> bool {
 impl EventStore {
     /// Opens the event store of a data directory. Unusable files are logged and skipped, because
     /// missing events must not prevent startup.
-    pub fn open(disk: Arc<dyn Disk>, keep: EventRetention) -> Self {
-        let Opened { files, damaged } =
-            if keep.bytes > 0 { open_files(&*disk) } else { Opened::default() };
+    pub fn open(disk: Arc<dyn Disk>, retention: EventRetention) -> Self {
+        let OpenedFiles { files, damaged } =
+            if retention.bytes > 0 { open_files(&*disk) } else { OpenedFiles::default() };
         let covered = files.last_key_value().map_or(0, |(_, file)| file.to + 1);
-        let forgetting = Forgetting::open(&*disk, EVENT_DIR);
+        let forgetting = EventErasure::open(&*disk, EVENT_DIR);
         Self {
             disk,
-            keep,
+            retention,
             files: Mutex::new(files),
             damaged: Mutex::new(damaged),
             unsynced: Mutex::default(),
-            recent: Mutex::new(Recent { from: covered, ..Recent::default() }),
-            writing: Mutex::new(forgetting),
-            due: Notify::new(),
-            torn: Notify::new(),
-            given_up: AtomicU64::new(0),
+            buffered: Mutex::new(BufferedEntries { from: covered, ..BufferedEntries::default() }),
+            write_lock: Mutex::new(forgetting),
+            write_due: Notify::new(),
+            gap_opened: Notify::new(),
+            expired_before: AtomicU64::new(0),
         }
     }
 
@@ -177,27 +177,27 @@ impl EventStore {
         self.unsynced.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn recent(&self) -> MutexGuard<'_, Recent> {
+    fn buffered(&self) -> MutexGuard<'_, BufferedEntries> {
         // Poisoning is harmless: no code under this lock panics midway.
-        self.recent.lock().unwrap_or_else(PoisonError::into_inner)
+        self.buffered.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn writing(&self) -> MutexGuard<'_, Forgetting> {
+    fn write_lock(&self) -> MutexGuard<'_, EventErasure> {
         // After a panic, the written files are checked again.
-        self.writing.lock().unwrap_or_else(PoisonError::into_inner)
+        self.write_lock.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns whether this node stores events.
-    pub fn is_kept(&self) -> bool {
-        self.keep.bytes > 0
+    pub fn is_enabled(&self) -> bool {
+        self.retention.bytes > 0
     }
 
     /// Buffers the events of the entry being applied.
-    pub fn note(&self, entry: &Arc<EntryEvents>) {
-        if !self.is_kept() {
+    pub fn buffer(&self, entry: &Arc<EntryEvents>) {
+        if !self.is_enabled() {
             return;
         }
-        let mut recent = self.recent();
+        let mut recent = self.buffered();
         // After a restart, the log replays entries that are already in files.
         if entry.index < recent.from {
             return;
@@ -213,32 +213,33 @@ impl EventStore {
         }
         drop(recent);
         if are_many {
-            self.due.notify_one();
+            self.write_due.notify_one();
         }
         if is_torn {
-            self.torn.notify_one();
+            self.gap_opened.notify_one();
         }
     }
 
     /// Records that the state was restored at index `applied`. Earlier events are either in files
     /// or missing.
-    pub fn restart(&self, applied: u64) {
-        let mut recent = self.recent();
-        *recent = Recent { from: recent.from.max(applied + 1), ..Recent::default() };
+    pub fn on_restored(&self, applied: u64) {
+        let mut recent = self.buffered();
+        *recent =
+            BufferedEntries { from: recent.from.max(applied + 1), ..BufferedEntries::default() };
         drop(recent);
         // Log time may have jumped, so files may have expired.
-        self.due.notify_one();
-        self.torn.notify_one();
+        self.write_due.notify_one();
+        self.gap_opened.notify_one();
     }
 
-    /// Waits until there are events to [write](Self::write_many).
-    pub async fn due(&self) {
-        self.due.notified().await;
+    /// Waits until there are events to [write](Self::write_if_due).
+    pub async fn wait_write_due(&self) {
+        self.write_due.notified().await;
     }
 
     /// Waits until there may be a new [gap](Self::gaps).
-    pub async fn torn(&self) {
-        self.torn.notified().await;
+    pub async fn wait_gap(&self) {
+        self.gap_opened.notified().await;
     }
 
     /// Writes buffered events if enough have accumulated, or if they could not be written before a
@@ -247,13 +248,13 @@ impl EventStore {
     /// # Errors
     ///
     /// Returns `StorageError::Io`. The caller should retry later.
-    pub fn write_many(&self) -> Result<(), StorageError> {
-        let owed = self.recent().owed;
+    pub fn write_if_due(&self) -> Result<(), StorageError> {
+        let owed = self.buffered().overdue_up_to;
         if let Some(owed) = owed {
             while self.sync_next(owed)? {}
         }
         let last = {
-            let recent = self.recent();
+            let recent = self.buffered();
             let last = recent.entries.back().map(|entry| entry.index);
             last.filter(|_| recent.events >= EVENTS_PER_FILE)
         };
@@ -266,16 +267,16 @@ impl EventStore {
     ///
     /// Returns `StorageError::Io`, in which case the events stay in memory.
     pub fn write(&self, to: u64) -> Result<(), StorageError> {
-        let _alone = self.writing();
-        self.write_alone(to)
+        let _guard = self.write_lock();
+        self.write_locked(to)
     }
 
-    fn write_alone(&self, to: u64) -> Result<(), StorageError> {
-        if !self.is_kept() {
+    fn write_locked(&self, to: u64) -> Result<(), StorageError> {
+        if !self.is_enabled() {
             return Ok(());
         }
         let (from, entries, is_behind) = {
-            let recent = self.recent();
+            let recent = self.buffered();
             let entries = recent.entries.iter().take_while(|entry| entry.index <= to);
             let is_behind = recent.events >= 2 * EVENTS_PER_FILE;
             (recent.from, entries.cloned().collect::<Vec<_>>(), is_behind)
@@ -297,7 +298,7 @@ impl EventStore {
         while from <= to {
             let Some(file) = EventFile::write_entries(&*self.disk, from..=to, entries)? else {
                 let entries = entries.iter().map(|entry| &**entry);
-                return self.put(blocks(from..=to, entries), SyncPolicy::Later);
+                return self.write_blocks(encode_blocks(from..=to, entries), SyncPolicy::Later);
             };
             from = file.to + 1;
             entries = &entries[entries.partition_point(|entry| entry.index < from)..];
@@ -307,11 +308,15 @@ impl EventStore {
     }
 
     /// Writes consecutive blocks into as many files as necessary.
-    fn put(&self, blocks: Vec<Block>, durable: SyncPolicy) -> Result<(), StorageError> {
+    fn write_blocks(
+        &self,
+        blocks: Vec<EventBlock>,
+        durable: SyncPolicy,
+    ) -> Result<(), StorageError> {
         let mut rest = &blocks[..];
         while !rest.is_empty() {
             let mut bytes = 0;
-            let fits = |block: &&Block| {
+            let fits = |block: &&EventBlock| {
                 let is_first = bytes == 0;
                 bytes += block.bytes().len();
                 is_first || bytes <= FILE_BYTES
@@ -333,25 +338,26 @@ impl EventStore {
         self.files().insert(file.from, Arc::new(file));
         // Drop the buffered events last, so that readers always find them in the buffer or the
         // file.
-        self.recent().drop_up_to(to);
+        self.buffered().drop_up_to(to);
         self.sync_oldest();
     }
 
     /// Deletes expired files, then the oldest files while the size limit is exceeded or the disk is
     /// nearly full.
     pub fn expire(&self, now: LogTime) {
-        let since = now.0.saturating_sub(self.keep.time.0);
+        let since = now.0.saturating_sub(self.retention.age_max.0);
         // Track freed space locally, since some file systems reclaim it lazily.
-        let mut room = self.disk.room().ok();
+        let mut room = self.disk.space().ok();
         loop {
-            let _alone = self.writing();
+            let _guard = self.write_lock();
             let is_full = room.is_some_and(is_nearly_full);
             let bytes = self.bytes();
             let oldest = self.files().first_key_value().map(|(_, file)| file.clone());
-            let is_over =
-                |file: &Arc<EventFile>| file.newest() < since || bytes > self.keep.bytes || is_full;
+            let is_over = |file: &Arc<EventFile>| {
+                file.newest() < since || bytes > self.retention.bytes || is_full
+            };
             let Some(file) = oldest.filter(is_over) else { return };
-            self.given_up.fetch_max(file.to + 1, Ordering::Relaxed);
+            self.expired_before.fetch_max(file.to + 1, Ordering::Relaxed);
             if !self.remove(&file) {
                 return;
             }

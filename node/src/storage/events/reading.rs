@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use acd::time::LogTime;
 
-use super::block::{Block, BlockHeader};
+use super::block::{BlockHeader, EventBlock};
 use super::file::EventFile;
-use super::{ENTRIES_PER_READ, EntryEvents, EventStore, Gone};
+use super::{ENTRIES_PER_READ, EntryEvents, EventStore, EventsGone};
 use crate::storage::StorageError;
 
 impl EventStore {
@@ -17,15 +17,15 @@ impl EventStore {
     ///
     /// # Errors
     ///
-    /// Returns `Gone` if the next events are not available on this node.
-    pub fn after(&self, index: u64) -> Result<Vec<Arc<EntryEvents>>, Gone> {
-        if !self.is_kept() {
-            return Err(Gone);
+    /// Returns `EventsGone` if the next events are not available on this node.
+    pub fn after(&self, index: u64) -> Result<Vec<Arc<EntryEvents>>, EventsGone> {
+        if !self.is_enabled() {
+            return Err(EventsGone);
         }
         let mut next = index.saturating_add(1);
         loop {
             {
-                let recent = self.recent();
+                let recent = self.buffered();
                 if next >= recent.from {
                     let at = recent.entries.partition_point(|entry| entry.index < next);
                     let later = recent.entries.iter().skip(at).take(ENTRIES_PER_READ);
@@ -38,18 +38,18 @@ impl EventStore {
             if !entries.is_empty() {
                 return Ok(entries);
             }
-            next = block.head().to + 1;
+            next = block.header().to + 1;
         }
     }
 
     /// Returns the log index after which the stored events have no gaps, or `None` if events are
     /// not stored.
     pub fn contiguous_after(&self) -> Option<u64> {
-        if !self.is_kept() {
+        if !self.is_enabled() {
             return None;
         }
         // Read the buffer before the files: events being flushed are briefly in both.
-        let mut next = self.recent().from;
+        let mut next = self.buffered().from;
         for file in self.files().values().rev() {
             match file.from < next {
                 true if file.to + 1 < next => break,
@@ -61,10 +61,10 @@ impl EventStore {
     }
 
     /// Returns the block containing entry `index`.
-    pub(super) fn block_containing(&self, index: u64) -> Result<Block, Gone> {
+    pub(super) fn block_containing(&self, index: u64) -> Result<EventBlock, EventsGone> {
         loop {
             let file = self.files().range(..=index).next_back().map(|(_, file)| file.clone());
-            let file = file.filter(|file| index <= file.to).ok_or(Gone)?;
+            let file = file.filter(|file| index <= file.to).ok_or(EventsGone)?;
             let at = file.blocks.partition_point(|(block, _)| block.to < index);
             if let Some(block) = self.read_block(&file, at)? {
                 return Ok(block);
@@ -73,37 +73,41 @@ impl EventStore {
     }
 
     /// Reads a block of a file. Returns `None` if the file has been replaced.
-    fn read_block(&self, file: &Arc<EventFile>, at: usize) -> Result<Option<Block>, Gone> {
-        let is_there =
-            || self.files().get(&file.from).is_some_and(|there| Arc::ptr_eq(there, file));
+    fn read_block(
+        &self,
+        file: &Arc<EventFile>,
+        at: usize,
+    ) -> Result<Option<EventBlock>, EventsGone> {
+        let is_registered =
+            || self.files().get(&file.from).is_some_and(|current| Arc::ptr_eq(current, file));
         if let Ok(block) = file.block(&*self.disk, at) {
             return Ok(Some(block));
         }
         // The file may have just been rewritten.
-        let _alone = self.writing();
-        if !is_there() {
+        let _guard = self.write_lock();
+        if !is_registered() {
             return Ok(None);
         }
         match file.block(&*self.disk, at) {
             Ok(block) => Ok(Some(block)),
             Err(error @ StorageError::Io { .. }) => {
                 tracing::warn!(%error, "failed to read events");
-                Err(Gone)
+                Err(EventsGone)
             }
             Err(error) => {
                 tracing::error!(%error, "deleting damaged event file; its events will be fetched from a peer");
                 self.remove(file);
-                self.torn.notify_one();
-                Err(Gone)
+                self.gap_opened.notify_one();
+                Err(EventsGone)
             }
         }
     }
 
-    fn entries(&self, block: &Block) -> Result<Vec<Arc<EntryEvents>>, Gone> {
+    fn entries(&self, block: &EventBlock) -> Result<Vec<Arc<EntryEvents>>, EventsGone> {
         block.entries().map_err(|why| {
-            let BlockHeader { from, to, .. } = block.head();
+            let BlockHeader { from, to, .. } = block.header();
             tracing::error!(from, to, why, "failed to decode the events of this log range");
-            Gone
+            EventsGone
         })
     }
 
@@ -113,15 +117,15 @@ impl EventStore {
         &self,
         time: Range<LogTime>,
         before: Option<u64>,
-        mut see: impl FnMut(&EntryEvents) -> ControlFlow<()>,
+        mut visit: impl FnMut(&EntryEvents) -> ControlFlow<()>,
     ) {
         let (from, recent) = {
-            let recent = self.recent();
+            let recent = self.buffered();
             (recent.from, recent.entries.iter().cloned().collect::<Vec<_>>())
         };
         let mut show = |entries: &[Arc<EntryEvents>]| -> ControlFlow<()> {
-            let mut wanted = entries.iter().rev().filter(|entry| time.contains(&entry.stamp));
-            wanted.try_for_each(|entry| see(entry))
+            let mut wanted = entries.iter().rev().filter(|entry| time.contains(&entry.timestamp));
+            wanted.try_for_each(|entry| visit(entry))
         };
         if show(&recent).is_break() {
             return;
@@ -148,7 +152,7 @@ impl EventStore {
     /// Returns the log time of the oldest stored event, if any.
     pub fn oldest(&self) -> Option<LogTime> {
         let in_files = oldest(&self.files());
-        in_files.or_else(|| self.recent().entries.front().map(|entry| entry.stamp))
+        in_files.or_else(|| self.buffered().entries.front().map(|entry| entry.timestamp))
     }
 
     /// Returns the total size of the files in bytes.

@@ -21,7 +21,7 @@ use std::sync::{Arc, PoisonError};
 use super::file::{EVENT_DIR, EventFile, delete};
 use super::{EventStore, is_nearly_full};
 use crate::storage::StorageError;
-use crate::storage::framed::sync_names;
+use crate::storage::framed::sync_dir_entries;
 
 impl EventStore {
     /// Writes all buffered events up to entry `to` and syncs one file. Returns whether more files
@@ -31,13 +31,13 @@ impl EventStore {
     ///
     /// Returns `StorageError::Io` if events cannot currently be written.
     pub fn sync_next(&self, to: u64) -> Result<bool, StorageError> {
-        let _alone = self.writing();
-        let written = self.write_alone(to);
-        let mut recent = self.recent();
-        recent.owed = match written {
+        let _guard = self.write_lock();
+        let written = self.write_locked(to);
+        let mut recent = self.buffered();
+        recent.overdue_up_to = match written {
             // Another call may have failed for a later snapshot.
-            Ok(()) => recent.owed.filter(|owed| *owed > to),
-            Err(_) => recent.owed.max(Some(to)),
+            Ok(()) => recent.overdue_up_to.filter(|owed| *owed > to),
+            Err(_) => recent.overdue_up_to.max(Some(to)),
         };
         drop(recent);
         written?;
@@ -47,8 +47,8 @@ impl EventStore {
     /// Returns whether the log should be retained because events could not be written before a
     /// snapshot. Always `false` on a nearly full disk, since running out of space stops the node.
     pub fn needs_log(&self) -> bool {
-        let is_owed = self.recent().owed.is_some();
-        is_owed && !self.disk.room().is_ok_and(is_nearly_full)
+        let is_owed = self.buffered().overdue_up_to.is_some();
+        is_owed && !self.disk.space().is_ok_and(is_nearly_full)
     }
 
     /// Syncs the oldest file. Must be called before a later file is written and before an older one
@@ -69,7 +69,7 @@ impl EventStore {
         });
         self.unsynced().remove(&next);
         let is_last = self.unsynced().range(..=to).next().is_none();
-        let named = if is_last { sync_names(&*self.disk, EVENT_DIR) } else { Ok(()) };
+        let named = if is_last { sync_dir_entries(&*self.disk, EVENT_DIR) } else { Ok(()) };
         // One failed sync must not block the other files.
         if let Err(error) = synced.and(named) {
             tracing::warn!(%error, "failed to sync events to disk; peers hold copies");
@@ -82,11 +82,11 @@ impl EventStore {
     ///
     /// Must be called before the log is replayed.
     pub fn check_unsynced(&self, applied: Option<u64>) {
-        if !self.is_kept() {
+        if !self.is_enabled() {
             return;
         }
         let first = applied.map_or(0, |applied| applied + 1);
-        let mut forgetting = self.writing();
+        let mut forgetting = self.write_lock();
         let (before, after) = {
             let files = self.files();
             let before = files.range(..first).next_back().map(|(_, file)| file.to + 1);
@@ -101,10 +101,10 @@ impl EventStore {
             // A gap means that the file in between lost its directory entry.
             let follows = next.is_none_or(|next| file.from <= next);
             next = Some(file.to + 1);
-            follows && file.is_whole(&*self.disk)
+            follows && file.is_intact(&*self.disk)
         };
-        let (good, lost) = after.split_at(after.iter().take_while(is_good).count());
-        self.unsynced().extend(good.iter().map(|file| file.from));
+        let (intact, lost) = after.split_at(after.iter().take_while(is_good).count());
+        self.unsynced().extend(intact.iter().map(|file| file.from));
         if !lost.is_empty() {
             let files = lost.len();
             tracing::warn!(files, "events were not synced to disk; replaying them from the log");
@@ -116,13 +116,13 @@ impl EventStore {
         }
         damaged.iter().rev().for_each(|file| delete(&*self.disk, file));
         let covered = self.files().last_key_value().map_or(0, |(_, file)| file.to + 1);
-        self.recent().from = covered;
+        self.buffered().from = covered;
         // Replaying the log also reproduces the events of customers erased since.
-        if forgetting.done > covered.max(first)
-            && let Err(error) = forgetting.begin_anew(&*self.disk)
+        if forgetting.done_up_to > covered.max(first)
+            && let Err(error) = forgetting.reset(&*self.disk)
         {
             tracing::warn!(%error, "erased customers may remain in stored events if this node stops soon");
-            forgetting.done = 0;
+            forgetting.done_up_to = 0;
         }
     }
 }

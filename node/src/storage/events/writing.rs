@@ -13,12 +13,12 @@ use std::sync::Arc;
 
 use acd::time::LogTime;
 
-use super::block::{BlockHeader, Writer};
+use super::block::{BlockHeader, BlockWriter};
 use super::file::{EventFile, encode_header, temporary_name};
 use super::{EntryEvents, FILE_BYTES};
-use crate::seams::Disk;
+use crate::environment::Disk;
 use crate::storage::framed::write_unsynced_with;
-use crate::storage::{StorageError, give_way};
+use crate::storage::{StorageError, yield_cpu};
 
 /// Number of events that typically fill a block. Entries are never split.
 const EVENTS_PER_BLOCK: usize = 320;
@@ -39,16 +39,16 @@ impl PlannedBlock<'_> {
     }
 
     /// Encodes the block.
-    fn write(&self, writer: &mut Writer) -> BlockHeader {
+    fn write(&self, writer: &mut BlockWriter) -> BlockHeader {
         writer.begin(self.from);
         self.entries.iter().for_each(|entry| writer.push_events(entry));
-        writer.head(self.to)
+        writer.header(self.to)
     }
 
     /// Returns the header that the block would have at this length.
-    fn head(&self, length: u32) -> BlockHeader {
+    fn header(&self, length: u32) -> BlockHeader {
         let stamp =
-            |entry: Option<&Arc<EntryEvents>>| entry.map_or(LogTime(0), |entry| entry.stamp);
+            |entry: Option<&Arc<EntryEvents>>| entry.map_or(LogTime(0), |entry| entry.timestamp);
         let (oldest, newest) = (stamp(self.entries.first()), stamp(self.entries.last()));
         let Self { from, to, .. } = *self;
         BlockHeader { from, to, oldest, newest, length, checksum: u64::MAX }
@@ -77,10 +77,10 @@ fn plan_blocks(range: RangeInclusive<u64>, entries: &[Arc<EntryEvents>]) -> Vec<
 
 /// Estimates the size of the file header, assuming that all blocks have the first block's bytes per
 /// event.
-fn head_bytes(planned: &[PlannedBlock<'_>], first: BlockHeader) -> usize {
+fn header_bytes(planned: &[PlannedBlock<'_>], first: BlockHeader) -> usize {
     let events = planned.first().map_or(1, PlannedBlock::events).max(1);
     let length = |block: &PlannedBlock<'_>| first.length as usize * block.events() / events;
-    let others = planned.iter().skip(1).map(|block| block.head(length(block) as u32));
+    let others = planned.iter().skip(1).map(|block| block.header(length(block) as u32));
     encode_header(&[first].into_iter().chain(others).collect::<Vec<_>>()).len()
 }
 
@@ -94,10 +94,10 @@ impl EventFile {
         range: RangeInclusive<u64>,
         entries: &[Arc<EntryEvents>],
     ) -> Result<Option<Self>, StorageError> {
-        let (mut planned, mut writer) = (plan_blocks(range, entries), Writer::new(0));
+        let (mut planned, mut writer) = (plan_blocks(range, entries), BlockWriter::new(0));
         let first = planned[0].write(&mut writer);
         planned.truncate((PLANNED_BYTES / (first.length as usize).max(1)).max(1));
-        let begins = head_bytes(&planned, first);
+        let blocks_start = header_bytes(&planned, first);
         let to = planned.last().map_or(first.to, |last| last.to);
         let (temporary, name) = temporary_name(first.from, to);
         let mut heads = vec![first];
@@ -105,9 +105,9 @@ impl EventFile {
             let mut write = |at: usize, bytes: &[u8]| {
                 file.write_at(at as u64, bytes).map_err(StorageError::io("write", &temporary))
             };
-            write(0, &vec![0; begins])?;
-            write(begins, writer.bytes())?;
-            let mut at = begins + writer.bytes().len();
+            write(0, &vec![0; blocks_start])?;
+            write(blocks_start, writer.bytes())?;
+            let mut at = blocks_start + writer.bytes().len();
             for block in &planned[1..] {
                 heads.push(block.write(&mut writer));
                 write(at, writer.bytes())?;
@@ -116,16 +116,16 @@ impl EventFile {
                     return Ok(false);
                 }
                 if heads.len().is_multiple_of(8) {
-                    give_way();
+                    yield_cpu();
                 }
             }
             let head = encode_header(&heads);
-            let is_foreseen = head.len() == begins;
+            let is_foreseen = head.len() == blocks_start;
             if is_foreseen {
                 write(0, &head)?;
             }
             Ok(is_foreseen)
         })?;
-        Ok(if is_written { Self::new(heads, begins as u64) } else { None })
+        Ok(if is_written { Self::new(heads, blocks_start as u64) } else { None })
     }
 }

@@ -64,7 +64,7 @@ const RECORD_TYPE_MAX: u8 = 5;
 
 /// The result of checking a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Found {
+pub struct LogCheck {
     /// Torn writes, which must be removed before the log is used.
     pub torn: Vec<TornWrite>,
     /// The end of the log excluding torn writes, in bytes from its start.
@@ -79,7 +79,7 @@ pub enum TornWrite {
     Record {
         file: PathBuf,
         /// The length to truncate the file to, which is the record's offset.
-        keep: u64,
+        truncate_to: u64,
     },
     /// A file without a complete record.
     Chunk { file: PathBuf },
@@ -93,11 +93,11 @@ pub enum TornWrite {
 /// Returns [`StorageError::LogDamaged`], [`StorageError::UnexpectedFile`],
 /// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`] or [`StorageError::Io`].
 pub(super) fn check<RT: AsyncRuntime>(
-    folder: &Path,
-    see: &mut dyn FnMut(Record<RT>),
-) -> Result<Found, StorageError> {
-    let mut chunks = chunks(folder)?;
-    let mut found = Found::default();
+    dir: &Path,
+    visit: &mut dyn FnMut(Record<RT>),
+) -> Result<LogCheck, StorageError> {
+    let mut chunks = chunks(dir)?;
+    let mut found = LogCheck::default();
     while let Some(chunk) = chunks.last()
         && chunk.is_unwritten()?
     {
@@ -113,7 +113,7 @@ pub(super) fn check<RT: AsyncRuntime>(
         if !follows {
             return Err(chunk.damaged(0, "the file does not start where the previous one ends"));
         }
-        let walked = chunk.walk::<RT>(&mut state, see)?;
+        let walked = chunk.scan::<RT>(&mut state, visit)?;
         if walked.torn {
             if at + 1 < count {
                 return Err(
@@ -125,7 +125,7 @@ pub(super) fn check<RT: AsyncRuntime>(
             found.torn.push(if walked.records == 0 {
                 TornWrite::Chunk { file: chunk.path.clone() }
             } else {
-                TornWrite::Record { file: chunk.path.clone(), keep: walked.end }
+                TornWrite::Record { file: chunk.path.clone(), truncate_to: walked.end }
             });
         }
         found.records += walked.records;
@@ -139,13 +139,13 @@ pub(super) fn check<RT: AsyncRuntime>(
 }
 
 /// Durably removes torn writes.
-pub(super) fn clear(folder: &Path, torn: &[TornWrite]) -> Result<(), StorageError> {
+pub(super) fn remove_torn(dir: &Path, torn: &[TornWrite]) -> Result<(), StorageError> {
     for torn in torn {
         match torn {
-            TornWrite::Record { file, keep } => {
+            TornWrite::Record { file, truncate_to } => {
                 let cut = || {
                     let file = OpenOptions::new().write(true).open(file)?;
-                    file.set_len(*keep)?;
+                    file.set_len(*truncate_to)?;
                     file.sync_all()
                 };
                 cut().map_err(StorageError::io("truncate the last record of", &name(file)))?;
@@ -156,8 +156,8 @@ pub(super) fn clear(folder: &Path, torn: &[TornWrite]) -> Result<(), StorageErro
         }
     }
     if !torn.is_empty() {
-        let sync = || File::open(folder)?.sync_all();
-        sync().map_err(StorageError::io("sync", &name(folder)))?;
+        let sync = || File::open(dir)?.sync_all();
+        sync().map_err(StorageError::io("sync", &name(dir)))?;
     }
     Ok(())
 }
@@ -174,10 +174,10 @@ struct Chunk {
 }
 
 /// Lists a log's chunks in order.
-fn chunks(folder: &Path) -> Result<Vec<Chunk>, StorageError> {
-    let failed = |error| StorageError::io("list", &name(folder))(error);
+fn chunks(dir: &Path) -> Result<Vec<Chunk>, StorageError> {
+    let failed = |error| StorageError::io("list", &name(dir))(error);
     let mut chunks = Vec::new();
-    for entry in fs::read_dir(folder).map_err(failed)? {
+    for entry in fs::read_dir(dir).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         if entry.file_name() == LOCK {
             continue;
@@ -251,10 +251,10 @@ impl Chunk {
         }
     }
 
-    fn walk<RT: AsyncRuntime>(
+    fn scan<RT: AsyncRuntime>(
         &self,
         state: &mut LogExtent,
-        see: &mut dyn FnMut(Record<RT>),
+        visit: &mut dyn FnMut(Record<RT>),
     ) -> Result<ChunkScan, StorageError> {
         let mut reader = CountingReader { inner: self.open_at(0)?, count: 0 };
         let (mut records, mut end) = (0, 0);
@@ -266,7 +266,7 @@ impl Chunk {
                         return Err(self.damaged(end, what));
                     }
                     state.apply(&record).map_err(|what| self.damaged(end, what))?;
-                    see(record);
+                    visit(record);
                     records += 1;
                     end = reader.count;
                 }
@@ -406,18 +406,18 @@ impl LogExtent {
     /// Checks that all entries between the purged ones and the last are present. This detects a
     /// missing leading file, whose entries the next checkpoint still accounts for.
     fn verify(&self, chunk: &Chunk) -> Result<(), StorageError> {
-        let there = self.seen.unwrap_or((next(self.last), next(self.last)));
+        let present = self.seen.unwrap_or((next(self.last), next(self.last)));
         let expected = (next(self.purged), next(self.last));
         // Purged entries remain until their file is removed.
-        if there.0 <= expected.0 && there.1 == expected.1 {
+        if present.0 <= expected.0 && present.1 == expected.1 {
             return Ok(());
         }
         let what = format!(
             "expected entries {} to {}, found {} to {}; a log file is missing",
             expected.0,
             expected.1.saturating_sub(1),
-            there.0,
-            there.1.saturating_sub(1)
+            present.0,
+            present.1.saturating_sub(1)
         );
         Err(chunk.damaged(0, &what))
     }

@@ -25,7 +25,7 @@ use raft_log::RaftLogRecord;
 
 use super::group_commit::Request;
 use crate::raft::stored::{
-    Malformed, log_id_from_stored, log_id_to_stored, payload_from_bytes, payload_to_bytes,
+    DecodeError, log_id_from_stored, log_id_to_stored, payload_from_bytes, payload_to_bytes,
     vote_from_stored, vote_to_stored,
 };
 use crate::raft::{LogId, Payload, Types, Vote};
@@ -33,34 +33,34 @@ use crate::storage::framed::known_versions;
 
 pub(super) type Record<RT> = RaftLogRecord<Types<RT>>;
 
-const HEAD_BYTES: usize = 10;
+const HEADER_BYTES: usize = 10;
 /// Maximum message size in bytes. An entry has at most 10,000 commands, and batches between peers
 /// are much smaller.
 const MESSAGE_BYTES_MAX: usize = 64 << 20;
 
 struct ValueFormat<T: 'static> {
     kind: u8,
-    what: &'static str,
+    name: &'static str,
     /// The readable versions and their readers, oldest first. The last version is the one written.
     readers: &'static [(u8, Reader<T>)],
 }
 
-type Reader<T> = fn(Bytes) -> Result<T, Malformed>;
+type Reader<T> = fn(Bytes) -> Result<T, DecodeError>;
 
 const LOG_IDS: ValueFormat<LogId> =
-    ValueFormat { kind: 0xa1, what: "log id", readers: &[(1, read_log_id_1)] };
+    ValueFormat { kind: 0xa1, name: "log id", readers: &[(1, read_log_id_v1)] };
 const VOTES: ValueFormat<Vote> =
-    ValueFormat { kind: 0xa2, what: "vote", readers: &[(1, read_vote_1)] };
+    ValueFormat { kind: 0xa2, name: "vote", readers: &[(1, read_vote_v1)] };
 const PAYLOADS: ValueFormat<Payload> =
-    ValueFormat { kind: 0xa3, what: "log payload", readers: &[(1, payload_from_bytes)] };
+    ValueFormat { kind: 0xa3, name: "log payload", readers: &[(1, payload_from_bytes)] };
 
-fn read_log_id_1(message: Bytes) -> Result<LogId, Malformed> {
-    let stored = v1::LogId::decode(message).map_err(|_| Malformed { what: LOG_IDS.what })?;
+fn read_log_id_v1(message: Bytes) -> Result<LogId, DecodeError> {
+    let stored = v1::LogId::decode(message).map_err(|_| DecodeError { what: LOG_IDS.name })?;
     Ok(log_id_from_stored(stored))
 }
 
-fn read_vote_1(message: Bytes) -> Result<Vote, Malformed> {
-    let stored = v1::Vote::decode(message).map_err(|_| Malformed { what: VOTES.what })?;
+fn read_vote_v1(message: Bytes) -> Result<Vote, DecodeError> {
+    let stored = v1::Vote::decode(message).map_err(|_| DecodeError { what: VOTES.name })?;
     Ok(vote_from_stored(stored))
 }
 
@@ -70,12 +70,12 @@ pub(super) enum ValueDecodeError {
     #[error("expected a {what}")]
     Other { what: &'static str },
     #[error("corrupt {what} header")]
-    Head { what: &'static str },
+    Header { what: &'static str },
     /// The value has an unsupported version.
     #[error("{what} has format version {version}; this release supports {known}")]
     Version { what: &'static str, version: u8, newer: bool, known: String },
     #[error("a {0}")]
-    Message(Malformed),
+    Message(DecodeError),
 }
 
 impl From<ValueDecodeError> for io::Error {
@@ -88,11 +88,11 @@ impl<T> ValueFormat<T> {
     fn write(&self, message: &[u8], mut to: impl Write) -> io::Result<usize> {
         let length = message.len();
         if length > MESSAGE_BYTES_MAX {
-            let what = format!("{} is too long ({length} bytes)", self.what);
+            let what = format!("{} is too long ({length} bytes)", self.name);
             return Err(io::Error::new(io::ErrorKind::InvalidInput, what));
         }
         let version = self.readers.last().map_or(0, |(version, _)| *version);
-        let mut head = [0; HEAD_BYTES];
+        let mut head = [0; HEADER_BYTES];
         head[0] = self.kind;
         head[1] = version;
         head[2..6].copy_from_slice(&(length as u32).to_be_bytes());
@@ -100,13 +100,13 @@ impl<T> ValueFormat<T> {
         head[6..].copy_from_slice(&check);
         to.write_all(&head)?;
         to.write_all(message)?;
-        Ok(HEAD_BYTES + length)
+        Ok(HEADER_BYTES + length)
     }
 
     /// Returns [`io::ErrorKind::UnexpectedEof`] if and only if the value is incomplete.
     fn read(&self, mut from: impl Read) -> io::Result<T> {
-        let what = self.what;
-        let mut head = [0; HEAD_BYTES];
+        let what = self.name;
+        let mut head = [0; HEADER_BYTES];
         // Read the kind on its own: a value of another kind may be shorter than a header, which
         // must not look like truncation.
         from.read_exact(&mut head[..1])?;
@@ -115,12 +115,12 @@ impl<T> ValueFormat<T> {
         }
         from.read_exact(&mut head[1..])?;
         if head[6..] != header_checksum(&head) {
-            return Err(ValueDecodeError::Head { what }.into());
+            return Err(ValueDecodeError::Header { what }.into());
         }
         let version = head[1];
         let length = u32::from_be_bytes([head[2], head[3], head[4], head[5]]) as usize;
         if length > MESSAGE_BYTES_MAX {
-            return Err(ValueDecodeError::Head { what }.into());
+            return Err(ValueDecodeError::Header { what }.into());
         }
         let mut message = Vec::with_capacity(length);
         from.take(length as u64).read_to_end(&mut message)?;
@@ -136,7 +136,7 @@ impl<T> ValueFormat<T> {
             return Ok(*reader);
         }
         Err(ValueDecodeError::Version {
-            what: self.what,
+            what: self.name,
             version,
             newer: self.readers.last().is_none_or(|(last, _)| version > *last),
             known: known_versions(self.readers.iter().map(|(version, _)| u32::from(*version))),
@@ -144,7 +144,7 @@ impl<T> ValueFormat<T> {
     }
 }
 
-fn header_checksum(head: &[u8; HEAD_BYTES]) -> [u8; 4] {
+fn header_checksum(head: &[u8; HEADER_BYTES]) -> [u8; 4] {
     let hash = xxhash_rust::xxh3::xxh3_64(&head[..6]);
     (hash as u32).to_be_bytes()
 }
@@ -216,7 +216,7 @@ impl<RT: AsyncRuntime> raft_log::Types for Types<RT> {
 /// more than the file's size.
 pub(super) fn file_bytes(payload: &Payload) -> u64 {
     /// The record type, the log id and payload headers, and the checksum.
-    const RECORD_OVERHEAD_BYTES: u64 = 4 + 2 * HEAD_BYTES as u64 + 8;
+    const RECORD_OVERHEAD_BYTES: u64 = 4 + 2 * HEADER_BYTES as u64 + 8;
     RECORD_OVERHEAD_BYTES
         + match payload {
             Payload::Blank => 0,
@@ -248,7 +248,7 @@ mod tests {
     use super::*;
     use crate::raft::{EntryBytes, LeaderId, Member, Membership};
 
-    fn written(payload: &'static [u8]) -> Vec<u8> {
+    fn encoded_payload(payload: &'static [u8]) -> Vec<u8> {
         let mut bytes = Vec::new();
         let payload = StoredPayload(Payload::Normal(EntryBytes(Bytes::from_static(payload))));
         payload.encode(&mut bytes).unwrap();
@@ -300,15 +300,15 @@ mod tests {
         let mut id = Vec::new();
         StoredLogId(LogId::new(LeaderId { term: 2, node_id: 3 }, 4)).encode(&mut id).unwrap();
         assert_eq!(hex(&id), "a10100000006c70b27e9080210031804");
-        assert_eq!(hex(&written(b"hi")), "a3010000000445a8a30212026869");
+        assert_eq!(hex(&encoded_payload(b"hi")), "a3010000000445a8a30212026869");
     }
 
     #[test]
     fn corrupt_header_is_never_reported_as_truncation() {
-        let good = written(b"payload");
-        for at in 0..HEAD_BYTES {
+        let valid = encoded_payload(b"payload");
+        for at in 0..HEADER_BYTES {
             for value in 0..=u8::MAX {
-                let mut bytes = good.clone();
+                let mut bytes = valid.clone();
                 if std::mem::replace(&mut bytes[at], value) == value {
                     continue;
                 }
@@ -320,9 +320,9 @@ mod tests {
 
     #[test]
     fn truncated_value_is_unexpected_eof() {
-        let good = written(b"payload");
-        for length in 0..good.len() {
-            let error = StoredPayload::decode(&good[..length]).unwrap_err();
+        let valid = encoded_payload(b"payload");
+        for length in 0..valid.len() {
+            let error = StoredPayload::decode(&valid[..length]).unwrap_err();
             assert_eq!(error.kind(), io::ErrorKind::UnexpectedEof, "{length} bytes");
         }
     }
@@ -333,7 +333,7 @@ mod tests {
     const NEXT: ValueFormat<Payload> =
         ValueFormat { readers: &[(1, payload_from_bytes), (2, reversed)], ..PAYLOADS };
 
-    fn reversed(message: Bytes) -> Result<Payload, Malformed> {
+    fn reversed(message: Bytes) -> Result<Payload, DecodeError> {
         let bytes: Vec<u8> = message.iter().rev().copied().collect();
         Ok(Payload::Normal(EntryBytes(bytes.into())))
     }
@@ -341,7 +341,7 @@ mod tests {
     #[test]
     fn previous_value_version_is_readable() {
         let hello = Payload::Normal(EntryBytes(Bytes::from_static(b"hello")));
-        assert_eq!(NEXT.read(&written(b"hello")[..]).unwrap(), hello);
+        assert_eq!(NEXT.read(&encoded_payload(b"hello")[..]).unwrap(), hello);
 
         let mut next = Vec::new();
         NEXT.write(b"olleh", &mut next).unwrap();

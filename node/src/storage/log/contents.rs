@@ -6,17 +6,17 @@ use std::marker::PhantomData;
 use openraft_rt::AsyncRuntime;
 use raft_log::{RaftLogAction, WALRecord};
 
-use super::check::{self, Found};
+use super::check::{self, LogCheck};
 use super::codec::{Record, StoredLogId};
 use super::{FileLog, LOG_DIR, LogSettings, config, durable_mark, lock};
+use crate::environment::RealDisk;
 use crate::raft::{Entry, LogId, Vote};
-use crate::seams::RealDisk;
 use crate::storage::StorageError;
 
 const LOCK: &str = "LOCK";
 
 /// A lock that prevents other processes from opening a log. Taking it does not modify the log.
-pub struct Held<RT> {
+pub struct LogLock<RT> {
     disk: RealDisk,
     /// `None` if there is no lock file, in which case no process has the log open.
     _lock: Option<chunked_wal::WalLock>,
@@ -24,7 +24,7 @@ pub struct Held<RT> {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct Contents {
+pub struct LogContents {
     pub vote: Option<Vote>,
     /// The last entry that this node recorded as committed.
     pub committed: Option<LogId>,
@@ -34,25 +34,25 @@ pub struct Contents {
     pub last: Option<LogId>,
     /// The unpurged entries, by index.
     pub entries: BTreeMap<u64, Entry>,
-    pub found: Found,
+    pub check: LogCheck,
 }
 
-impl<RT: AsyncRuntime> Held<RT> {
+impl<RT: AsyncRuntime> LogLock<RT> {
     /// Locks the log of a data directory.
     ///
     /// # Errors
     ///
     /// Returns [`StorageError::LogInUse`] if a node is running on it, [`StorageError::LogDamaged`]
     /// if there is no log, or [`StorageError::Io`].
-    pub fn hold(disk: &RealDisk) -> Result<Self, StorageError> {
-        let folder = disk.root().join(LOG_DIR);
-        let name = check::name(&folder);
-        if !folder.is_dir() {
+    pub fn acquire(disk: &RealDisk) -> Result<Self, StorageError> {
+        let dir = disk.root().join(LOG_DIR);
+        let name = check::name(&dir);
+        if !dir.is_dir() {
             let what = "the log is missing".into();
             return Err(StorageError::LogDamaged { file: name, at: 0, what });
         }
-        let lock = match folder.join(LOCK).exists() {
-            true => Some(lock::<RT>(&config(&folder, LogSettings::default()).wal, &name)?),
+        let lock = match dir.join(LOCK).exists() {
+            true => Some(lock::<RT>(&config(&dir, LogSettings::default()).wal, &name)?),
             false => None,
         };
         Ok(Self { disk: disk.clone(), _lock: lock, runtime: PhantomData })
@@ -64,25 +64,25 @@ impl<RT: AsyncRuntime> Held<RT> {
     /// # Errors
     ///
     /// See [`FileLog::open`].
-    pub fn read(&self) -> Result<Contents, StorageError> {
-        let folder = self.disk.root().join(LOG_DIR);
+    pub fn read(&self) -> Result<LogContents, StorageError> {
+        let dir = self.disk.root().join(LOG_DIR);
         if durable_mark::read(&self.disk)?.is_none() {
             let what =
                 "the log's durability mark is missing, so the log may have been lost too".into();
-            return Err(StorageError::LogDamaged { file: check::name(&folder), at: 0, what });
+            return Err(StorageError::LogDamaged { file: check::name(&dir), at: 0, what });
         }
-        let mut contents = Contents::default();
-        let found = FileLog::<RT>::look(&self.disk, &folder, &mut |record| contents.see(record))?;
+        let mut contents = LogContents::default();
+        let found = FileLog::<RT>::inspect(&self.disk, &dir, &mut |record| contents.apply(record))?;
         // Only whole files are deleted, so purged entries may still be present.
         let first = contents.purged.map_or(0, |id| id.index + 1);
         contents.entries = contents.entries.split_off(&first);
-        contents.found = found;
+        contents.check = found;
         Ok(contents)
     }
 }
 
-impl Contents {
-    fn see<RT: AsyncRuntime>(&mut self, record: Record<RT>) {
+impl LogContents {
+    fn apply<RT: AsyncRuntime>(&mut self, record: Record<RT>) {
         match record {
             WALRecord::Checkpoint(state) => {
                 self.vote = state.vote().map(|vote| vote.0);

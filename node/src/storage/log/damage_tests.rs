@@ -13,19 +13,19 @@ use super::*;
 use crate::raft::{Entry, Payload};
 
 /// Overwrites bytes of a file in place.
-fn put(path: &Path, at: usize, bytes: &[u8]) {
+fn overwrite(path: &Path, at: usize, bytes: &[u8]) {
     let file = fs::OpenOptions::new().write(true).open(path).unwrap();
     file.write_all_at(bytes, at as u64).unwrap();
 }
 
 /// Truncates a file, or extends it with zeros.
-fn cut(path: &Path, length: u64) {
+fn set_length(path: &Path, length: u64) {
     fs::OpenOptions::new().write(true).open(path).unwrap().set_len(length).unwrap();
 }
 
 /// Creates a chunk with every kind of record, with `last` selecting the final one. Also returns the
 /// record offsets and the end offset.
-async fn every_kind(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
+async fn log_with_all_kinds(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
     log.save_vote(&vote(1)).await.unwrap();
@@ -45,11 +45,11 @@ async fn every_kind(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
     }
     if matches!(last, 2 | 4) {
         // These records are not on disk yet.
-        log.mark().unwrap();
+        log.save_mark().unwrap();
         // Reset the mark, so that the other checks must find the corruption.
         durable_mark::write(&disk, 0).unwrap();
     }
-    let (folder, disk) = crashed(&disk);
+    let (dir, disk) = crash_copy(&disk);
     let bytes = fs::read(&chunk_files(&disk)[0]).unwrap();
     let mut rest = &bytes[..];
     let mut boundaries = vec![0];
@@ -57,10 +57,10 @@ async fn every_kind(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
         <codec::Record<TokioRuntime> as codeq::Decode>::decode(&mut rest).unwrap();
         boundaries.push((bytes.len() - rest.len()) as u64);
     }
-    (folder, disk, boundaries)
+    (dir, disk, boundaries)
 }
 
-fn look(disk: &RealDisk) -> Result<check::Found, StorageError> {
+fn check_log(disk: &RealDisk) -> Result<check::LogCheck, StorageError> {
     check::<TokioRuntime>(&disk.root().join(LOG_DIR), &mut |_| {})
 }
 
@@ -89,20 +89,20 @@ fn plain_raft_log_drops_entries_on_corrupt_length() {
         }
     }
 
-    let folder = tempfile::tempdir().unwrap();
-    let config = Arc::new(raft_log::Config::new(folder.path().to_str().unwrap()));
+    let dir = tempfile::tempdir().unwrap();
+    let config = Arc::new(raft_log::Config::new(dir.path().to_str().unwrap()));
     let mut log = RaftLog::<Plain>::open(config.clone()).unwrap();
     let entries: Vec<_> = (0..10).map(|index| ((1, index), "entry".to_string())).collect();
     log.append(entries.clone()).unwrap();
-    let (tell, told) = sync_channel(1);
-    log.flush(true, Some(tell)).unwrap();
-    told.recv().unwrap().unwrap();
+    let (sender, receiver) = sync_channel(1);
+    log.flush(true, Some(sender)).unwrap();
+    receiver.recv().unwrap().unwrap();
     drop(log);
 
-    let path = folder.path().join(chunked_wal::Config::chunk_file_name(0.into()));
+    let path = dir.path().join(chunked_wal::Config::chunk_file_name(0.into()));
     let bytes = fs::read(&path).unwrap();
     let third = bytes.windows(5).enumerate().filter(|(_, text)| text == b"entry").nth(2).unwrap().0;
-    put(&path, third - 4, &[1]);
+    overwrite(&path, third - 4, &[1]);
     let log = RaftLog::<Plain>::open(config).unwrap();
     let left: Vec<_> = log.read(0, 100).map(Result::unwrap).collect();
     assert_eq!(left, entries[..2], "eight synced entries are lost without an error");
@@ -111,28 +111,28 @@ fn plain_raft_log_drops_entries_on_corrupt_length() {
 #[tokio::test]
 async fn corrupt_byte_is_never_treated_as_torn_write() {
     for last in 0..5 {
-        let (_folder, disk, boundaries) = every_kind(last).await;
+        let (_dir, disk, boundaries) = log_with_all_kinds(last).await;
         let path = &chunk_files(&disk)[0];
-        let good = fs::read(path).unwrap();
-        let whole = look(&disk).unwrap();
-        assert_eq!((whole.torn.len(), whole.end), (0, good.len() as u64));
+        let original = fs::read(path).unwrap();
+        let whole = check_log(&disk).unwrap();
+        assert_eq!((whole.torn.len(), whole.end), (0, original.len() as u64));
         let last_record = boundaries[boundaries.len() - 2] as usize;
         // The records before the last are the same in every iteration.
         let first = if last == 0 { 0 } else { last_record };
-        for at in first..good.len() {
+        for at in first..original.len() {
             // Try every value in the last record, where torn writes occur, and single-bit flips
             // elsewhere.
             let near_end = at >= last_record;
             let values = (1..=u8::MAX).filter(|change| near_end || change.count_ones() == 1);
             for change in values {
-                put(path, at, &[good[at] ^ change]);
-                let found = look(&disk);
+                overwrite(path, at, &[original[at] ^ change]);
+                let found = check_log(&disk);
                 let Err(error) = found else {
                     panic!("kind {last}, byte {at} ^ {change:#x}: {found:?}");
                 };
                 assert_eq!(error.code(), "E-LOG-DAMAGED", "byte {at}: {error}");
             }
-            put(path, at, &good[at..=at]);
+            overwrite(path, at, &original[at..=at]);
         }
     }
 }
@@ -140,44 +140,48 @@ async fn corrupt_byte_is_never_treated_as_torn_write() {
 #[tokio::test]
 async fn torn_write_loses_only_the_incomplete_record() {
     for last in 0..5 {
-        let (_folder, disk, boundaries) = every_kind(last).await;
+        let (_dir, disk, boundaries) = log_with_all_kinds(last).await;
         let path = &chunk_files(&disk)[0];
-        let good = fs::read(path).unwrap();
-        for length in (0..good.len() as u64).rev() {
-            let keep = *boundaries.iter().rfind(|start| **start <= length).unwrap();
-            cut(path, length);
-            let found = look(&disk).unwrap();
-            assert_eq!(found.end, keep, "{length} bytes");
-            let expected = match (keep, length) {
+        let original = fs::read(path).unwrap();
+        for length in (0..original.len() as u64).rev() {
+            let truncate_to = *boundaries.iter().rfind(|start| **start <= length).unwrap();
+            set_length(path, length);
+            let found = check_log(&disk).unwrap();
+            assert_eq!(found.end, truncate_to, "{length} bytes");
+            let expected = match (truncate_to, length) {
                 (0, _) => vec![TornWrite::Chunk { file: path.clone() }],
-                (keep, length) if keep == length => vec![],
-                (keep, _) => vec![TornWrite::Record { file: path.clone(), keep }],
+                (truncate_to, length) if truncate_to == length => vec![],
+                (truncate_to, _) => vec![TornWrite::Record { file: path.clone(), truncate_to }],
             };
             assert_eq!(found.torn, expected, "{length} bytes");
 
             // Repeat with zeros up to the original end of the file.
-            cut(path, keep);
-            cut(path, good.len() as u64);
-            let found = look(&disk).unwrap();
-            assert_eq!((found.end, found.torn.len()), (keep, 1), "zeros from {keep} on");
-            put(path, 0, &good);
+            set_length(path, truncate_to);
+            set_length(path, original.len() as u64);
+            let found = check_log(&disk).unwrap();
+            assert_eq!(
+                (found.end, found.torn.len()),
+                (truncate_to, 1),
+                "zeros from {truncate_to} on"
+            );
+            overwrite(path, 0, &original);
         }
     }
 }
 
 #[tokio::test]
 async fn zeros_inside_record_or_before_data_are_corruption() {
-    let (_folder, disk, boundaries) = every_kind(1).await;
+    let (_dir, disk, boundaries) = log_with_all_kinds(1).await;
     let path = &chunk_files(&disk)[0];
-    let good = fs::read(path).unwrap();
+    let original = fs::read(path).unwrap();
     let [.., before, last, _] = boundaries[..] else { panic!("there are many records") };
-    let mut wiped = good.clone();
+    let mut wiped = original.clone();
     wiped[before as usize..last as usize].fill(0);
-    let mut half = good.clone();
+    let mut half = original.clone();
     half[last as usize + 6..].fill(0);
     for bytes in [wiped, half] {
         fs::write(path, &bytes).unwrap();
-        assert_eq!(look(&disk).unwrap_err().code(), "E-LOG-DAMAGED");
+        assert_eq!(check_log(&disk).unwrap_err().code(), "E-LOG-DAMAGED");
     }
 }
 
@@ -187,38 +191,38 @@ async fn record_with_unwritten_blocks_is_truncated() {
     const BLOCK: usize = 4096;
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
-    let kept = [entry(1, 0, 20), entry(1, 1, 3 * BLOCK)];
-    append(&mut log, kept.clone()).await;
+    let retained = [entry(1, 0, 20), entry(1, 1, 3 * BLOCK)];
+    append(&mut log, retained.clone()).await;
     let acknowledged = fs::metadata(&chunk_files(&disk)[0]).unwrap().len() as usize;
     // One write of several records, the first of which spans blocks.
     append(&mut log, [entry(1, 2, 3 * BLOCK), entry(1, 3, 10), entry(1, 4, BLOCK)]).await;
-    let (_folder, disk) = crashed(&disk);
+    let (_dir, disk) = crash_copy(&disk);
     let path = &chunk_files(&disk)[0];
-    let good = fs::read(path).unwrap();
+    let original = fs::read(path).unwrap();
     let second = acknowledged + 3 * BLOCK;
 
-    for border in (BLOCK..good.len()).step_by(BLOCK).filter(|border| *border > acknowledged) {
-        let mut torn = good.clone();
+    for border in (BLOCK..original.len()).step_by(BLOCK).filter(|border| *border > acknowledged) {
+        let mut torn = original.clone();
         torn[border..].fill(0);
         fs::write(path, &torn).unwrap();
-        let found = look(&disk).unwrap();
+        let found = check_log(&disk).unwrap();
         assert_eq!(found.torn.len(), 1, "zeros from {border} on");
         assert_eq!(found.end == acknowledged as u64, border < second, "zeros from {border} on");
 
         // Data after the zeros.
-        put(path, good.len() - 1, &[1]);
-        assert_eq!(look(&disk).unwrap_err().code(), "E-LOG-DAMAGED", "zeros from {border} on");
+        overwrite(path, original.len() - 1, &[1]);
+        assert_eq!(check_log(&disk).unwrap_err().code(), "E-LOG-DAMAGED", "zeros from {border} on");
         // Corruption in acknowledged data.
         fs::write(path, &torn).unwrap();
-        put(path, acknowledged - 20, &[good[acknowledged - 20] ^ 1]);
-        assert_eq!(look(&disk).unwrap_err().code(), "E-LOG-DAMAGED", "zeros from {border} on");
+        overwrite(path, acknowledged - 20, &[original[acknowledged - 20] ^ 1]);
+        assert_eq!(check_log(&disk).unwrap_err().code(), "E-LOG-DAMAGED", "zeros from {border} on");
     }
 
-    let mut torn = good;
+    let mut torn = original;
     torn[acknowledged.next_multiple_of(BLOCK)..].fill(0);
     fs::write(path, &torn).unwrap();
     let mut log = open(&disk).unwrap();
-    assert_eq!(all(&mut log).await, kept);
+    assert_eq!(all_entries(&mut log).await, retained);
     append(&mut log, [entry(2, 2, 5)]).await;
 }
 
@@ -227,10 +231,10 @@ async fn log_is_usable_after_torn_record_is_truncated() {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..3).map(|index| entry(1, index, 20))).await;
-    let (_folder, disk) = crashed(&disk);
+    let (_dir, disk) = crash_copy(&disk);
     let path = &chunk_files(&disk)[0];
     let length = fs::metadata(path).unwrap().len();
-    cut(path, length - 1);
+    set_length(path, length - 1);
     // Verification is read-only.
     for _ in 0..2 {
         let found = Log::verify(&disk).unwrap();
@@ -239,11 +243,11 @@ async fn log_is_usable_after_torn_record_is_truncated() {
 
     let mut log = open(&disk).unwrap();
     assert_eq!(Log::verify(&disk).unwrap_err().code(), "E-LOG-IN-USE");
-    assert_eq!(all(&mut log).await, [entry(1, 0, 20), entry(1, 1, 20)]);
+    assert_eq!(all_entries(&mut log).await, [entry(1, 0, 20), entry(1, 1, 20)]);
     append(&mut log, [entry(2, 2, 5)]).await;
     drop(log);
     let mut log = open(&disk).unwrap();
-    assert_eq!(all(&mut log).await.len(), 3);
+    assert_eq!(all_entries(&mut log).await.len(), 3);
 }
 
 #[tokio::test]
@@ -251,14 +255,14 @@ async fn log_with_corrupt_or_missing_chunk_is_rejected() {
     let (_original, disk) = new_disk();
     let mut log = Log::open_or_create(&disk, settings(600)).unwrap();
     append(&mut log, (0..40).map(|index| entry(1, index, 50))).await;
-    log.mark().unwrap();
+    log.save_mark().unwrap();
     let files = chunk_files(&disk).len();
     assert!(files >= 4, "{files} files");
 
     for at in 0..files {
         let last = at + 1 == files;
         // The file is missing.
-        let (_folder, copy) = crashed(&disk);
+        let (_dir, copy) = crash_copy(&disk);
         let path = &chunk_files(&copy)[at];
         fs::remove_file(path).unwrap();
         assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} missing");
@@ -266,26 +270,26 @@ async fn log_with_corrupt_or_missing_chunk_is_rejected() {
         fs::write(path, []).unwrap();
         assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} empty");
         // The file is misnamed.
-        let (_folder, copy) = crashed(&disk);
+        let (_dir, copy) = crash_copy(&disk);
         let path = &chunk_files(&copy)[at];
         fs::rename(path, path.with_extension("bak")).unwrap();
         assert_eq!(open(&copy).err().unwrap().code(), "E-STRANGE-FILE", "file {at} renamed");
         // The file is truncated. In the last file, only the mark distinguishes this from a crash.
-        let (_folder, copy) = crashed(&disk);
+        let (_dir, copy) = crash_copy(&disk);
         let path = &chunk_files(&copy)[at];
-        let good = fs::read(path).unwrap();
-        for length in (0..good.len()).rev() {
-            cut(path, length as u64);
-            assert_eq!(look(&copy).is_ok(), last, "file {at} of {length} bytes");
+        let original = fs::read(path).unwrap();
+        for length in (0..original.len()).rev() {
+            set_length(path, length as u64);
+            assert_eq!(check_log(&copy).is_ok(), last, "file {at} of {length} bytes");
         }
-        fs::write(path, &good[..good.len() - 1]).unwrap();
+        fs::write(path, &original[..original.len() - 1]).unwrap();
         assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} truncated");
         // A byte is corrupt.
-        put(path, 0, &good);
-        for position in 0..good.len() {
-            put(path, position, &[good[position] ^ 0x04]);
-            assert_eq!(look(&copy).unwrap_err().code(), "E-LOG-DAMAGED", "{at}: {position}");
-            put(path, position, &good[position..=position]);
+        overwrite(path, 0, &original);
+        for position in 0..original.len() {
+            overwrite(path, position, &[original[position] ^ 0x04]);
+            assert_eq!(check_log(&copy).unwrap_err().code(), "E-LOG-DAMAGED", "{at}: {position}");
+            overwrite(path, position, &original[position..=position]);
         }
     }
 }
@@ -296,7 +300,7 @@ async fn unwritten_trailing_chunk_is_removed() {
     let mut log = create(&disk);
     append(&mut log, (0..3).map(|index| entry(1, index, 20))).await;
     for (torn, zeros) in [(false, 0), (false, 100), (true, 0), (true, 100)] {
-        let (_folder, copy) = crashed(&disk);
+        let (_dir, copy) = crash_copy(&disk);
         let first = &chunk_files(&copy)[0];
         let length = fs::metadata(first).unwrap().len();
         let next = chunked_wal::Config::chunk_file_name(length.into());
@@ -306,7 +310,7 @@ async fn unwritten_trailing_chunk_is_removed() {
             file.set_len(length - 3).unwrap();
         }
         let mut log = open(&copy).unwrap();
-        assert_eq!(all(&mut log).await.len(), if torn { 2 } else { 3 });
+        assert_eq!(all_entries(&mut log).await.len(), if torn { 2 } else { 3 });
     }
 }
 
@@ -315,20 +319,20 @@ async fn started_chunk_requires_complete_predecessor() {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..3).map(|index| entry(1, index, 20))).await;
-    let (_folder, copy) = crashed(&disk);
+    let (_dir, copy) = crash_copy(&disk);
     let first = &chunk_files(&copy)[0];
-    let good = fs::read(first).unwrap();
-    let next = chunked_wal::Config::chunk_file_name((good.len() as u64).into());
+    let original = fs::read(first).unwrap();
+    let next = chunked_wal::Config::chunk_file_name((original.len() as u64).into());
     // The next file has only the first bytes of its first record.
     fs::write(first.with_file_name(next), [0, 0, 0, 5, 1]).unwrap();
-    assert_eq!(look(&copy).unwrap().torn.len(), 1);
-    fs::write(first, &good[..good.len() - 1]).unwrap();
-    assert_eq!(look(&copy).unwrap_err().code(), "E-LOG-DAMAGED");
+    assert_eq!(check_log(&copy).unwrap().torn.len(), 1);
+    fs::write(first, &original[..original.len() - 1]).unwrap();
+    assert_eq!(check_log(&copy).unwrap_err().code(), "E-LOG-DAMAGED");
 }
 
 #[tokio::test]
 async fn missing_log_is_not_treated_as_new() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     log.save_vote(&vote(1)).await.unwrap();
     drop(log);
@@ -340,7 +344,7 @@ async fn missing_log_is_not_treated_as_new() {
 
 #[tokio::test]
 async fn log_without_mark_is_rejected() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     log.save_vote(&vote(1)).await.unwrap();
     drop(log);
@@ -354,7 +358,7 @@ async fn log_without_mark_is_rejected() {
 
 #[tokio::test]
 async fn crash_during_log_creation_is_recoverable() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     drop(create(&disk));
     fs::remove_file(disk.root().join("log-mark")).unwrap();
     assert_eq!(open(&disk).err().unwrap().code(), "E-LOG-DAMAGED");
@@ -367,7 +371,7 @@ async fn crash_during_log_creation_is_recoverable() {
 
 #[tokio::test]
 async fn newer_log_version_is_rejected_with_explanation() {
-    let (_folder, disk, boundaries) = every_kind(1).await;
+    let (_dir, disk, boundaries) = log_with_all_kinds(1).await;
     let path = &chunk_files(&disk)[0];
     let mut bytes = fs::read(path).unwrap();
     // Rewrite the last record's log id as version 2, with a valid header check.

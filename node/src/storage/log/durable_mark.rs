@@ -7,17 +7,17 @@
 //! The mark is written when the log is opened and closed, and by [`super::FileLog::mark`]. Writing
 //! it on every sync would double the cost of a sync.
 
-use super::super::framed::{self, Format};
-use crate::seams::Disk;
+use super::super::framed::{self, FileFormat};
+use crate::environment::Disk;
 use crate::storage::StorageError;
 
 /// The mark's file name, next to the log directory.
 pub const MARK: &str = "log-mark";
 const MARK_TEMPORARY: &str = "log-mark.tmp";
 
-const FORMAT: Format<u64> = Format {
+const FORMAT: FileFormat<u64> = FileFormat {
     magic: *b"QC-LOGM\n",
-    readers: &[(1, read_1)],
+    readers: &[(1, read_v1)],
     damaged: |file, what| StorageError::LogDamaged { file, at: 0, what },
 };
 
@@ -40,6 +40,6 @@ pub(super) fn write(disk: &dyn Disk, durable_to: u64) -> Result<(), StorageError
     framed::publish(disk, "", MARK_TEMPORARY, MARK)
 }
 
-fn read_1(message: &[u8]) -> Result<u64, String> {
+fn read_v1(message: &[u8]) -> Result<u64, String> {
     message.try_into().map(u64::from_be_bytes).map_err(|_| "not a valid durability mark".into())
 }

@@ -6,8 +6,8 @@ use std::sync::{Arc, OnceLock};
 use openraft::storage::IOFlushed;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
+use crate::metric_types::Histogram;
 use crate::raft::Types;
-use crate::tally::Histogram;
 
 /// Write latency buckets in µs. They range from a fast disk's `fdatasync` to a delay that, on most
 /// of the other voters, deposes the leader in any profile.
@@ -26,10 +26,10 @@ pub(super) fn flush_times() -> FlushTimes {
 /// Latches the log's first failure. After a failure, memory is ahead of the disk, so the log must
 /// not serve any request.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Broken(Arc<OnceLock<String>>);
+pub(super) struct FailureLatch(Arc<OnceLock<String>>);
 
-impl Broken {
-    pub fn note(&self, error: &io::Error) {
+impl FailureLatch {
+    pub fn set(&self, error: &io::Error) {
         // Keep only the first failure.
         let _ = self.0.set(error.to_string());
     }
@@ -45,50 +45,54 @@ impl Broken {
 
 /// A pending sync notification for openraft. Dropping it reports a failure, since that means the
 /// writer has stopped.
-pub(super) struct Flushed<RT: AsyncRuntime> {
-    tell: Option<IOFlushed<Types<RT>>>,
-    broken: Broken,
+pub(super) struct FlushCallback<RT: AsyncRuntime> {
+    callback: Option<IOFlushed<Types<RT>>>,
+    failure: FailureLatch,
     /// When the write was submitted.
-    since: RT::Instant,
+    submitted_at: RT::Instant,
     times: Arc<FlushTimes>,
 }
 
-impl<RT: AsyncRuntime> Flushed<RT> {
-    pub fn new(tell: IOFlushed<Types<RT>>, broken: Broken, times: Arc<FlushTimes>) -> Self {
-        Self { tell: Some(tell), broken, since: RT::Instant::now(), times }
+impl<RT: AsyncRuntime> FlushCallback<RT> {
+    pub fn new(
+        callback: IOFlushed<Types<RT>>,
+        failure: FailureLatch,
+        times: Arc<FlushTimes>,
+    ) -> Self {
+        Self { callback: Some(callback), failure, submitted_at: RT::Instant::now(), times }
     }
 
-    pub fn tell(mut self, result: io::Result<()>) {
+    pub fn complete(mut self, result: io::Result<()>) {
         self.report(result);
     }
 
     fn report(&mut self, result: io::Result<()>) {
-        let Some(tell) = self.tell.take() else { return };
-        tell.io_completed(match result {
+        let Some(callback) = self.callback.take() else { return };
+        callback.io_completed(match result {
             Ok(()) => {
-                let took = RT::Instant::now().saturating_duration_since(self.since);
-                self.times.count(took.as_micros() as u64);
+                let took = RT::Instant::now().saturating_duration_since(self.submitted_at);
+                self.times.observe(took.as_micros() as u64);
                 Ok(())
             }
             Err(error) => {
                 // Report the first failure, which is the root cause.
-                let first = self.broken.check();
-                self.broken.note(&error);
+                let first = self.failure.check();
+                self.failure.set(&error);
                 first.and(Err(error))
             }
         });
     }
 }
 
-impl<RT: AsyncRuntime> Drop for Flushed<RT> {
+impl<RT: AsyncRuntime> Drop for FlushCallback<RT> {
     fn drop(&mut self) {
-        if self.tell.is_some() {
-            self.report(Err(stopped()));
+        if self.callback.is_some() {
+            self.report(Err(stopped_error()));
         }
     }
 }
 
 /// Returns the error for changes that `raft-log` has dropped.
-pub(super) fn stopped() -> io::Error {
+pub(super) fn stopped_error() -> io::Error {
     io::Error::new(io::ErrorKind::BrokenPipe, "the log writer has stopped")
 }

@@ -25,7 +25,7 @@ use raft_log::RaftLog;
 use raft_log::api::raft_log_writer::RaftLogWriter;
 
 use super::Shared;
-use super::flushed::{Flushed, stopped};
+use super::flushed::{FlushCallback, stopped_error};
 use crate::raft::Types;
 
 /// Maximum bytes of appends that may wait during a sync, capped at one chunk. Each chunk that they
@@ -42,25 +42,25 @@ type LogWriteGuard<'a, RT> = RwLockWriteGuard<'a, Option<RaftLog<Types<RT>>>>;
 /// The log changes that are not yet durable.
 pub(super) struct PendingSyncs<RT: AsyncRuntime> {
     /// Number of requests that the `raft-log` thread has not completed.
-    under_way: usize,
+    in_flight: usize,
     /// Bytes of appends covered by those requests.
-    bytes_under_way: u64,
+    bytes_in_flight: u64,
     /// Callbacks waiting for the next sync.
-    waiting: Vec<Flushed<RT>>,
+    waiting: Vec<FlushCallback<RT>>,
     /// Bytes of appends waiting for the next sync.
     bytes_waiting: u64,
     /// Whether the last sync covered a single change.
-    was_alone: bool,
+    was_single: bool,
 }
 
 impl<RT: AsyncRuntime> Default for PendingSyncs<RT> {
     fn default() -> Self {
         Self {
-            under_way: 0,
-            bytes_under_way: 0,
+            in_flight: 0,
+            bytes_in_flight: 0,
             waiting: Vec::new(),
             bytes_waiting: 0,
-            was_alone: false,
+            was_single: false,
         }
     }
 }
@@ -72,12 +72,12 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Applies backpressure: waits until less than a chunk's worth of bytes is pending.
-    pub(super) async fn room(&self) {
+    pub(super) async fn wait_for_capacity(&self) {
         loop {
             let ended = self.sync_ended.notified();
             let bytes = {
                 let syncs = self.syncs();
-                syncs.bytes_under_way + syncs.bytes_waiting
+                syncs.bytes_in_flight + syncs.bytes_waiting
             };
             if bytes + self.queued_bytes() < self.chunk_bytes {
                 return;
@@ -90,7 +90,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     pub(super) fn schedule_group_sync(
         self: &Arc<Self>,
         log: &mut RaftLog<Types<RT>>,
-        flushed: Flushed<RT>,
+        flushed: FlushCallback<RT>,
         bytes: u64,
     ) -> io::Result<()> {
         let (is_idle, may_get_company, is_much) = {
@@ -99,12 +99,12 @@ impl<RT: AsyncRuntime> Shared<RT> {
             syncs.waiting.push(flushed);
             syncs.bytes_waiting += bytes;
             let bytes_max = WAITING_BYTES_MAX.min(self.chunk_bytes);
-            let may_get_company = is_first && !syncs.was_alone;
-            (syncs.under_way == 0, may_get_company, syncs.bytes_waiting > bytes_max)
+            let may_get_company = is_first && !syncs.was_single;
+            (syncs.in_flight == 0, may_get_company, syncs.bytes_waiting > bytes_max)
         };
         if is_idle && may_get_company {
             // Write without syncing. Completion of this request starts the sync.
-            self.syncs().under_way += 1;
+            self.syncs().in_flight += 1;
             log.flush(false, Some(self.request(Vec::new(), 0)))
         } else if is_idle || is_much {
             // If idle, either this append is probably alone, or the last request completed while
@@ -119,7 +119,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     pub(super) fn sync_now(
         self: &Arc<Self>,
         log: &mut RaftLog<Types<RT>>,
-        flushed: Flushed<RT>,
+        flushed: FlushCallback<RT>,
     ) -> io::Result<()> {
         self.syncs().waiting.push(flushed);
         self.sync_waiting(log)
@@ -129,22 +129,22 @@ impl<RT: AsyncRuntime> Shared<RT> {
         let (waiting, bytes) = {
             let mut syncs = self.syncs();
             let bytes = take(&mut syncs.bytes_waiting);
-            syncs.under_way += 1;
-            syncs.bytes_under_way += bytes;
-            syncs.was_alone = syncs.waiting.len() == 1;
+            syncs.in_flight += 1;
+            syncs.bytes_in_flight += bytes;
+            syncs.was_single = syncs.waiting.len() == 1;
             (take(&mut syncs.waiting), bytes)
         };
         // `syncs` must be unlocked here, because a failed log drops the request immediately.
         log.flush(true, Some(self.request(waiting, bytes)))
     }
 
-    fn request(self: &Arc<Self>, waiting: Vec<Flushed<RT>>, bytes: u64) -> Request<RT> {
+    fn request(self: &Arc<Self>, waiting: Vec<FlushCallback<RT>>, bytes: u64) -> Request<RT> {
         Request { waiting, bytes, log: Some(self.clone()) }
     }
 
     fn is_sync_due(&self) -> bool {
         let syncs = self.syncs();
-        syncs.under_way == 0 && !syncs.waiting.is_empty()
+        syncs.in_flight == 0 && !syncs.waiting.is_empty()
     }
 
     /// Starts the next sync if appends are waiting and none is in progress. Called after each
@@ -179,7 +179,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
 /// has stopped.
 pub struct Request<RT: AsyncRuntime> {
     /// Callbacks for the changes that this request makes durable.
-    waiting: Vec<Flushed<RT>>,
+    waiting: Vec<FlushCallback<RT>>,
     /// Bytes of appends covered by this request.
     bytes: u64,
     /// `None` once the request has completed.
@@ -189,15 +189,15 @@ pub struct Request<RT: AsyncRuntime> {
 /// A log with requests in flight, with the runtime type erased.
 trait InFlightRequests: Send + Sync {
     /// Records the completion of a request covering `bytes` of appends, and starts the next sync.
-    fn ended(self: Arc<Self>, bytes: u64, result: &io::Result<()>);
+    fn on_completed(self: Arc<Self>, bytes: u64, result: &io::Result<()>);
 }
 
 impl<RT: AsyncRuntime> InFlightRequests for Shared<RT> {
-    fn ended(self: Arc<Self>, bytes: u64, result: &io::Result<()>) {
+    fn on_completed(self: Arc<Self>, bytes: u64, result: &io::Result<()>) {
         let failed = {
             let mut syncs = self.syncs();
-            syncs.under_way -= 1;
-            syncs.bytes_under_way -= bytes;
+            syncs.in_flight -= 1;
+            syncs.bytes_in_flight -= bytes;
             match result {
                 Ok(()) => Vec::new(),
                 // No further syncs will run, so fail all waiters.
@@ -207,10 +207,10 @@ impl<RT: AsyncRuntime> InFlightRequests for Shared<RT> {
                 }
             }
         };
-        tell(failed, result);
+        notify_waiters(failed, result);
         if let Err(error) = result {
             // Latch the error here too: the waiters may all belong to a later request.
-            self.broken.note(error);
+            self.failure.set(error);
         }
         self.sync_ended.notify_waiters();
         self.begin_sync();
@@ -218,19 +218,19 @@ impl<RT: AsyncRuntime> InFlightRequests for Shared<RT> {
 }
 
 impl<RT: AsyncRuntime> Request<RT> {
-    fn end(&mut self, result: &io::Result<()>) {
+    fn complete(&mut self, result: &io::Result<()>) {
         let Some(log) = self.log.take() else { return };
         let waiting = take(&mut self.waiting);
         match result {
             // Start the next sync before notifying, to keep the disk busy.
             Ok(()) => {
-                log.ended(self.bytes, result);
-                tell(waiting, result);
+                log.on_completed(self.bytes, result);
+                notify_waiters(waiting, result);
             }
             // Notify first, because only the first error is latched.
             Err(_) => {
-                tell(waiting, result);
-                log.ended(self.bytes, result);
+                notify_waiters(waiting, result);
+                log.on_completed(self.bytes, result);
             }
         }
     }
@@ -238,23 +238,23 @@ impl<RT: AsyncRuntime> Request<RT> {
 
 impl<RT: AsyncRuntime> raft_log::Callback for Request<RT> {
     fn send(mut self, result: io::Result<()>) {
-        self.end(&result);
+        self.complete(&result);
     }
 }
 
 impl<RT: AsyncRuntime> Drop for Request<RT> {
     fn drop(&mut self) {
         if self.log.is_some() {
-            self.end(&Err(stopped()));
+            self.complete(&Err(stopped_error()));
         }
     }
 }
 
 /// Notifies the waiters of a sync, newest first. The newest append implies all earlier ones, so
 /// openraft wakes only once.
-fn tell<RT: AsyncRuntime>(waiting: Vec<Flushed<RT>>, result: &io::Result<()>) {
+fn notify_waiters<RT: AsyncRuntime>(waiting: Vec<FlushCallback<RT>>, result: &io::Result<()>) {
     for flushed in waiting.into_iter().rev() {
-        flushed.tell(match result {
+        flushed.complete(match result {
             Ok(()) => Ok(()),
             Err(error) => Err(io::Error::new(error.kind(), error.to_string())),
         });
@@ -281,23 +281,23 @@ mod tests {
     type Synced = BoxFuture<'static, io::Result<()>>;
 
     /// Creates a log with a request in flight, which the test [completes](end).
-    fn busy(settings: LogSettings) -> (TempDir, Log) {
-        let (folder, disk) = new_disk();
+    fn busy_log(settings: LogSettings) -> (TempDir, Log) {
+        let (dir, disk) = new_disk();
         let log = Log::open_or_create(&disk, settings).expect("a new log");
-        log.shared.syncs().under_way += 1;
-        (folder, log)
+        log.shared.syncs().in_flight += 1;
+        (dir, log)
     }
 
     /// Like `busy`, with one append waiting.
     async fn busy_with_append() -> (TempDir, Log, Synced) {
-        let (folder, mut log) = busy(LogSettings::default());
+        let (dir, mut log) = busy_log(LogSettings::default());
         let synced = append(&mut log, 0).await;
-        (folder, log, synced)
+        (dir, log, synced)
     }
 
     /// Completes a request that covers no appends.
-    fn end(log: &Log, result: &io::Result<()>) {
-        log.shared.clone().ended(0, result);
+    fn complete_request(log: &Log, result: &io::Result<()>) {
+        log.shared.clone().on_completed(0, result);
     }
 
     /// Returns the number of syncs performed by the `raft-log` thread.
@@ -313,23 +313,23 @@ mod tests {
     }
 
     async fn append(log: &mut Log, index: u64) -> Synced {
-        let (tell, told) = Types::<TokioRuntime>::oneshot();
-        log.append([entry(1, index, 10)], IOFlushed::signal(tell))
+        let (sender, receiver) = Types::<TokioRuntime>::oneshot();
+        log.append([entry(1, index, 10)], IOFlushed::signal(sender))
             .await
             .expect("the log is healthy");
-        Box::pin(async move { told.await.expect("an answer") })
+        Box::pin(async move { receiver.await.expect("an answer") })
     }
 
     #[tokio::test]
     async fn appends_during_sync_share_the_next_sync() {
-        let (_folder, mut log) = busy(LogSettings::default());
+        let (_dir, mut log) = busy_log(LogSettings::default());
         let before = syncs(&log);
         let mut appended = Vec::new();
         for index in 0..5 {
             appended.push(append(&mut log, index).await);
         }
         assert_eq!(log.shared.syncs().waiting.len(), 5);
-        end(&log, &Ok(()));
+        complete_request(&log, &Ok(()));
         for synced in appended {
             synced.await.expect("the disk is healthy");
         }
@@ -338,7 +338,7 @@ mod tests {
 
     #[tokio::test]
     async fn sequential_appends_take_one_request_each() {
-        let (_folder, disk) = new_disk();
+        let (_dir, disk) = new_disk();
         let mut log = create(&disk);
         let before = requests(&log);
         for index in 0..3 {
@@ -349,11 +349,11 @@ mod tests {
 
     #[tokio::test]
     async fn append_starts_the_sync_that_it_blocked() {
-        let (_folder, mut log) = busy(LogSettings::default());
+        let (_dir, mut log) = busy_log(LogSettings::default());
         let before = requests(&log);
         let first = append(&mut log, 0).await;
         // The request completes while the next append holds the lock.
-        log.shared.syncs().under_way -= 1;
+        log.shared.syncs().in_flight -= 1;
         let second = append(&mut log, 1).await;
         for synced in [first, second] {
             synced.await.expect("the disk is healthy");
@@ -363,9 +363,9 @@ mod tests {
 
     #[tokio::test]
     async fn sync_starts_after_lock_is_released() {
-        let (_folder, log, synced) = busy_with_append().await;
+        let (_dir, log, synced) = busy_with_append().await;
         let in_use = log.shared.read(|_| {
-            end(&log, &Ok(()));
+            complete_request(&log, &Ok(()));
             Ok(log.shared.syncs().waiting.len())
         });
         assert_eq!(in_use.expect("the log is healthy"), 1);
@@ -374,8 +374,8 @@ mod tests {
 
     #[tokio::test]
     async fn disk_read_starts_delayed_sync_despite_other_readers() {
-        let (_folder, log, synced) = busy_with_append().await;
-        log.shared.syncs().under_way -= 1;
+        let (_dir, log, synced) = busy_with_append().await;
+        log.shared.syncs().in_flight -= 1;
         log.shared.cached_from.store(u64::MAX, Ordering::Relaxed);
         let mut reader = log.clone();
         let entries = thread::scope(|scope| {
@@ -394,8 +394,8 @@ mod tests {
 
     #[tokio::test]
     async fn waiting_appends_fail_with_the_sync() {
-        let (_folder, mut log, synced) = busy_with_append().await;
-        end(&log, &Err(io::Error::other("the disk is gone")));
+        let (_dir, mut log, synced) = busy_with_append().await;
+        complete_request(&log, &Err(io::Error::other("the disk is gone")));
         assert_eq!(synced.await.expect_err("a failure").to_string(), "the disk is gone");
         let refused = log.save_vote(&vote(2)).await.expect_err("a failed log rejects writes");
         assert_eq!(refused.to_string(), "an earlier log write failed: the disk is gone");
@@ -403,26 +403,27 @@ mod tests {
 
     #[tokio::test]
     async fn dropped_request_reports_root_cause() {
-        let (_folder, log) = busy(LogSettings::default());
-        let Shared { broken, flush_times, .. } = &*log.shared;
-        let (tell, told) = Types::<TokioRuntime>::oneshot();
-        let flushed = Flushed::new(IOFlushed::signal(tell), broken.clone(), flush_times.clone());
-        log.shared.syncs().under_way += 1;
+        let (_dir, log) = busy_log(LogSettings::default());
+        let Shared { failure: broken, flush_times, .. } = &*log.shared;
+        let (sender, receiver) = Types::<TokioRuntime>::oneshot();
+        let flushed =
+            FlushCallback::new(IOFlushed::signal(sender), broken.clone(), flush_times.clone());
+        log.shared.syncs().in_flight += 1;
         // The first request only writes, so it has no waiters.
-        end(&log, &Err(io::Error::other("the disk is full")));
+        complete_request(&log, &Err(io::Error::other("the disk is full")));
         drop(log.shared.request(vec![flushed], 0));
-        let failure = told.await.expect("an answer").expect_err("a failure");
+        let failure = receiver.await.expect("an answer").expect_err("a failure");
         assert_eq!(failure.to_string(), "an earlier log write failed: the disk is full");
     }
 
     #[tokio::test]
     async fn append_waits_while_a_full_chunk_is_pending() {
-        let (_folder, mut log) = busy(settings(1_000));
-        log.shared.syncs().bytes_under_way += 1_000;
+        let (_dir, mut log) = busy_log(settings(1_000));
+        log.shared.syncs().bytes_in_flight += 1_000;
         let shared = log.shared.clone();
         let disk_works = async {
             assert!(shared.syncs().waiting.is_empty(), "the entry was appended");
-            shared.clone().ended(1_000, &Ok(()));
+            shared.clone().on_completed(1_000, &Ok(()));
         };
         let (synced, ()) = join(append(&mut log, 0), disk_works).await;
         synced.await.expect("the disk is healthy");

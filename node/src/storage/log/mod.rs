@@ -45,15 +45,15 @@ use openraft_rt::AsyncRuntime;
 use raft_log::{RaftLog, RaftWalTypes};
 use tokio::sync::Notify;
 
-pub use self::contents::{Contents, Held};
+pub use self::contents::{LogContents, LogLock};
 pub use self::durable_mark::MARK;
 pub use self::flushed::FlushTimes;
-use self::flushed::{Broken, Flushed, flush_times};
+use self::flushed::{FailureLatch, FlushCallback, flush_times};
 use self::group_commit::PendingSyncs;
-use self::queue::{Queue, room_in_chunk};
+use self::queue::{ChangeQueue, chunk_bytes_left};
 use super::StorageError;
+use crate::environment::RealDisk;
 use crate::raft::Types;
-use crate::seams::RealDisk;
 
 /// The log subdirectory of the data directory.
 pub const LOG_DIR: &str = "log";
@@ -80,12 +80,12 @@ impl Default for LogSettings {
 /// File storage for the Raft log and votes. Clones share the log.
 pub struct FileLog<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
-    open: Arc<Open<RT>>,
+    open: Arc<CloseGuard<RT>>,
 }
 
 /// Closes the log when the last clone is dropped. Kept apart from `Shared`, which the `raft-log`
 /// thread also holds, because that thread cannot join itself.
-struct Open<RT: AsyncRuntime>(Arc<Shared<RT>>);
+struct CloseGuard<RT: AsyncRuntime>(Arc<Shared<RT>>);
 
 struct Shared<RT: AsyncRuntime> {
     /// `None` once closed.
@@ -93,19 +93,19 @@ struct Shared<RT: AsyncRuntime> {
     syncs: Mutex<PendingSyncs<RT>>,
     /// Notified when changes become durable or fail.
     sync_ended: Notify,
-    queue: Mutex<Queue<RT>>,
+    queue: Mutex<ChangeQueue<RT>>,
     /// The size of a chunk file.
     chunk_bytes: u64,
     /// A lower bound on the bytes that still fit in the open chunk.
-    room_in_chunk: AtomicU64,
-    folder: PathBuf,
+    chunk_bytes_left: AtomicU64,
+    dir: PathBuf,
     /// The data directory.
     disk: RealDisk,
     /// Held while the mark is written.
-    marking: Mutex<()>,
+    mark_lock: Mutex<()>,
     /// A lower bound on the index of the first cached entry.
     cached_from: AtomicU64,
-    broken: Broken,
+    failure: FailureLatch,
     flush_times: Arc<FlushTimes>,
 }
 
@@ -144,22 +144,22 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     ///
     /// As for [`open`](Self::open), except for a missing log.
     pub fn open_or_create(data: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
-        let folder = data.root().join(LOG_DIR);
-        let name = check::name(&folder);
-        if folder.to_str().is_none() {
+        let dir = data.root().join(LOG_DIR);
+        let name = check::name(&dir);
+        if dir.to_str().is_none() {
             // `raft-log` takes the path as a string.
             let error = io::Error::new(io::ErrorKind::InvalidInput, "the path is not valid UTF-8");
             return Err(StorageError::io("use", &name)(error));
         }
-        std::fs::create_dir_all(&folder).map_err(StorageError::io("create", &name))?;
-        let config = config(&folder, settings);
+        std::fs::create_dir_all(&dir).map_err(StorageError::io("create", &name))?;
+        let config = config(&dir, settings);
         {
             let _lock = lock::<RT>(&config.wal, &name)?;
-            let found = Self::look(data, &folder, &mut |_| {})?;
+            let found = Self::inspect(data, &dir, &mut |_| {})?;
             for torn in &found.torn {
                 tracing::warn!(?torn, "discarding incomplete log record");
             }
-            check::clear(&folder, &found.torn)?;
+            check::remove_torn(&dir, &found.torn)?;
         }
         let log = RaftLog::open(Arc::new(config)).map_err(|error| match error.kind() {
             io::ErrorKind::WouldBlock => StorageError::LogInUse { file: name.clone() },
@@ -168,20 +168,20 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         let chunk_bytes = settings.chunk_bytes as u64;
         let shared = Arc::new(Shared {
             cached_from: AtomicU64::new(cached_from(&log)),
-            room_in_chunk: AtomicU64::new(room_in_chunk(&log, chunk_bytes)),
+            chunk_bytes_left: AtomicU64::new(chunk_bytes_left(&log, chunk_bytes)),
             log: RwLock::new(Some(log)),
             syncs: Mutex::default(),
             sync_ended: Notify::new(),
             queue: Mutex::default(),
             chunk_bytes,
-            folder,
+            dir,
             disk: data.clone(),
-            marking: Mutex::default(),
-            broken: Broken::default(),
+            mark_lock: Mutex::default(),
+            failure: FailureLatch::default(),
             flush_times: Arc::new(flush_times()),
         });
-        let log = Self { open: Arc::new(Open(shared.clone())), shared };
-        log.mark()?;
+        let log = Self { open: Arc::new(CloseGuard(shared.clone())), shared };
+        log.save_mark()?;
         Ok(log)
     }
 
@@ -191,21 +191,21 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     /// # Errors
     ///
     /// See [`open`](Self::open).
-    pub fn verify(data: &RealDisk) -> Result<check::Found, StorageError> {
-        let folder = data.root().join(LOG_DIR);
-        let config = config(&folder, LogSettings::default());
-        let _lock = lock::<RT>(&config.wal, &check::name(&folder))?;
-        Self::look(data, &folder, &mut |_| {})
+    pub fn verify(data: &RealDisk) -> Result<check::LogCheck, StorageError> {
+        let dir = data.root().join(LOG_DIR);
+        let config = config(&dir, LogSettings::default());
+        let _lock = lock::<RT>(&config.wal, &check::name(&dir))?;
+        Self::inspect(data, &dir, &mut |_| {})
     }
 
-    fn look(
+    fn inspect(
         data: &RealDisk,
-        folder: &Path,
-        see: &mut dyn FnMut(codec::Record<RT>),
-    ) -> Result<check::Found, StorageError> {
+        dir: &Path,
+        visit: &mut dyn FnMut(codec::Record<RT>),
+    ) -> Result<check::LogCheck, StorageError> {
         let marked = durable_mark::read(data)?;
-        let found = check::check::<RT>(folder, see)?;
-        check_durable_mark(marked, &found, &check::name(folder))?;
+        let found = check::check::<RT>(dir, visit)?;
+        check_durable_mark(marked, &found, &check::name(dir))?;
         Ok(found)
     }
 
@@ -234,8 +234,8 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`].
-    pub fn mark(&self) -> Result<(), StorageError> {
-        self.shared.mark()
+    pub fn save_mark(&self) -> Result<(), StorageError> {
+        self.shared.save_mark()
     }
 }
 
@@ -243,15 +243,15 @@ impl<RT: AsyncRuntime> Shared<RT> {
     /// Applies all queued changes, then runs `look` on the log, passing its error through. Blocks.
     fn read<T>(
         self: &Arc<Self>,
-        look: impl FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,
+        read: impl FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,
     ) -> io::Result<T> {
-        self.broken.check()?;
+        self.failure.check()?;
         if self.has_queued() {
             self.apply_queued();
         }
         let found = match &*self.log.read().map_err(|_| poisoned_error())? {
-            Some(log) => look(log),
-            None => Err(closed()),
+            Some(log) => read(log),
+            None => Err(closed_error()),
         };
         self.begin_sync();
         found
@@ -263,35 +263,35 @@ impl<RT: AsyncRuntime> Shared<RT> {
         self: &Arc<Self>,
         change: impl FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<T>,
     ) -> io::Result<T> {
-        self.broken.check()?;
+        self.failure.check()?;
         let changed = match &mut *self.log.write().map_err(|_| poisoned_error())? {
             Some(log) => {
                 self.apply_queued_locked(log);
                 change(log)
             }
-            None => Err(closed()),
+            None => Err(closed_error()),
         };
         self.begin_sync();
         changed
     }
 
-    fn mark(self: &Arc<Self>) -> Result<(), StorageError> {
-        let name = check::name(&self.folder);
+    fn save_mark(self: &Arc<Self>) -> Result<(), StorageError> {
+        let name = check::name(&self.dir);
         // A stopping node may still be writing an earlier mark. Concurrent writers would share the
         // temporary file and could publish an empty one, making the log appear corrupt.
-        let _alone = self.marking.lock().unwrap_or_else(PoisonError::into_inner);
+        let _guard = self.mark_lock.lock().unwrap_or_else(PoisonError::into_inner);
         // Release the log's lock during the sync: appends must continue, or this node would miss
         // heartbeats.
         let sync = || {
-            let (tell, told) = Types::<RT>::oneshot();
+            let (sender, receiver) = Types::<RT>::oneshot();
             // This is not a Raft write, so keep it out of the latency histogram.
-            let (tell, times) = (IOFlushed::signal(tell), Arc::new(flush_times()));
-            let flushed = Flushed::new(tell, self.broken.clone(), times);
+            let (sender, times) = (IOFlushed::signal(sender), Arc::new(flush_times()));
+            let flushed = FlushCallback::new(sender, self.failure.clone(), times);
             let end = self.write(|log| {
                 self.sync_now(log, flushed)?;
                 Ok(log.stat().open_chunk.global_end)
             })?;
-            let synced = futures::executor::block_on(told);
+            let synced = futures::executor::block_on(receiver);
             synced.map_err(|_| io::Error::from(io::ErrorKind::BrokenPipe))??;
             Ok(end)
         };
@@ -304,12 +304,12 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 }
 
-impl<RT: AsyncRuntime> Drop for Open<RT> {
+impl<RT: AsyncRuntime> Drop for CloseGuard<RT> {
     fn drop(&mut self) {
         let Self(shared) = self;
         // There is no caller to return the error to. Acknowledged data is durable even without the
         // mark.
-        if let Err(error) = shared.mark() {
+        if let Err(error) = shared.save_mark() {
             tracing::warn!(%error, "failed to write the durability mark while closing the log");
         }
         // Release the lock before dropping the log, which joins its thread.
@@ -323,7 +323,7 @@ fn poisoned_error() -> io::Error {
     io::Error::other("an internal error left a log update incomplete")
 }
 
-fn closed() -> io::Error {
+fn closed_error() -> io::Error {
     io::Error::other("the log is closed")
 }
 
@@ -350,20 +350,20 @@ fn config(folder: &Path, settings: LogSettings) -> raft_log::Config {
 
 fn lock<RT: AsyncRuntime>(
     config: &chunked_wal::Config,
-    folder: &str,
+    dir: &str,
 ) -> Result<chunked_wal::WalLock, StorageError> {
     let lock = ChunkedWal::<RaftWalTypes<Types<RT>>>::acquire_lock(config);
     lock.map_err(|error| match error.kind() {
-        io::ErrorKind::WouldBlock => StorageError::LogInUse { file: folder.into() },
-        _ => StorageError::io("lock", folder)(error),
+        io::ErrorKind::WouldBlock => StorageError::LogInUse { file: dir.into() },
+        _ => StorageError::io("lock", dir)(error),
     })
 }
 
 /// Checks that the log reaches the marked position.
 fn check_durable_mark(
     marked: Option<u64>,
-    found: &check::Found,
-    folder: &str,
+    found: &check::LogCheck,
+    dir: &str,
 ) -> Result<(), StorageError> {
     let Some(marked) = marked else {
         // A crash during the first opening leaves the first record and no mark.
@@ -371,21 +371,21 @@ fn check_durable_mark(
             return Ok(());
         }
         let what = "the log exists, but its durability mark is missing".into();
-        return Err(StorageError::LogDamaged { file: folder.into(), at: found.end, what });
+        return Err(StorageError::LogDamaged { file: dir.into(), at: found.end, what });
     };
     if found.end < marked {
         let what = format!("the log was synced up to byte {marked}, but its tail is missing");
-        return Err(StorageError::LogDamaged { file: folder.into(), at: found.end, what });
+        return Err(StorageError::LogDamaged { file: dir.into(), at: found.end, what });
     }
     Ok(())
 }
 
 /// Converts a `raft-log` error. `raft-log` rejects requests with [`io::ErrorKind::InvalidInput`].
-fn refused(folder: &str, action: &'static str, error: io::Error) -> StorageError {
+fn refused(dir: &str, action: &'static str, error: io::Error) -> StorageError {
     if error.kind() == io::ErrorKind::InvalidInput {
-        StorageError::LogRejected { file: folder.into(), action, what: error.to_string() }
+        StorageError::LogRejected { file: dir.into(), action, what: error.to_string() }
     } else {
-        StorageError::io(action, folder)(error)
+        StorageError::io(action, dir)(error)
     }
 }
 

@@ -17,7 +17,7 @@ use std::sync::{Arc, MutexGuard, PoisonError, TryLockError, TryLockResult};
 use openraft_rt::AsyncRuntime;
 use raft_log::RaftLog;
 
-use super::{Shared, closed, poisoned_error};
+use super::{Shared, closed_error, poisoned_error};
 use crate::raft::Types;
 
 /// An upper bound on the per-entry overhead, and on the size of any change without entries.
@@ -31,25 +31,25 @@ type Change<RT> =
     Box<dyn FnOnce(&Arc<Shared<RT>>, &mut RaftLog<Types<RT>>) -> io::Result<()> + Send>;
 
 /// Changes waiting to be applied to the log.
-pub(super) struct Queue<RT: AsyncRuntime> {
+pub(super) struct ChangeQueue<RT: AsyncRuntime> {
     /// Each change with its size in bytes.
     changes: VecDeque<(u64, Change<RT>)>,
     bytes: u64,
     /// Whether a blocking task has been spawned to drain the queue.
-    is_called: bool,
+    is_drain_spawned: bool,
 }
 
-impl<RT: AsyncRuntime> Default for Queue<RT> {
+impl<RT: AsyncRuntime> Default for ChangeQueue<RT> {
     fn default() -> Self {
-        Self { changes: VecDeque::new(), bytes: 0, is_called: false }
+        Self { changes: VecDeque::new(), bytes: 0, is_drain_spawned: false }
     }
 }
 
-impl<RT: AsyncRuntime> Queue<RT> {
+impl<RT: AsyncRuntime> ChangeQueue<RT> {
     /// Pops the next change.
     fn next(&mut self) -> Option<Change<RT>> {
         let Some((bytes, change)) = self.changes.pop_front() else {
-            self.is_called = false;
+            self.is_drain_spawned = false;
             return None;
         };
         self.bytes -= bytes;
@@ -58,7 +58,10 @@ impl<RT: AsyncRuntime> Queue<RT> {
 }
 
 /// Returns the number of bytes certain to fit in the open chunk.
-pub(super) fn room_in_chunk<RT: AsyncRuntime>(log: &RaftLog<Types<RT>>, chunk_bytes: u64) -> u64 {
+pub(super) fn chunk_bytes_left<RT: AsyncRuntime>(
+    log: &RaftLog<Types<RT>>,
+    chunk_bytes: u64,
+) -> u64 {
     chunk_bytes.saturating_sub(log.stat().open_chunk.size)
 }
 
@@ -74,7 +77,7 @@ fn try_lock_spinning<T>(try_lock: impl Fn() -> TryLockResult<T>) -> TryLockResul
 }
 
 impl<RT: AsyncRuntime> Shared<RT> {
-    fn queue(&self) -> MutexGuard<'_, Queue<RT>> {
+    fn queue(&self) -> MutexGuard<'_, ChangeQueue<RT>> {
         // Poisoning is harmless: no code under this lock panics midway.
         self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -94,12 +97,12 @@ impl<RT: AsyncRuntime> Shared<RT> {
     /// # Errors
     ///
     /// Returns the change's error if it was applied immediately.
-    pub(super) fn change(
+    pub(super) fn submit_change(
         self: &Arc<Self>,
         bytes: u64,
         change: impl FnOnce(&Arc<Self>, &mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     ) -> io::Result<()> {
-        self.broken.check()?;
+        self.failure.check()?;
         let change = match self.try_change_now(bytes, change) {
             Ok(changed) => return changed,
             Err(change) => change,
@@ -108,7 +111,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
             let mut queue = self.queue();
             queue.bytes += bytes;
             queue.changes.push_back((bytes, Box::new(change)));
-            replace(&mut queue.is_called, true)
+            replace(&mut queue.is_drain_spawned, true)
         };
         if !is_called {
             let shared = self.clone();
@@ -128,14 +131,14 @@ impl<RT: AsyncRuntime> Shared<RT> {
                 Err(TryLockError::WouldBlock) => return Err(change),
                 Err(TryLockError::Poisoned(_)) => return Ok(Err(poisoned_error())),
             };
-            let room = self.room_in_chunk.load(Ordering::Relaxed);
+            let room = self.chunk_bytes_left.load(Ordering::Relaxed);
             if room <= bytes || self.has_queued() {
                 return Err(change);
             }
-            self.room_in_chunk.store(room - bytes, Ordering::Relaxed);
+            self.chunk_bytes_left.store(room - bytes, Ordering::Relaxed);
             match log.as_mut() {
                 Some(log) => change(self, log),
-                None => Err(closed()),
+                None => Err(closed_error()),
             }
         };
         self.begin_sync();
@@ -163,13 +166,13 @@ impl<RT: AsyncRuntime> Shared<RT> {
         let mut has_changed = false;
         while let Some(change) = self.next_change() {
             has_changed = true;
-            let changed = self.broken.check().and_then(|()| change(self, log));
+            let changed = self.failure.check().and_then(|()| change(self, log));
             if let Err(error) = changed {
-                self.broken.note(&error);
+                self.failure.set(&error);
             }
         }
         if has_changed {
-            self.room_in_chunk.store(room_in_chunk(log, self.chunk_bytes), Ordering::Relaxed);
+            self.chunk_bytes_left.store(chunk_bytes_left(log, self.chunk_bytes), Ordering::Relaxed);
             // Notify here, since not every change is followed by a sync, and none is after a
             // failure.
             self.sync_ended.notify_waiters();
@@ -182,38 +185,38 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Reads the log after all queued changes are applied, without blocking the runtime.
-    pub(super) async fn look<T, F>(self: &Arc<Self>, look: F) -> io::Result<T>
+    pub(super) async fn read_async<T, F>(self: &Arc<Self>, read: F) -> io::Result<T>
     where
         F: FnOnce(&RaftLog<Types<RT>>) -> io::Result<T> + Send + 'static,
         T: Send + 'static,
     {
-        self.broken.check()?;
-        match self.try_read_now(look) {
+        self.failure.check()?;
+        match self.try_read_now(read) {
             Ok(found) => found,
-            Err(look) => {
+            Err(read) => {
                 let shared = self.clone();
-                RT::spawn_blocking(move || shared.read(look)).await?
+                RT::spawn_blocking(move || shared.read(read)).await?
             }
         }
     }
 
     /// Runs `look` immediately, or returns it if it would block.
-    fn try_read_now<T, F>(self: &Arc<Self>, look: F) -> Result<io::Result<T>, F>
+    fn try_read_now<T, F>(self: &Arc<Self>, read: F) -> Result<io::Result<T>, F>
     where
         F: FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,
     {
         let found = {
             let log = match try_lock_spinning(|| self.log.try_read()) {
                 Ok(log) => log,
-                Err(TryLockError::WouldBlock) => return Err(look),
+                Err(TryLockError::WouldBlock) => return Err(read),
                 Err(TryLockError::Poisoned(_)) => return Ok(Err(poisoned_error())),
             };
             if self.has_queued() {
-                return Err(look);
+                return Err(read);
             }
             match log.as_ref() {
-                Some(log) => look(log),
-                None => Err(closed()),
+                Some(log) => read(log),
+                None => Err(closed_error()),
             }
         };
         self.begin_sync();
@@ -229,7 +232,7 @@ mod tests {
     use openraft::type_config::TypeConfigExt;
     use openraft_rt_tokio::TokioRuntime;
 
-    use super::super::tests::{Log, all, create, entry, id, new_disk, settings, vote};
+    use super::super::tests::{Log, all_entries, create, entry, id, new_disk, settings, vote};
     use super::*;
 
     /// Appends entries without waiting for the disk.
@@ -238,15 +241,15 @@ mod tests {
         first: u64,
         count: u64,
     ) -> impl Future<Output = io::Result<()>> + use<> {
-        let (tell, told) = Types::<TokioRuntime>::oneshot();
+        let (sender, receiver) = Types::<TokioRuntime>::oneshot();
         let entries = (first..first + count).map(|index| entry(1, index, 50));
-        block_on(log.append(entries, IOFlushed::signal(tell))).expect("the log is healthy");
-        async { told.await.expect("an answer") }
+        block_on(log.append(entries, IOFlushed::signal(sender))).expect("the log is healthy");
+        async { receiver.await.expect("an answer") }
     }
 
     #[test]
     fn disk_read_does_not_block_raft() {
-        let (_folder, disk) = new_disk();
+        let (_dir, disk) = new_disk();
         let mut log = create(&disk);
         block_on(append(&mut log, 0, 2)).expect("the disk is healthy");
         let shared = log.shared.clone();
@@ -262,7 +265,7 @@ mod tests {
         let synced_next = append(&mut log, 4, 1);
         block_on(log.save_vote(&vote(2))).expect("the disk is healthy");
         let expected: Vec<_> = (1..5).map(|index| entry(1, index, 50)).collect();
-        assert_eq!(block_on(all(&mut log)), expected);
+        assert_eq!(block_on(all_entries(&mut log)), expected);
         assert_eq!(block_on(log.read_committed()).expect("the log is healthy"), Some(id(1, 3)));
         block_on(synced).expect("the disk is healthy");
         block_on(synced_next).expect("the disk is healthy");
@@ -270,50 +273,50 @@ mod tests {
 
     #[test]
     fn chunk_rotation_runs_on_blocking_thread() {
-        let (_folder, disk) = new_disk();
+        let (_dir, disk) = new_disk();
         let mut log = Log::open_or_create(&disk, settings(10_000)).expect("a new log");
         let shared = log.shared.clone();
         // Returns the number of closed chunks and the space left in the open one.
-        let look = || {
+        let read = || {
             let closed = shared.read(|log| Ok(log.stat().closed_chunks.len()));
-            let room = shared.room_in_chunk.load(Ordering::Relaxed);
+            let room = shared.chunk_bytes_left.load(Ordering::Relaxed);
             (closed.expect("the log is healthy"), room)
         };
-        assert!(matches!(look(), (0, 9_000..)), "{:?}", look());
+        assert!(matches!(read(), (0, 9_000..)), "{:?}", read());
         block_on(append(&mut log, 0, 10)).expect("the disk is healthy");
-        assert!(matches!(look(), (0, 6_000..7_000)), "{:?}", look());
+        assert!(matches!(read(), (0, 6_000..7_000)), "{:?}", read());
         // This exceeds the estimated space, so the actual space is measured.
         block_on(append(&mut log, 10, 40)).expect("the disk is healthy");
-        assert!(matches!(look(), (0, 3_000..6_000)), "{:?}", look());
+        assert!(matches!(read(), (0, 3_000..6_000)), "{:?}", read());
         block_on(append(&mut log, 50, 100)).expect("the disk is healthy");
-        assert!(look().0 > 0, "{:?}", look());
-        assert_eq!(block_on(all(&mut log)).len(), 150);
+        assert!(read().0 > 0, "{:?}", read());
+        assert_eq!(block_on(all_entries(&mut log)).len(), 150);
     }
 
     #[test]
     fn append_blocked_by_queue_resumes_without_sync() {
-        let (_folder, disk) = new_disk();
+        let (_dir, disk) = new_disk();
         let mut log = Log::open_or_create(&disk, settings(600)).expect("a new log");
         let shared = log.shared.clone();
         let in_use = shared.log.read().expect("the log is healthy");
         while shared.queued_bytes() < 600 {
             block_on(log.save_committed(Some(id(1, 0)))).expect("the log is healthy");
         }
-        let (tell, told) = Types::<TokioRuntime>::oneshot();
-        let appended = log.append([entry(1, 0, 50)], IOFlushed::signal(tell));
+        let (sender, receiver) = Types::<TokioRuntime>::oneshot();
+        let appended = log.append([entry(1, 0, 50)], IOFlushed::signal(sender));
         let (appended, ()) = block_on(join(appended, async { drop(in_use) }));
         appended.expect("the log is healthy");
-        block_on(told).expect("an answer").expect("the disk is healthy");
+        block_on(receiver).expect("an answer").expect("the disk is healthy");
     }
 
     #[test]
     fn queued_changes_fail_with_the_log() {
-        let (_folder, disk) = new_disk();
+        let (_dir, disk) = new_disk();
         let mut log = create(&disk);
         let shared = log.shared.clone();
         let in_use = shared.log.read().expect("the log is healthy");
         let synced = append(&mut log, 0, 1);
-        shared.broken.note(&io::Error::other("the disk is gone"));
+        shared.failure.set(&io::Error::other("the disk is gone"));
         drop(in_use);
         let error = block_on(synced).expect_err("a failure").to_string();
         assert_eq!(error, "an earlier log write failed: the disk is gone");

@@ -16,7 +16,7 @@ use raft_log::RaftLog;
 use raft_log::api::raft_log_writer::RaftLogWriter;
 
 use super::codec::{StoredLogId, StoredPayload, StoredVote, file_bytes, payload_bytes};
-use super::flushed::Flushed;
+use super::flushed::FlushCallback;
 use super::queue::RECORD_BYTES;
 use super::{CACHE_CHECK_ENTRIES, FileLog, Shared, check, refused};
 use crate::raft::{Entry, LogId, Types, Vote};
@@ -75,15 +75,15 @@ impl<RT: AsyncRuntime> FileLog<RT> {
             return Ok(Vec::new());
         }
         let shared = self.shared.clone();
-        let look = move |log: &RaftLog<Types<RT>>| {
-            read(log, from, to, bytes_max).map_err(|error| shared.failed("read", error))
+        let reader = move |log: &RaftLog<Types<RT>>| {
+            read(log, from, to, bytes_max).map_err(|error| shared.record_failure("read", error))
         };
         if from >= self.shared.cached_from.load(Ordering::Relaxed) {
-            return self.shared.look(look).await;
+            return self.shared.read_async(reader).await;
         }
         let shared = self.shared.clone();
         let from_disk = move || {
-            let found = shared.read(look);
+            let found = shared.read(reader);
             shared.begin_sync_after_readers();
             found
         };
@@ -92,14 +92,14 @@ impl<RT: AsyncRuntime> FileLog<RT> {
 }
 
 impl<RT: AsyncRuntime> Shared<RT> {
-    fn failed(&self, action: &'static str, error: io::Error) -> io::Error {
-        let error = refused(&check::name(&self.folder), action, error).into();
-        self.broken.note(&error);
+    fn record_failure(&self, action: &'static str, error: io::Error) -> io::Error {
+        let error = refused(&check::name(&self.dir), action, error).into();
+        self.failure.set(&error);
         error
     }
 
-    fn flushed(&self, tell: IOFlushed<Types<RT>>) -> Flushed<RT> {
-        Flushed::new(tell, self.broken.clone(), self.flush_times.clone())
+    fn flush_callback(&self, callback: IOFlushed<Types<RT>>) -> FlushCallback<RT> {
+        FlushCallback::new(callback, self.failure.clone(), self.flush_times.clone())
     }
 
     /// Applies a change and waits until it is durable.
@@ -107,25 +107,25 @@ impl<RT: AsyncRuntime> Shared<RT> {
     where
         F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     {
-        let (tell, told) = Types::<RT>::oneshot();
-        self.change_and_sync(action, IOFlushed::signal(tell), change)?;
-        let flushed = told.await.map_err(|_| io::Error::from(io::ErrorKind::BrokenPipe));
-        flushed.and_then(|result| result).map_err(|error| self.failed(action, error))
+        let (callback, receiver) = Types::<RT>::oneshot();
+        self.change_and_sync(action, IOFlushed::signal(callback), change)?;
+        let flushed = receiver.await.map_err(|_| io::Error::from(io::ErrorKind::BrokenPipe));
+        flushed.and_then(|result| result).map_err(|error| self.record_failure(action, error))
     }
 
     /// Applies a change that appends no entries, and notifies `tell` once it is durable.
     fn change_and_sync<F>(
         self: &Arc<Self>,
         action: &'static str,
-        tell: IOFlushed<Types<RT>>,
+        callback: IOFlushed<Types<RT>>,
         change: F,
     ) -> io::Result<()>
     where
         F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     {
-        let flushed = self.flushed(tell);
-        self.change(RECORD_BYTES, move |shared, log| {
-            let failed = |error| shared.failed(action, error);
+        let flushed = self.flush_callback(callback);
+        self.submit_change(RECORD_BYTES, move |shared, log| {
+            let failed = |error| shared.record_failure(action, error);
             change(log).map_err(failed)?;
             shared.sync_now(log, flushed).map_err(failed)
         })
@@ -178,7 +178,7 @@ impl<RT: AsyncRuntime> RaftLogReader<Types<RT>> for FileLog<RT> {
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
-        self.shared.look(|log| Ok(log.log_state().vote().map(|vote| vote.0))).await
+        self.shared.read_async(|log| Ok(log.log_state().vote().map(|vote| vote.0))).await
     }
 }
 
@@ -186,14 +186,14 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
     type LogReader = Self;
 
     async fn get_log_state(&mut self) -> io::Result<LogState<Types<RT>>> {
-        let look = |log: &RaftLog<Types<RT>>| {
+        let reader = |log: &RaftLog<Types<RT>>| {
             let state = log.log_state();
             Ok(LogState {
                 last_purged_log_id: state.purged().map(|id| id.0),
                 last_log_id: state.last().map(|id| id.0),
             })
         };
-        self.shared.look(look).await
+        self.shared.read_async(reader).await
     }
 
     async fn get_log_reader(&mut self) -> Self::LogReader {
@@ -210,22 +210,24 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
     /// permits.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let Some(committed) = committed.map(StoredLogId) else { return Ok(()) };
-        self.shared.change(RECORD_BYTES, move |shared, log| {
+        self.shared.submit_change(RECORD_BYTES, move |shared, log| {
             let state = log.log_state();
             // A snapshot may commit entries that the log does not have. The subsequent purge
             // records that.
-            let is_there = state.last().is_some_and(|last| last.0.index >= committed.0.index);
-            if is_there && Some(&committed) > state.committed() && Some(&committed) <= state.last()
+            let is_present = state.last().is_some_and(|last| last.0.index >= committed.0.index);
+            if is_present
+                && Some(&committed) > state.committed()
+                && Some(&committed) <= state.last()
             {
                 log.commit(committed)
-                    .map_err(|error| shared.failed("save the commit index", error))?;
+                    .map_err(|error| shared.record_failure("save the commit index", error))?;
             }
             Ok(())
         })
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
-        self.shared.look(|log| Ok(log.log_state().committed().map(|id| id.0))).await
+        self.shared.read_async(|log| Ok(log.log_state().committed().map(|id| id.0))).await
     }
 
     /// The entries are readable on return, and durable once `callback` is notified. Waits while 64
@@ -235,14 +237,14 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        self.shared.room().await;
+        self.shared.wait_for_capacity().await;
         // A single entry needs no allocation.
         let entries: InlineBatch<Entry> = entries.into_iter().collect();
         let bytes: u64 = entries.as_ref().iter().map(|entry| file_bytes(&entry.payload)).sum();
         let around = entries.as_ref().len() as u64 * RECORD_BYTES;
-        let callback = self.shared.flushed(callback);
-        self.shared.change(bytes + around, move |shared, log| {
-            let failed = |error| shared.failed("append", error);
+        let callback = self.shared.flush_callback(callback);
+        self.shared.submit_change(bytes + around, move |shared, log| {
+            let failed = |error| shared.record_failure("append", error);
             let before = log.log_state().last().map_or(0, |last| last.0.index);
             let entries = entries
                 .into_iter()

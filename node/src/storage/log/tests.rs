@@ -34,13 +34,13 @@ pub(super) fn membership(term: u64, index: u64) -> Entry {
 }
 
 pub(super) async fn append(log: &mut Log, entries: impl IntoIterator<Item = Entry>) {
-    let (tell, told) = Types::<TokioRuntime>::oneshot();
+    let (sender, flushed) = Types::<TokioRuntime>::oneshot();
     let entries: Vec<_> = entries.into_iter().collect();
-    log.append(entries, IOFlushed::signal(tell)).await.unwrap();
-    told.await.unwrap().unwrap();
+    log.append(entries, IOFlushed::signal(sender)).await.unwrap();
+    flushed.await.unwrap().unwrap();
 }
 
-pub(super) async fn all(log: &mut Log) -> Vec<Entry> {
+pub(super) async fn all_entries(log: &mut Log) -> Vec<Entry> {
     log.try_get_log_entries(..).await.unwrap()
 }
 
@@ -57,21 +57,21 @@ pub(super) fn create(disk: &RealDisk) -> Log {
 }
 
 pub(super) fn new_disk() -> (tempfile::TempDir, RealDisk) {
-    let folder = tempfile::tempdir().unwrap();
-    let disk = RealDisk::new(folder.path());
-    (folder, disk)
+    let dir = tempfile::tempdir().unwrap();
+    let disk = RealDisk::new(dir.path());
+    (dir, disk)
 }
 
 /// Copies the disk in its current state, simulating a crash.
-pub(super) fn crashed(disk: &RealDisk) -> (tempfile::TempDir, RealDisk) {
-    let (folder, copy) = new_disk();
-    fs::create_dir_all(folder.path().join(LOG_DIR)).unwrap();
-    fs::copy(disk.root().join("log-mark"), folder.path().join("log-mark")).unwrap();
+pub(super) fn crash_copy(disk: &RealDisk) -> (tempfile::TempDir, RealDisk) {
+    let (dir, copy) = new_disk();
+    fs::create_dir_all(dir.path().join(LOG_DIR)).unwrap();
+    fs::copy(disk.root().join("log-mark"), dir.path().join("log-mark")).unwrap();
     for path in chunk_files(disk) {
         let name = path.file_name().unwrap();
-        fs::copy(&path, folder.path().join(LOG_DIR).join(name)).unwrap();
+        fs::copy(&path, dir.path().join(LOG_DIR).join(name)).unwrap();
     }
-    (folder, copy)
+    (dir, copy)
 }
 
 pub(super) fn chunk_files(disk: &RealDisk) -> Vec<PathBuf> {
@@ -86,34 +86,34 @@ pub(super) fn chunk_files(disk: &RealDisk) -> Vec<PathBuf> {
 
 #[tokio::test]
 async fn acknowledged_writes_survive_crash() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     log.save_vote(&vote(3)).await.unwrap();
     let entries = [membership(3, 0), entry(3, 1, 10), entry(3, 2, 0)];
     append(&mut log, entries.clone()).await;
 
-    let (_copy, disk) = crashed(&disk);
+    let (_copy, disk) = crash_copy(&disk);
     let mut log = open(&disk).unwrap();
     assert_eq!(log.read_vote().await.unwrap(), Some(vote(3)));
-    assert_eq!(all(&mut log).await, entries);
+    assert_eq!(all_entries(&mut log).await, entries);
     let state = log.get_log_state().await.unwrap();
     assert_eq!((state.last_purged_log_id, state.last_log_id), (None, Some(id(3, 2))));
 }
 
 #[tokio::test]
 async fn new_log_is_empty() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     assert_eq!(log.read_vote().await.unwrap(), None);
     assert_eq!(log.read_committed().await.unwrap(), None);
-    assert_eq!(all(&mut log).await, []);
+    assert_eq!(all_entries(&mut log).await, []);
     drop(log);
     assert!(open(&disk).is_ok());
 }
 
 #[tokio::test]
 async fn truncated_tail_is_replaced_by_new_leader() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..5).map(|index| entry(1, index, 4))).await;
     log.truncate_after(Some(id(1, 2))).await.unwrap();
@@ -121,17 +121,17 @@ async fn truncated_tail_is_replaced_by_new_leader() {
     log.truncate_after(Some(id(1, 2))).await.unwrap();
     append(&mut log, [entry(2, 3, 4)]).await;
 
-    let (_copy, disk) = crashed(&disk);
+    let (_copy, disk) = crash_copy(&disk);
     let mut log = open(&disk).unwrap();
-    let ids: Vec<_> = all(&mut log).await.iter().map(|entry| entry.log_id).collect();
+    let ids: Vec<_> = all_entries(&mut log).await.iter().map(|entry| entry.log_id).collect();
     assert_eq!(ids, [id(1, 0), id(1, 1), id(1, 2), id(2, 3)]);
     log.truncate_after(None).await.unwrap();
-    assert_eq!(all(&mut log).await, []);
+    assert_eq!(all_entries(&mut log).await, []);
 }
 
 #[tokio::test]
 async fn each_write_is_timed_until_it_is_durable() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     let timed = |log: &Log| {
         let times = log.flush_times().read();
@@ -145,7 +145,7 @@ async fn each_write_is_timed_until_it_is_durable() {
 
 #[tokio::test]
 async fn snapshot_can_purge_past_end_of_log() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, [entry(1, 0, 4)]).await;
     // The snapshot commits entries that the log does not have.
@@ -153,16 +153,16 @@ async fn snapshot_can_purge_past_end_of_log() {
     log.purge(id(4, 100)).await.unwrap();
     append(&mut log, [entry(4, 101, 4)]).await;
 
-    let (_copy, disk) = crashed(&disk);
+    let (_copy, disk) = crash_copy(&disk);
     let mut log = open(&disk).unwrap();
-    assert_eq!(all(&mut log).await, [entry(4, 101, 4)]);
+    assert_eq!(all_entries(&mut log).await, [entry(4, 101, 4)]);
     let state = log.get_log_state().await.unwrap();
     assert_eq!((state.last_purged_log_id, state.last_log_id), (Some(id(4, 100)), Some(id(4, 101))));
 }
 
 #[tokio::test]
 async fn commit_index_survives_clean_shutdown() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, [entry(1, 0, 4), entry(1, 1, 4)]).await;
     log.save_committed(Some(id(1, 1))).await.unwrap();
@@ -173,11 +173,11 @@ async fn commit_index_survives_clean_shutdown() {
 
 #[test]
 fn concurrent_marks_are_safe() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let log = create(&disk);
     std::thread::scope(|scope| {
         for _ in 0..4 {
-            scope.spawn(|| (0..5).for_each(|_| log.mark().unwrap()));
+            scope.spawn(|| (0..5).for_each(|_| log.save_mark().unwrap()));
         }
     });
     drop(log);
@@ -186,25 +186,25 @@ fn concurrent_marks_are_safe() {
 
 #[tokio::test]
 async fn purging_removes_whole_files_and_keeps_the_rest_readable() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = Log::open_or_create(&disk, settings(1_000)).unwrap();
     append(&mut log, (0..100).map(|index| entry(1, index, 50))).await;
     let (size, files) = (log.on_disk_size(), chunk_files(&disk).len());
     assert!(files > 5, "{files} files");
     log.purge(id(1, 89)).await.unwrap();
-    log.mark().unwrap();
+    log.save_mark().unwrap();
     assert!(log.on_disk_size() < size / 3);
     assert!(chunk_files(&disk).len() < files / 3);
 
     let expected: Vec<_> = (90..100).map(|index| entry(1, index, 50)).collect();
-    assert_eq!(all(&mut log).await, expected);
-    let (_copy, disk) = crashed(&disk);
-    assert_eq!(all(&mut open(&disk).unwrap()).await, expected);
+    assert_eq!(all_entries(&mut log).await, expected);
+    let (_copy, disk) = crash_copy(&disk);
+    assert_eq!(all_entries(&mut open(&disk).unwrap()).await, expected);
 }
 
 #[tokio::test]
 async fn evicted_entries_are_read_from_disk() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let tiny = LogSettings { chunk_bytes: 2_000, append_bytes: 1_000 };
     let mut log = Log::open_or_create(&disk, tiny).unwrap();
     let entries: Vec<_> = (0..1_000).map(|index| entry(1, index, 50)).collect();
@@ -213,7 +213,7 @@ async fn evicted_entries_are_read_from_disk() {
     }
     let cached_from = log.shared.cached_from.load(Ordering::Relaxed);
     assert!(cached_from > 500, "entries are cached from {cached_from}");
-    assert_eq!(all(&mut log).await, entries);
+    assert_eq!(all_entries(&mut log).await, entries);
     assert_eq!(log.try_get_log_entries(3..=4).await.unwrap(), entries[3..5]);
     assert_eq!(log.try_get_log_entries(998..).await.unwrap(), entries[998..]);
 }
@@ -223,7 +223,7 @@ async fn evicted_entries_are_read_from_disk() {
 /// precede the end of the previous one.
 #[tokio::test]
 async fn open_chunk_stays_readable_after_two_leader_changes() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let settings = LogSettings { chunk_bytes: 20_000, append_bytes: 1_000 };
     let mut log = Log::open_or_create(&disk, settings).unwrap();
     append(&mut log, [entry(1, 0, 4)]).await;
@@ -242,15 +242,15 @@ async fn open_chunk_stays_readable_after_two_leader_changes() {
         let entries: Vec<_> = (next..next + 10).map(blank).collect();
         append(&mut log, entries.clone()).await;
         expected.extend(entries);
-        assert_eq!(all(&mut log).await, expected);
-        let (_copy, disk) = crashed(&disk);
-        assert_eq!(all(&mut Log::open(&disk, settings).unwrap()).await, expected);
+        assert_eq!(all_entries(&mut log).await, expected);
+        let (_copy, disk) = crash_copy(&disk);
+        assert_eq!(all_entries(&mut Log::open(&disk, settings).unwrap()).await, expected);
     }
 }
 
 #[tokio::test]
 async fn snapshot_replaces_uncommitted_entries_of_later_term() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, [entry(1, 0, 4), entry(3, 1, 4), entry(3, 2, 4)]).await;
     log.save_committed(Some(id(1, 0))).await.unwrap();
@@ -261,13 +261,13 @@ async fn snapshot_replaces_uncommitted_entries_of_later_term() {
     assert_eq!((state.last_purged_log_id, state.last_log_id), (Some(id(2, 5)), Some(id(2, 5))));
     append(&mut log, [entry(4, 6, 4)]).await;
 
-    let (_copy, disk) = crashed(&disk);
-    assert_eq!(all(&mut open(&disk).unwrap()).await, [entry(4, 6, 4)]);
+    let (_copy, disk) = crash_copy(&disk);
+    assert_eq!(all_entries(&mut open(&disk).unwrap()).await, [entry(4, 6, 4)]);
 }
 
 #[tokio::test]
 async fn peer_read_is_size_limited_and_never_empty() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..10).map(|index| entry(1, index, 400 << 10))).await;
     append(&mut log, [entry(1, 10, 3 << 20)]).await;
@@ -278,7 +278,7 @@ async fn peer_read_is_size_limited_and_never_empty() {
 
 #[tokio::test]
 async fn stream_reads_long_log_in_batches() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let mut log = create(&disk);
     append(&mut log, (0..10).map(|index| entry(1, index, 400 << 10))).await;
     log.purge(id(1, 1)).await.unwrap();
@@ -291,7 +291,7 @@ async fn stream_reads_long_log_in_batches() {
 
 #[tokio::test]
 async fn log_cannot_be_opened_twice() {
-    let (_folder, disk) = new_disk();
+    let (_dir, disk) = new_disk();
     let log = create(&disk);
     assert_eq!(open(&disk).err().map(|e| e.code()), Some("E-LOG-IN-USE"));
     drop(log);
@@ -300,9 +300,13 @@ async fn log_cannot_be_opened_twice() {
 
 #[tokio::test]
 async fn sync_waiter_is_notified_when_writer_stops() {
-    let (tell, told) = Types::<TokioRuntime>::oneshot();
+    let (sender, flushed) = Types::<TokioRuntime>::oneshot();
     let times = Arc::new(flush_times());
-    drop(flushed::Flushed::<TokioRuntime>::new(IOFlushed::signal(tell), Default::default(), times));
-    let told: io::Result<()> = told.await.unwrap();
-    assert_eq!(told.unwrap_err().to_string(), "the log writer has stopped");
+    drop(flushed::FlushCallback::<TokioRuntime>::new(
+        IOFlushed::signal(sender),
+        Default::default(),
+        times,
+    ));
+    let flushed: io::Result<()> = flushed.await.unwrap();
+    assert_eq!(flushed.unwrap_err().to_string(), "the log writer has stopped");
 }

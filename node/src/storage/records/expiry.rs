@@ -13,7 +13,7 @@ use acd::record::Record;
 use acd::time::{LogTime, Millis};
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::{By, LoggedRecord, PAGE_MAX, Query, RecordStore, Unrecorded};
+use super::{By, LoggedRecord, PAGE_MAX, RecordQuery, RecordStore, UnrecordedContacts};
 use crate::storage::StorageError;
 
 /// The cutoff times before which records of each kind are deleted. 0 disables deletion.
@@ -29,27 +29,29 @@ impl Expiry {
     /// each segment is rewritten at most daily.
     pub fn at(now: LogTime, keep: Retention) -> Self {
         let Retention { contacts, audit, counters } = keep;
-        let before = |kept: Option<Millis>| {
+        let before = |retained: Option<Millis>| {
             let day = Millis::days(1).0;
-            kept.map_or(LogTime(0), |kept| LogTime(now.0.saturating_sub(kept.0) / day * day))
+            retained.map_or(LogTime(0), |retained| {
+                LogTime(now.0.saturating_sub(retained.0) / day * day)
+            })
         };
         Self { contacts: before(contacts), audit: before(audit), counters: before(counters) }
     }
 
     /// Returns whether a record has expired. Always `false` for history chunks, which expire with
     /// their contact.
-    pub fn is_over(&self, logged: &LoggedRecord) -> bool {
-        logged.record.passage().is_none() && self.is_older(logged)
+    pub fn is_expired(&self, logged: &LoggedRecord) -> bool {
+        logged.record.history_chunk().is_none() && self.is_before_cutoff(logged)
     }
 
     /// Returns whether a record predates the cutoff for its kind.
-    fn is_older(&self, logged: &LoggedRecord) -> bool {
+    fn is_before_cutoff(&self, logged: &LoggedRecord) -> bool {
         let before = match &logged.record {
             Record::Contact(_) | Record::Amendment(_) => self.contacts,
             Record::Audit(_) => self.audit,
             Record::Agent(_) | Record::Tally(_) => self.counters,
         };
-        logged.stamp < before
+        logged.timestamp < before
     }
 
     /// Returns the time before which all records matching `by` have been deleted.
@@ -59,9 +61,9 @@ impl Expiry {
             By::Time => contacts.min(audit).min(counters),
             By::Principal(_) => contacts.min(audit),
             By::Audit => audit,
-            By::States(_) | By::Tally { .. } | By::LateStats { .. } => counters,
+            By::States(_) | By::Stats { .. } | By::LateStats { .. } => counters,
             By::Contact(_)
-            | By::Passages(_)
+            | By::HistoryChunks(_)
             | By::Queue(_)
             | By::Agent(_)
             | By::Customer(_)
@@ -76,7 +78,7 @@ impl Expiry {
     /// Returns a fingerprint of the cutoffs, or 0 if nothing was deleted. Segments rewritten with
     /// different cutoffs must be distinguishable even if the same records remain, because their
     /// headers differ in length.
-    pub(super) fn mark(&self) -> u128 {
+    pub(super) fn fingerprint(&self) -> u128 {
         let Self { contacts, audit, counters } = self;
         let times = [contacts, audit, counters].map(|time| time.0.to_be_bytes()).concat();
         if *self == Self::default() { 0 } else { xxh3_128(&times) }
@@ -94,7 +96,7 @@ impl Expiry {
     }
 
     /// Returns the later of the two cutoffs for each kind.
-    pub(super) fn and(&self, other: &Self) -> Self {
+    pub(super) fn latest(&self, other: &Self) -> Self {
         Self {
             contacts: self.contacts.max(other.contacts),
             audit: self.audit.max(other.audit),
@@ -116,10 +118,10 @@ impl RecordStore {
     pub fn expire(
         &self,
         expiry: Expiry,
-        unrecorded: impl FnOnce() -> Unrecorded,
+        unrecorded: impl FnOnce() -> UnrecordedContacts,
     ) -> Result<bool, StorageError> {
         *self.expiry.lock().unwrap_or_else(PoisonError::into_inner) = expiry;
-        let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
+        let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
         let unrecorded = LazyCell::new(unrecorded);
         let is_open = |contact: &ContactId| unrecorded.contacts.contains(contact);
         let mut failed = None;
@@ -127,7 +129,7 @@ impl RecordStore {
             if self.spared().get(&segment) == Some(&expiry) {
                 continue;
             }
-            let placed = match self.segments.all(segment) {
+            let placed = match self.segments.read_all(segment) {
                 Ok((_, placed)) => placed,
                 // One failing segment must not delay the others.
                 Err(error @ StorageError::Io { .. }) => {
@@ -142,7 +144,7 @@ impl RecordStore {
             };
             let before = placed.len();
             let records = placed.into_iter().map(|placed| placed.record);
-            let (kept, done) = match self.without_expired(records, expiry, is_open) {
+            let (retained, done) = match self.without_expired(records, expiry, is_open) {
                 Ok(left) => left,
                 Err(error) => {
                     failed = failed.or(Some(error));
@@ -151,8 +153,8 @@ impl RecordStore {
             };
             let is_done = done == expiry;
             // A segment with spared history chunks is revisited anyway.
-            if is_done || kept.len() < before {
-                self.replace(segment, &kept, done)?;
+            if is_done || retained.len() < before {
+                self.replace(segment, &retained, done)?;
             }
             if is_done {
                 self.spared().remove(&segment);
@@ -171,36 +173,36 @@ impl RecordStore {
         expiry: Expiry,
         is_open: impl Fn(&ContactId) -> bool,
     ) -> Result<(Vec<LoggedRecord>, Expiry), StorageError> {
-        let (mut kept, mut done) = (Vec::new(), expiry);
-        let mut known = BTreeMap::new();
+        let (mut retained, mut done) = (Vec::new(), expiry);
+        let mut retained_contacts = BTreeMap::new();
         for logged in records {
-            if expiry.is_older(&logged) {
-                let Some((contact, passage)) = logged.record.passage() else { continue };
+            if expiry.is_before_cutoff(&logged) {
+                let Some((contact, chunk)) = logged.record.history_chunk() else { continue };
                 // Contact ids are reused, so include the arrival time.
-                let of = (contact.clone(), passage.arrived);
-                let is_kept = match known.get(&of) {
+                let of = (contact.clone(), chunk.arrived);
+                let is_kept = match retained_contacts.get(&of) {
                     Some(is_kept) => *is_kept,
-                    None => is_open(&of.0) || self.is_kept(&of, expiry.contacts)?,
+                    None => is_open(&of.0) || self.is_retained(&of, expiry.contacts)?,
                 };
-                known.insert(of, is_kept);
+                retained_contacts.insert(of, is_kept);
                 if !is_kept {
                     continue;
                 }
-                done.contacts = done.contacts.min(logged.stamp);
+                done.contacts = done.contacts.min(logged.timestamp);
             }
-            kept.push(logged);
+            retained.push(logged);
         }
-        Ok((kept, done))
+        Ok((retained, done))
     }
 
     /// Returns whether a closed contact's record is retained or may still be backfilled.
-    fn is_kept(
+    fn is_retained(
         &self,
         (contact, arrived): &(ContactId, LogTime),
         before: LogTime,
     ) -> Result<bool, StorageError> {
         let later = before..LogTime(u64::MAX);
-        if self.may_lack(&later) {
+        if self.may_be_incomplete(&later) {
             return Ok(true);
         }
         let is_its = |logged: &LoggedRecord| match &logged.record {
@@ -209,7 +211,7 @@ impl RecordStore {
         };
         let (by, limit) = (By::Contact(contact.clone()), PAGE_MAX);
         let (from, to) = (later.start, later.end);
-        match self.find(&Query { by, from, to, limit, after: None }) {
+        match self.find(&RecordQuery { by, from, to, limit, after: None }) {
             Ok(page) => Ok(page.records.iter().any(is_its)),
             // Undecidable, so keep the chunk.
             Err(StorageError::SegmentDamaged { .. }) => Ok(true),

@@ -13,74 +13,74 @@ use acd::record::{ContactRecord, Record};
 use acd::time::LogTime;
 use proto::erased::hashed;
 
+use super::orphans::{OrphanScan, UnrecordedContacts};
 use super::segments::{LoggedRecord, Period};
-use super::strays::{Strays, Unrecorded};
 use super::{Expiry, RecordStore};
 use crate::storage::StorageError;
-use crate::storage::forgotten::Progress;
+use crate::storage::erasure_progress::ErasureProgress;
 
 /// The set of erased customers.
 #[derive(Clone, Default)]
-pub struct Forgotten(Arc<Erasures>);
+pub struct ErasedCustomers(Arc<Erasures>);
 
-impl Forgotten {
+impl ErasedCustomers {
     pub fn by(centre: &Centre) -> Self {
         Self(centre.erasures().clone())
     }
 
-    pub fn listed(erasures: Erasures) -> Self {
+    pub fn with_erasures(erasures: Erasures) -> Self {
         Self(Arc::new(erasures))
     }
 
     /// Returns the log index before which a contact's events must be erased, or `None` if the state
     /// does not list the contact under an erased customer. The contact may have continued after
     /// that index.
-    pub(in crate::storage) fn of_contact(&self, contact: &ContactId) -> Option<u64> {
+    pub(in crate::storage) fn contact_cutoff(&self, contact: &ContactId) -> Option<u64> {
         self.0.of_contact(contact)
     }
 
     /// Returns the log index of the latest erasure.
-    pub(in crate::storage) fn newest(&self) -> u64 {
+    pub(in crate::storage) fn latest_index(&self) -> u64 {
         self.0.iter().map(|erasure| erasure.index).max().unwrap_or(0)
     }
 
     /// Returns the log index before which the records of the contact's customer must be erased, or
     /// `None` if the customer was not erased.
-    fn up_to(&self, contact: &ContactRecord) -> Option<u64> {
+    fn customer_cutoff(&self, contact: &ContactRecord) -> Option<u64> {
         let key = self.0.key().filter(|_| !self.0.is_empty())?;
         let customers = contact.customers_as_written();
         customers.iter().filter_map(|customer| self.0.of(hashed(key, customer))).max()
     }
 
     /// Returns whether a contact record written at `index` must be erased.
-    pub fn has(&self, index: u64, contact: &ContactRecord) -> bool {
-        self.up_to(contact).is_some_and(|up_to| index < up_to)
+    pub fn must_erase(&self, index: u64, contact: &ContactRecord) -> bool {
+        self.customer_cutoff(contact).is_some_and(|up_to| index < up_to)
     }
 }
 
-pub(super) type Forgetting = Progress<Walk>;
+pub(super) type RecordErasure = ErasureProgress<RecordErasureScan>;
 
 /// An erasure scan over the segments.
 ///
 /// Only a contact's own record names its customer. Its amendments come before and after it,
 /// possibly in other segments. The scan therefore first finds the contacts, then deletes their
 /// amendments, and deletes their records last, so that after a crash at any point the next scan
-/// finds the contacts again. [`Strays`] are amendments whose contact record another node had
+/// finds the contacts again. [`OrphanScan`] are amendments whose contact record another node had
 /// deleted before sending its records.
-pub(super) struct Walk {
-    whom: Forgotten,
-    part: RecordErasurePhase,
+pub(super) struct RecordErasureScan {
+    erased: ErasedCustomers,
+    phase: RecordErasurePhase,
     /// The segments remaining in the current phase.
-    left: Vec<u64>,
+    remaining: Vec<u64>,
     /// The contacts of erased customers, each with the period of its amendments, since contact ids
     /// can be reused.
-    gone: BTreeMap<ContactId, Period>,
+    contacts: BTreeMap<ContactId, Period>,
     /// The segments that hold these contacts' records.
-    named_in: Vec<u64>,
+    contact_segments: Vec<u64>,
     /// `None` if records are missing, in which case strays cannot be identified.
-    strays: Option<Strays>,
+    orphans: Option<OrphanScan>,
     /// An unreadable segment that may hold more of these contacts.
-    unread: Option<u64>,
+    unreadable: Option<u64>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -90,15 +90,15 @@ enum RecordErasurePhase {
     Records,
 }
 
-impl Walk {
-    fn find(&mut self, segment: u64, records: &[LoggedRecord]) {
-        if let Some(strays) = &mut self.strays {
-            strays.search(records);
+impl RecordErasureScan {
+    fn collect_contacts(&mut self, segment: u64, records: &[LoggedRecord]) {
+        if let Some(strays) = &mut self.orphans {
+            strays.scan_segment(records);
         }
         let mut is_named = false;
         for logged in records {
             if let Record::Contact(contact) = &logged.record
-                && self.whom.has(logged.index, contact)
+                && self.erased.must_erase(logged.index, contact)
             {
                 is_named = true;
                 let period = Period { from: contact.arrived, to: LogTime(u64::MAX) };
@@ -106,24 +106,24 @@ impl Walk {
             }
         }
         if is_named {
-            self.named_in.push(segment);
+            self.contact_segments.push(segment);
         }
     }
 
     fn add(&mut self, contact: ContactId, period: Period) {
-        let known = self.gone.entry(contact).or_insert(period);
-        *known = Period { from: known.from.min(period.from), to: known.to.max(period.to) };
+        let existing = self.contacts.entry(contact).or_insert(period);
+        *existing = Period { from: existing.from.min(period.from), to: existing.to.max(period.to) };
     }
 
     /// Returns whether the current phase deletes this record.
-    fn deletes(&self, logged: &LoggedRecord) -> bool {
+    fn is_erased(&self, logged: &LoggedRecord) -> bool {
         match &logged.record {
-            Record::Amendment(amendment) if self.part == RecordErasurePhase::Amendments => {
-                let period = self.gone.get(&amendment.contact);
-                period.is_some_and(|Period { from, to }| (*from..=*to).contains(&logged.stamp))
+            Record::Amendment(amendment) if self.phase == RecordErasurePhase::Amendments => {
+                let period = self.contacts.get(&amendment.contact);
+                period.is_some_and(|Period { from, to }| (*from..=*to).contains(&logged.timestamp))
             }
-            Record::Contact(contact) if self.part == RecordErasurePhase::Records => {
-                self.whom.has(logged.index, contact)
+            Record::Contact(contact) if self.phase == RecordErasurePhase::Records => {
+                self.erased.must_erase(logged.index, contact)
             }
             _ => false,
         }
@@ -131,14 +131,14 @@ impl Walk {
 }
 
 impl RecordStore {
-    pub(super) fn forgetting(&self) -> MutexGuard<'_, Forgetting> {
+    pub(super) fn erasure(&self) -> MutexGuard<'_, RecordErasure> {
         // Poisoning is harmless: no change is left partial.
-        self.forgetting.lock().unwrap_or_else(PoisonError::into_inner)
+        self.erasure.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns whether all records of erased customers have been deleted on this node.
-    pub fn is_erasure_complete(&self, whom: &Forgotten) -> bool {
-        self.forgetting().done >= whom.newest()
+    pub fn is_erasure_complete(&self, erased: &ErasedCustomers) -> bool {
+        self.erasure().done_up_to >= erased.latest_index()
     }
 
     /// Runs the next step of deleting erased customers' records, and returns whether more may
@@ -148,72 +148,73 @@ impl RecordStore {
     ///
     /// Returns [`StorageError::Io`] or `StorageError::Index`. The caller should retry later.
     /// Unreadable segments do not delay the others.
-    pub fn forget(
+    pub fn erase_step(
         &self,
-        whom: &Forgotten,
-        unrecorded: impl FnOnce() -> Unrecorded,
+        erased: &ErasedCustomers,
+        unrecorded: impl FnOnce() -> UnrecordedContacts,
     ) -> Result<bool, StorageError> {
-        let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut progress = self.forgetting();
-        if progress.walk.is_none() {
+        let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut progress = self.erasure();
+        if progress.scan.is_none() {
             // Wait until the records preceding the erasure are in segments.
-            let newest = whom.newest();
+            let newest = erased.latest_index();
             let is_covered = self.segments.covered_to() >= newest.checked_sub(1);
-            if newest <= progress.done || !is_covered {
+            if newest <= progress.done_up_to || !is_covered {
                 return Ok(false);
             }
             let all = self.segments.list().into_iter().map(|segment| segment.from);
-            let left = all.collect();
+            let remaining = all.collect();
             // Call this after listing, so that a contact closed in between appears in at least one
             // source.
-            let strays = Strays::new(unrecorded());
-            let is_whole = self.missing().is_empty() && self.unread().is_empty();
-            progress.walk = Some(Walk {
-                whom: whom.clone(),
-                part: RecordErasurePhase::Find,
-                left,
-                gone: BTreeMap::new(),
-                named_in: Vec::new(),
-                strays: is_whole.then_some(strays),
-                unread: None,
+            let strays = OrphanScan::new(unrecorded());
+            let is_whole = self.missing().is_empty() && self.damaged().is_empty();
+            progress.scan = Some(RecordErasureScan {
+                erased: erased.clone(),
+                phase: RecordErasurePhase::Find,
+                remaining,
+                contacts: BTreeMap::new(),
+                contact_segments: Vec::new(),
+                orphans: is_whole.then_some(strays),
+                unreadable: None,
             });
         }
-        let Some(walk) = &mut progress.walk else { return Ok(false) };
-        if let Some(segment) = walk.left.last().copied() {
+        let Some(walk) = &mut progress.scan else { return Ok(false) };
+        if let Some(segment) = walk.remaining.last().copied() {
             self.erase_in_segment(segment, walk)?;
-            walk.left.pop();
+            walk.remaining.pop();
             return Ok(true);
         }
-        for (contact, period) in walk.strays.take().map(Strays::finish).unwrap_or_default() {
+        for (contact, period) in walk.orphans.take().map(OrphanScan::finish).unwrap_or_default() {
             walk.add(contact, period);
         }
-        match (walk.part, walk.gone.values().map(|period| period.from).min()) {
+        match (walk.phase, walk.contacts.values().map(|period| period.from).min()) {
             (RecordErasurePhase::Find, Some(first)) => {
-                (walk.part, walk.left) =
+                (walk.phase, walk.remaining) =
                     (RecordErasurePhase::Amendments, self.segments.since(first));
             }
             (RecordErasurePhase::Amendments, _) => {
-                (walk.part, walk.left) =
-                    (RecordErasurePhase::Records, std::mem::take(&mut walk.named_in));
+                (walk.phase, walk.remaining) =
+                    (RecordErasurePhase::Records, std::mem::take(&mut walk.contact_segments));
             }
             (RecordErasurePhase::Find, None) | (RecordErasurePhase::Records, _) => {
                 // The index holds hashes of customer names, which are easy to brute-force. Always
                 // shed, because a scan interrupted here finds no contacts when it restarts.
-                if self.index.shed()? {
+                if self.index.purge_step()? {
                     return Ok(true);
                 }
-                let up_to = walk.whom.newest();
-                match walk.unread {
+                let up_to = walk.erased.latest_index();
+                match walk.unreadable {
                     None => progress.finish(&*self.disk, up_to)?,
                     Some(segment) => {
-                        if up_to == whom.newest()
-                            && let Err(error @ StorageError::Io { .. }) = self.segments.all(segment)
+                        if up_to == erased.latest_index()
+                            && let Err(error @ StorageError::Io { .. }) =
+                                self.segments.read_all(segment)
                         {
                             return Err(error);
                         }
                         // Amendments in that segment may have lost their contact record, so rescan
                         // everything.
-                        progress.walk = None;
+                        progress.scan = None;
                     }
                 }
             }
@@ -222,28 +223,32 @@ impl RecordStore {
     }
 
     /// Runs the scan's current phase on one segment.
-    fn erase_in_segment(&self, segment: u64, walk: &mut Walk) -> Result<(), StorageError> {
-        let placed = match self.segments.all(segment) {
+    fn erase_in_segment(
+        &self,
+        segment: u64,
+        walk: &mut RecordErasureScan,
+    ) -> Result<(), StorageError> {
+        let placed = match self.segments.read_all(segment) {
             Ok((_, placed)) => placed,
             Err(error) => {
                 tracing::error!(%error, "an unreadable segment may still hold data of erased customers");
-                walk.strays = None;
+                walk.orphans = None;
                 // Retry only after I/O errors. A corrupt segment will never be readable.
                 if let StorageError::Io { .. } = error {
-                    walk.unread = Some(segment);
+                    walk.unreadable = Some(segment);
                 }
                 return Ok(());
             }
         };
-        let mut kept: Vec<_> = placed.into_iter().map(|placed| placed.record).collect();
-        if walk.part == RecordErasurePhase::Find {
-            walk.find(segment, &kept);
+        let mut retained: Vec<_> = placed.into_iter().map(|placed| placed.record).collect();
+        if walk.phase == RecordErasurePhase::Find {
+            walk.collect_contacts(segment, &retained);
             return Ok(());
         }
-        let before = kept.len();
-        kept.retain(|logged| !walk.deletes(logged));
-        match kept.len() < before {
-            true => self.replace(segment, &kept, Expiry::default()),
+        let before = retained.len();
+        retained.retain(|logged| !walk.is_erased(logged));
+        match retained.len() < before {
+            true => self.replace(segment, &retained, Expiry::default()),
             false => Ok(()),
         }
     }

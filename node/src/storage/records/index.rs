@@ -14,15 +14,15 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use acd::event_history::HistoryChunk;
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, SiteId};
 use acd::record::{Amended, ContactRecord, Record};
-use acd::report::Visit;
+use acd::report::QueueVisit;
 use acd::time::LogTime;
-use acd::way::Passage;
 use data_encoding::HEXLOWER;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::keys::{Keys, Numbers, key_of};
+use super::keys::{KeyNumbers, SegmentKeys, encode_key};
 use super::marks::{Mark, MarkScope};
 use super::segments::{LoggedRecord, SegmentIdentity};
 use crate::storage::StorageError;
@@ -35,7 +35,7 @@ pub enum By {
     Contact(ContactId),
     /// A contact's history chunks. Searches by time, queue, agent, site and mark also find these,
     /// because they contribute to the contact's statistics.
-    Passages(ContactId),
+    HistoryChunks(ContactId),
     /// Contacts that were in a queue.
     Queue(QueueId),
     /// Contacts that an agent answered or was the last to handle.
@@ -45,7 +45,7 @@ pub enum By {
     Principal(PrincipalId),
     Audit,
     /// Interval statistics, by agent or by queue and site.
-    Tally {
+    Stats {
         agents: bool,
     },
     /// A customer's contacts, matched by
@@ -107,7 +107,7 @@ pub(super) const KINDS: u32 = 1 << kind::TIME
     | 1 << kind::MARK;
 
 /// An index key and its record's position.
-pub type Pair = (Vec<u8>, RecordPosition);
+pub type IndexPair = (Vec<u8>, RecordPosition);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordPosition {
@@ -122,13 +122,13 @@ pub struct RecordPosition {
 /// All methods block.
 pub trait RecordIndex: Send + Sync + 'static {
     /// Sets the list of existing segments, and drops any others from the index.
-    fn begin(&self, there: &[SegmentIdentity]) -> Result<(), StorageError>;
+    fn set_segments(&self, existing: &[SegmentIdentity]) -> Result<(), StorageError>;
 
     /// Returns the existing segments that are not yet indexed, oldest first.
-    fn lacking(&self) -> Vec<u64>;
+    fn unindexed(&self) -> Vec<u64>;
 
     /// Indexes a segment atomically. After an error, the segment counts as unindexed.
-    fn add(&self, segment: &SegmentIdentity, keys: Keys) -> Result<(), StorageError>;
+    fn add(&self, segment: &SegmentIdentity, keys: SegmentKeys) -> Result<(), StorageError>;
 
     /// Removes a deleted or unreadable segment from the index.
     fn remove(&self, segment: u64);
@@ -140,7 +140,7 @@ pub trait RecordIndex: Send + Sync + 'static {
     ///
     /// Returns [`StorageError::Unindexed`] if an unindexed segment might have matches, or
     /// [`StorageError::Index`], after which the affected segments count as unindexed.
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, StorageError>;
+    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError>;
 
     /// Like [`scan`](Self::scan), but in descending key order, with both bounds exclusive.
     fn scan_back(
@@ -148,7 +148,7 @@ pub trait RecordIndex: Send + Sync + 'static {
         after: &[u8],
         before: &[u8],
         limit: usize,
-    ) -> Result<Vec<Pair>, StorageError>;
+    ) -> Result<Vec<IndexPair>, StorageError>;
 
     /// Returns whether searches for this kind of key are rejected because some segments may lack
     /// such keys.
@@ -161,24 +161,24 @@ pub trait RecordIndex: Send + Sync + 'static {
         0
     }
 
-    /// Returns whether [`tend`](Self::tend) must be called while the node runs.
-    fn is_tended(&self) -> bool {
+    /// Returns whether [`compact_step`](Self::compact_step) must be called while the node runs.
+    fn needs_compaction(&self) -> bool {
         false
     }
 
-    /// Returns whether [`tend`](Self::tend) is too urgent to wait for a quiet period.
-    fn must_tend(&self) -> bool {
+    /// Returns whether [`compact_step`](Self::compact_step) is too urgent to wait for a quiet period.
+    fn is_compaction_urgent(&self) -> bool {
         false
     }
 
     /// Merges files for a few milliseconds. Returns whether more work remains.
-    fn tend(&self) -> Result<bool, StorageError> {
+    fn compact_step(&self) -> Result<bool, StorageError> {
         Ok(false)
     }
 
     /// Purges the keys of replaced and deleted segments for a few milliseconds. Returns whether
     /// more work remains.
-    fn shed(&self) -> Result<bool, StorageError> {
+    fn purge_step(&self) -> Result<bool, StorageError> {
         Ok(false)
     }
 }
@@ -192,7 +192,7 @@ impl By {
         let (kind, name) = match self {
             Self::Time => (kind::TIME, ""),
             Self::Contact(id) => (kind::CONTACT, id.as_str()),
-            Self::Passages(id) => {
+            Self::HistoryChunks(id) => {
                 text = history_key_name(id);
                 (kind::CONTACT, text.as_str())
             }
@@ -201,7 +201,7 @@ impl By {
             Self::States(id) => (kind::STATES, id.as_str()),
             Self::Principal(id) => (kind::PRINCIPAL, id.as_str()),
             Self::Audit => (kind::AUDIT, ""),
-            Self::Tally { agents } => (kind::STATS, stats_key_name(*agents)),
+            Self::Stats { agents } => (kind::STATS, stats_key_name(*agents)),
             Self::Customer(customer) => {
                 text = hash_customer(customer);
                 (kind::CUSTOMER, text.as_str())
@@ -261,7 +261,7 @@ fn history_key_name(contact: &ContactId) -> String {
 const LATE_CONTACTS: &str = "contacts";
 
 /// Hashes a customer name for use in keys, because merged files retain keys after their records are
-/// deleted, until they are [shed](RecordIndex::shed). Readers must verify the customer in the
+/// deleted, until they are [shed](RecordIndex::purge_step). Readers must verify the customer in the
 /// record.
 fn hash_customer(customer: &str) -> String {
     HEXLOWER.encode(&xxh3_64(customer.as_bytes()).to_be_bytes())
@@ -275,12 +275,12 @@ pub(super) fn push_prefix(bytes: &mut Vec<u8>, kind: u8, name: &str) {
 }
 
 /// Encodes a record's timestamp, index and ordinal so that they sort by time.
-pub(super) fn place_in_log(record: &LoggedRecord) -> [u8; LOG_POSITION_BYTES] {
-    encode_position(&[record.stamp.0, record.index, record.ordinal.into(), 0])
+pub(super) fn encode_log_position(record: &LoggedRecord) -> [u8; LOG_POSITION_BYTES] {
+    encode_position(&[record.timestamp.0, record.index, record.ordinal.into(), 0])
 }
 
-/// Like `place_in_log`, from the numbers of a key.
-pub(super) fn encode_position([stamp, index, ordinal, _]: &Numbers) -> [u8; LOG_POSITION_BYTES] {
+/// Like `encode_log_position`, from the numbers of a key.
+pub(super) fn encode_position([stamp, index, ordinal, _]: &KeyNumbers) -> [u8; LOG_POSITION_BYTES] {
     let mut bytes = [0; LOG_POSITION_BYTES];
     bytes[..8].copy_from_slice(&stamp.to_be_bytes());
     bytes[8..16].copy_from_slice(&index.to_be_bytes());
@@ -293,28 +293,31 @@ pub(super) fn first_position_at(time: LogTime) -> [u8; LOG_POSITION_BYTES] {
     encode_position(&[time.0, 0, 0, 0])
 }
 
-impl Keys {
+impl SegmentKeys {
     /// Adds the keys of the record at `offset` in its segment.
     pub(super) fn add(&mut self, logged: &LoggedRecord, offset: u64) {
-        let LoggedRecord { index, ordinal, stamp, record } = logged;
+        let LoggedRecord { index, ordinal, timestamp, record } = logged;
         let visit = match record {
-            Record::Contact(contact) => Visit::of(contact),
+            Record::Contact(contact) => QueueVisit::of(contact),
             _ => None,
         };
-        self.begin([stamp.0, *index, (*ordinal).into(), offset], visit.map_or(0, Visit::bits));
+        self.begin_record(
+            [timestamp.0, *index, (*ordinal).into(), offset],
+            visit.map_or(0, QueueVisit::bits),
+        );
         self.push(kind::TIME, "");
         match record {
             Record::Contact(contact) => {
-                self.add_contact(contact, visit.is_some(), contact.is_late(*stamp));
+                self.add_contact(contact, visit.is_some(), contact.is_late(*timestamp));
             }
             Record::Audit(audit) => {
                 self.push(kind::PRINCIPAL, audit.principal.as_str());
                 self.push(kind::AUDIT, "");
             }
             Record::Amendment(amendment) => match &amendment.what {
-                Amended::Passage(passage) => {
+                Amended::Passage(chunk) => {
                     self.push_uninterned(kind::CONTACT, &history_key_name(&amendment.contact));
-                    add_history_chunk(passage, *stamp, |kind, name| self.push(kind, name));
+                    add_history_chunk(chunk, *timestamp, |kind, name| self.push(kind, name));
                 }
                 _ => self.push_uninterned(kind::CONTACT, amendment.contact.as_str()),
             },
@@ -322,7 +325,7 @@ impl Keys {
             Record::Tally(written) => {
                 let name = stats_key_name(written.is_of_agents());
                 self.push(kind::STATS, name);
-                if written.is_late(*stamp) {
+                if written.is_late(*timestamp) {
                     self.push(kind::LATE, name);
                 }
             }
@@ -382,18 +385,18 @@ fn add_marks(marks: &[Mark], among: &[MarkScope], mut add: impl FnMut(u8, &str))
 }
 
 /// Adds the keys that let reports find a contact whose history chunk contributes to a metric.
-fn add_history_chunk(passage: &Passage, recorded: LogTime, mut add: impl FnMut(u8, &str)) {
-    if passage.is_question {
+fn add_history_chunk(chunk: &HistoryChunk, recorded: LogTime, mut add: impl FnMut(u8, &str)) {
+    if chunk.is_question {
         return;
     }
-    let (queues, sites) = (passage.queues(), passage.sites());
+    let (queues, sites) = (chunk.queues(), chunk.sites());
     queues.iter().for_each(|queue| add(kind::QUEUE, queue.as_str()));
     sites.iter().for_each(|site| add(kind::SITE, site.as_str()));
-    passage.agents().into_iter().for_each(|agent| add(kind::AGENT, agent.as_str()));
-    let in_vain = passage.offered_in_vain().into_iter();
+    chunk.agents().into_iter().for_each(|agent| add(kind::AGENT, agent.as_str()));
+    let in_vain = chunk.offered_in_vain().into_iter();
     in_vain.for_each(|agent| add(kind::FAILED_OFFER, agent.as_str()));
-    add_marks(&Mark::for_history_chunk(passage), &MarkScope::all_of(&queues, &sites), &mut add);
-    if passage.is_late(recorded) {
+    add_marks(&Mark::for_history_chunk(chunk), &MarkScope::all_of(&queues, &sites), &mut add);
+    if chunk.is_late(recorded) {
         add(kind::LATE, LATE_CONTACTS);
     }
 }
@@ -419,26 +422,26 @@ impl MemoryIndex {
 }
 
 impl RecordIndex for MemoryIndex {
-    fn begin(&self, there: &[SegmentIdentity]) -> Result<(), StorageError> {
-        let segments = there.iter().map(|segment| (segment.from, false)).collect();
+    fn set_segments(&self, existing: &[SegmentIdentity]) -> Result<(), StorageError> {
+        let segments = existing.iter().map(|segment| (segment.from, false)).collect();
         *self.lock() = Inner { segments, pairs: BTreeMap::new() };
         Ok(())
     }
 
-    fn lacking(&self) -> Vec<u64> {
+    fn unindexed(&self) -> Vec<u64> {
         let inner = self.lock();
         inner.segments.iter().filter(|(_, indexed)| !**indexed).map(|(from, _)| *from).collect()
     }
 
-    fn add(&self, segment: &SegmentIdentity, keys: Keys) -> Result<(), StorageError> {
+    fn add(&self, segment: &SegmentIdentity, keys: SegmentKeys) -> Result<(), StorageError> {
         let mut inner = self.lock();
         let place = |offset| RecordPosition { segment: segment.from, offset };
         if inner.segments.get(&segment.from) == Some(&true) {
             inner.pairs.retain(|_, place| place.segment != segment.from);
         }
-        keys.each(|name, numbers| {
+        keys.for_each_key(|name, numbers| {
             let [_, _, _, offset] = *numbers;
-            inner.pairs.insert(key_of(name, numbers), place(offset));
+            inner.pairs.insert(encode_key(name, numbers), place(offset));
             Ok(())
         })?;
         inner.segments.insert(segment.from, true);
@@ -451,7 +454,7 @@ impl RecordIndex for MemoryIndex {
         inner.segments.remove(&segment);
     }
 
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, StorageError> {
+    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError> {
         if after >= to {
             return Ok(Vec::new());
         }
@@ -466,7 +469,7 @@ impl RecordIndex for MemoryIndex {
         after: &[u8],
         before: &[u8],
         limit: usize,
-    ) -> Result<Vec<Pair>, StorageError> {
+    ) -> Result<Vec<IndexPair>, StorageError> {
         if after >= before {
             return Ok(Vec::new());
         }

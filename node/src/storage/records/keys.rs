@@ -18,7 +18,7 @@ use crate::storage::StorageError;
 
 /// The numbers that follow a key's name: timestamp, log index and ordinal. The fourth is the
 /// record's offset, which is not part of the key.
-pub(super) type Numbers = [u64; 4];
+pub(super) type KeyNumbers = [u64; 4];
 
 /// Exclusive upper bound on key kinds, each of which is a bit in [`KINDS`](super::index::KINDS).
 const KINDS_MAX: usize = 32;
@@ -31,7 +31,7 @@ const NEW_BYTES_PER_RECORD: usize = 64;
 const NAME_REFS_PER_RECORD: usize = 4;
 
 #[derive(Default)]
-pub struct Keys {
+pub struct SegmentKeys {
     names: Interner,
     /// The shared attributes that identify each group of names.
     groups: Interner,
@@ -51,12 +51,12 @@ enum NameRef {
 
 #[derive(Clone, Copy)]
 struct RecordPlace {
-    numbers: Numbers,
+    numbers: KeyNumbers,
     /// The value that visit keys store instead of the offset.
     visit: u64,
 }
 
-impl Keys {
+impl SegmentKeys {
     /// Creates a collection with capacity for the keys of `records` records.
     pub(super) fn with_record_capacity(records: usize) -> Self {
         let mut keys = Self::default();
@@ -68,7 +68,7 @@ impl Keys {
     }
 
     /// Starts a record. Subsequent keys belong to it.
-    pub(super) fn begin(&mut self, numbers: Numbers, visit: u64) {
+    pub(super) fn begin_record(&mut self, numbers: KeyNumbers, visit: u64) {
         self.records.push(RecordPlace { numbers, visit });
     }
 
@@ -116,30 +116,30 @@ impl Keys {
     }
 
     /// Calls `see` with each name id and the position of its record.
-    fn for_each_name_ref(&self, mut see: impl FnMut(usize, u32)) {
+    fn for_each_name_ref(&self, mut visitor: impl FnMut(usize, u32)) {
         for (named, record) in &self.named {
             match named {
-                NameRef::Name(name) => see(*name as usize, *record),
+                NameRef::Name(name) => visitor(*name as usize, *record),
                 NameRef::Group(group) => {
                     let members = &self.members[*group as usize];
-                    members.iter().for_each(|name| see(*name as usize, *record));
+                    members.iter().for_each(|name| visitor(*name as usize, *record));
                 }
             }
         }
     }
 
     /// Calls `see` with the name and numbers of each key in key order, stopping at the first error.
-    pub(super) fn each(
+    pub(super) fn for_each_key(
         self,
-        mut see: impl FnMut(&[u8], &Numbers) -> Result<(), StorageError>,
+        mut visitor: impl FnMut(&[u8], &KeyNumbers) -> Result<(), StorageError>,
     ) -> Result<(), StorageError> {
-        self.for_each_name(|name, mut keys| keys.try_for_each(|numbers| see(name, &numbers)))
+        self.for_each_name(|name, mut keys| keys.try_for_each(|numbers| visitor(name, &numbers)))
     }
 
     /// Like `each`, but passes all keys of one name at once, since most keys share a name.
     pub(super) fn for_each_name(
         mut self,
-        mut see: impl FnMut(&[u8], OfName<'_>) -> Result<(), StorageError>,
+        mut visitor: impl FnMut(&[u8], KeysWithName<'_>) -> Result<(), StorageError>,
     ) -> Result<(), StorageError> {
         // Searches rely on this order. Records usually arrive sorted, and then so are the keys of
         // each name.
@@ -163,8 +163,8 @@ impl Keys {
 
         let Self { names, records, .. } = &self;
         let of_name = |name: usize| {
-            let begins = name.checked_sub(1).map_or(0, |before| ends[before]);
-            &grouped[begins..ends[name]]
+            let start = name.checked_sub(1).map_or(0, |before| ends[before]);
+            &grouped[start..ends[name]]
         };
         let first =
             |name: usize| of_name(name).first().map(|record| records[*record as usize].numbers);
@@ -181,9 +181,9 @@ impl Keys {
                 by_name.then_with(|| first(*a).cmp(&first(*b)))
             });
             for (_, name) in of_kind {
-                let is_of_visits = names.get(name).first() == Some(&VISITS);
-                let keys = OfName { records, keys: of_name(name).iter(), is_of_visits };
-                see(names.get(name), keys)?;
+                let is_visit_key = names.get(name).first() == Some(&VISITS);
+                let keys = KeysWithName { records, keys: of_name(name).iter(), is_visit_key };
+                visitor(names.get(name), keys)?;
             }
         }
         Ok(())
@@ -191,25 +191,25 @@ impl Keys {
 }
 
 /// An iterator over the numbers of all keys with one name, in key order.
-pub(super) struct OfName<'a> {
+pub(super) struct KeysWithName<'a> {
     records: &'a [RecordPlace],
     /// The positions of the keys' records.
     keys: slice::Iter<'a, u32>,
-    is_of_visits: bool,
+    is_visit_key: bool,
 }
 
-impl Iterator for OfName<'_> {
-    type Item = Numbers;
+impl Iterator for KeysWithName<'_> {
+    type Item = KeyNumbers;
 
-    fn next(&mut self) -> Option<Numbers> {
+    fn next(&mut self) -> Option<KeyNumbers> {
         let RecordPlace { numbers: [stamp, index, ordinal, offset], visit } =
             self.records[*self.keys.next()? as usize];
-        Some([stamp, index, ordinal, if self.is_of_visits { visit } else { offset }])
+        Some([stamp, index, ordinal, if self.is_visit_key { visit } else { offset }])
     }
 }
 
 /// Encodes a key.
-pub(super) fn key_of(name: &[u8], numbers: &Numbers) -> Vec<u8> {
+pub(super) fn encode_key(name: &[u8], numbers: &KeyNumbers) -> Vec<u8> {
     let mut key = Vec::with_capacity(name.len() + LOG_POSITION_BYTES);
     key.extend_from_slice(name);
     key.extend_from_slice(&encode_position(numbers));
@@ -238,20 +238,21 @@ struct Interner {
 
 impl Interner {
     fn get(&self, number: usize) -> &[u8] {
-        let begins = number.checked_sub(1).map_or(0, |before| self.ends[before]);
-        &self.bytes[begins..self.ends[number]]
+        let start = number.checked_sub(1).map_or(0, |before| self.ends[before]);
+        &self.bytes[start..self.ends[number]]
     }
 
     /// Interns the string that `write` appends, and returns its id.
     fn number(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> u32 {
-        let begins = self.bytes.len();
+        let start = self.bytes.len();
         write(&mut self.bytes);
-        let text = &self.bytes[begins..];
+        let text = &self.bytes[start..];
         let hash = xxh3_64(text);
-        let is_it =
-            |(known, number): &(u64, u32)| *known == hash && self.get(*number as usize) == text;
-        if let Some((_, number)) = self.index.find(hash, is_it).copied() {
-            self.bytes.truncate(begins);
+        let is_match = |(stored_hash, number): &(u64, u32)| {
+            *stored_hash == hash && self.get(*number as usize) == text
+        };
+        if let Some((_, number)) = self.index.find(hash, is_match).copied() {
+            self.bytes.truncate(start);
             return number;
         }
         let number = self.end();

@@ -6,10 +6,10 @@
 use std::iter;
 
 use acd::channel::Channel;
+use acd::event_history::HistoryChunk;
 use acd::ids::{QueueId, SiteId};
 use acd::record::{ContactRecord, Outcome};
 use acd::report::Sums;
-use acd::way::Passage;
 
 /// A filter for contact lists, in addition to queue, site or agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +55,7 @@ impl Mark {
     }
 
     /// Returns the marks of a history chunk.
-    pub(super) fn for_history_chunk(passage: &Passage) -> Vec<Self> {
+    pub(super) fn for_history_chunk(passage: &HistoryChunk) -> Vec<Self> {
         let mut marks = vec![Self::Channel(passage.channel)];
         marks.extend(Self::counted(Sums::of_passage(passage)));
         marks

@@ -19,16 +19,16 @@
 //!
 //! All methods block and must run on a blocking thread.
 
+mod compression;
 mod expiry;
-mod finding;
 mod forgetting;
 mod index;
 mod keys;
 mod marks;
-mod packing;
+mod orphans;
+mod search;
 mod segments;
 mod sorted;
-mod strays;
 #[cfg(test)]
 pub(crate) mod tests;
 mod upkeep;
@@ -43,24 +43,24 @@ use acd::time::LogTime;
 use tokio::sync::Notify;
 
 pub use self::expiry::Expiry;
-#[cfg(test)]
-pub(crate) use self::finding::CURSORS_WRITTEN;
-pub use self::finding::{Page, Query};
-pub(crate) use self::finding::{cursor_at, cursor_of};
-use self::forgetting::Forgetting;
-pub use self::forgetting::Forgotten;
-pub use self::index::{By, MemoryIndex, Pair, RecordIndex, RecordPosition};
-pub use self::keys::Keys;
+pub use self::forgetting::ErasedCustomers;
+use self::forgetting::RecordErasure;
+pub use self::index::{By, IndexPair, MemoryIndex, RecordIndex, RecordPosition};
+pub use self::keys::SegmentKeys;
 pub use self::marks::{Mark, MarkScope};
+pub use self::orphans::UnrecordedContacts;
+#[cfg(test)]
+pub(crate) use self::search::CURSORS_WRITTEN;
+pub use self::search::{RecordPage, RecordQuery};
+pub(crate) use self::search::{cursor_at, cursor_of};
 pub use self::segments::{
     LoggedRecord, Period, RECORD_DIR, SegmentIdentity, SegmentInfo, segment_file,
 };
 use self::segments::{PlacedRecord, Segments};
 pub use self::sorted::{SORTED_INDEX_DIR, SortedIndex};
-pub use self::strays::Unrecorded;
 pub use self::visits::QueueVisits;
-use super::{StorageError, give_way, without_yielding};
-use crate::seams::Disk;
+use super::{StorageError, without_yielding, yield_cpu};
+use crate::environment::Disk;
 
 /// The index subdirectory used by releases that support at most feature level 2.
 pub const OLD_INDEX_DIR: &str = "record-index";
@@ -76,7 +76,7 @@ pub struct VisitProgress {
     /// The log position of the last record read.
     pub last: Option<(u64, u32)>,
     /// Whether the visit is known to have missed no records.
-    pub is_whole: bool,
+    pub is_complete: bool,
 }
 
 /// The result of checking a data directory's records.
@@ -95,23 +95,23 @@ pub struct RecordStore {
     segments: Segments,
     index: Box<dyn RecordIndex>,
     /// Notified when the index needs maintenance.
-    work: Notify,
+    maintenance_due: Notify,
     /// Notified when records may be missing.
-    torn: Notify,
+    gap_opened: Notify,
     /// Held while a whole segment is read and indexed.
-    upkeep: Mutex<()>,
+    maintenance_lock: Mutex<()>,
     /// First log indexes of the segments known to be corrupt.
-    unread: Mutex<BTreeSet<u64>>,
+    damaged: Mutex<BTreeSet<u64>>,
     /// First log index of the backfilled segment that is not yet searchable.
-    arriving: Mutex<Option<u64>>,
+    backfilling: Mutex<Option<u64>>,
     /// The progress of erasing customers.
-    forgetting: Mutex<Forgetting>,
+    erasure: Mutex<RecordErasure>,
     /// Segments holding expired history chunks whose contacts are still retained, keyed by first
     /// log index, with the expiry that spared them.
     spared: Mutex<BTreeMap<u64, Expiry>>,
     /// Read-locked while following the index to a record, so that the segment is not rewritten in
     /// between.
-    replaced: RwLock<()>,
+    rewrite_lock: RwLock<()>,
     /// Records past this expiry are excluded from results, even before they are deleted.
     expiry: Mutex<Expiry>,
 }
@@ -132,24 +132,24 @@ impl RecordStore {
         let unread = damaged.map(|segment| segment.from).collect();
         let store = Self {
             segments,
-            forgetting: Mutex::new(Forgetting::open(&*disk, RECORD_DIR)),
+            erasure: Mutex::new(RecordErasure::open(&*disk, RECORD_DIR)),
             disk,
             index,
-            work: Notify::new(),
-            torn: Notify::new(),
-            upkeep: Mutex::default(),
-            unread: Mutex::new(unread),
-            arriving: Mutex::default(),
+            maintenance_due: Notify::new(),
+            gap_opened: Notify::new(),
+            maintenance_lock: Mutex::default(),
+            damaged: Mutex::new(unread),
+            backfilling: Mutex::default(),
             spared: Mutex::default(),
-            replaced: RwLock::default(),
+            rewrite_lock: RwLock::default(),
             expiry: Mutex::default(),
         };
-        store.index.begin(&store.segments.identities())?;
+        store.index.set_segments(&store.segments.identities())?;
         match store.catch_up() {
             // An unreadable segment must not prevent startup.
-            Err(error) if store.is_tended() => {
+            Err(error) if store.needs_maintenance() => {
                 tracing::error!(%error, "failed to index records; will retry");
-                store.work.notify_one();
+                store.maintenance_due.notify_one();
             }
             caught_up => caught_up?,
         }
@@ -161,10 +161,10 @@ impl RecordStore {
     /// # Errors
     ///
     /// Returns [`StorageError::SegmentDamaged`] if two segments overlap, or [`StorageError::Io`].
-    pub fn look(disk: Arc<dyn Disk>) -> Result<RecordCheck, StorageError> {
-        let found = Segments::look(disk)?;
+    pub fn inspect(disk: Arc<dyn Disk>) -> Result<RecordCheck, StorageError> {
+        let found = Segments::open_read_only(disk)?;
         let segments = found.list();
-        let checked = |segment: &SegmentInfo| found.all(segment.from).err();
+        let checked = |segment: &SegmentInfo| found.read_all(segment.from).err();
         let damage = segments.iter().filter_map(checked).collect();
         Ok(RecordCheck { missing: ranges(&found), damage, segments })
     }
@@ -190,9 +190,9 @@ impl RecordStore {
     /// Records that the state was restored from a snapshot ending at entry `last` and log time
     /// `at`. The log will not reproduce the records up to there, so any that are not in a segment
     /// count as missing.
-    pub fn restored(&self, last: u64, at: LogTime) {
-        self.segments.restored(last, at);
-        self.torn.notify_one();
+    pub fn on_restored(&self, last: u64, at: LogTime) {
+        self.segments.on_restored(last, at);
+        self.gap_opened.notify_one();
     }
 
     /// Durably writes the records of a log range, which may be none. The log may then be purged up
@@ -211,10 +211,10 @@ impl RecordStore {
         records: Vec<LoggedRecord>,
     ) -> Result<(), StorageError> {
         // Prevent deletions from the segment until it is indexed.
-        let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
-        *self.arriving() = Some(*range.start());
+        let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
+        *self.backfilling() = Some(*range.start());
         let written = self.write(range, &references(&records));
-        *self.arriving() = None;
+        *self.backfilling() = None;
         written
     }
 
@@ -230,7 +230,7 @@ impl RecordStore {
         records: impl AsRef<[R]>,
     ) -> Result<(), StorageError> {
         let records = references(records.as_ref());
-        let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
+        let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
         let makes_no_records = records.first().is_none_or(|record| record.index > 0);
         if self.covered_to().is_none() && *range.start() == 0 && makes_no_records {
             self.write_initial_segment()?;
@@ -240,8 +240,8 @@ impl RecordStore {
         if fresh.is_empty() {
             return Ok(());
         }
-        let known = records.partition_point(|record| record.index < *fresh.start());
-        self.write(fresh, &records[known..])
+        let already_written = records.partition_point(|record| record.index < *fresh.start());
+        self.write(fresh, &records[already_written..])
     }
 
     fn write(
@@ -250,28 +250,28 @@ impl RecordStore {
         records: &[&LoggedRecord],
     ) -> Result<(), StorageError> {
         if self.segments.covered_to() >= Some(*range.start()) {
-            self.forgetting().begin_anew(&*self.disk)?;
+            self.erasure().reset(&*self.disk)?;
         }
         if self.covered_to().is_none() && self.is_missing(0) && *range.start() > 0 {
             self.write_initial_segment()?;
         }
-        self.put(range, records)
+        self.write_and_index(range, records)
     }
 
     /// Writes an empty segment for entry 0, Raft's initial membership. It shows that a gap after it
     /// is missing rather than deleted, even if a corrupt file is moved away.
     fn write_initial_segment(&self) -> Result<(), StorageError> {
-        self.put(0..=0, &[])
+        self.write_and_index(0..=0, &[])
     }
 
-    fn put(
+    fn write_and_index(
         &self,
         range: RangeInclusive<u64>,
         records: &[&LoggedRecord],
     ) -> Result<(), StorageError> {
         let (segment, keys) = self.segments.append(range, records)?;
         self.add_to_index(&segment, keys);
-        self.work.notify_one();
+        self.maintenance_due.notify_one();
         Ok(())
     }
 
@@ -299,21 +299,21 @@ impl RecordStore {
 
     /// Returns the log ranges that this node cannot supply, because they are missing or in a
     /// corrupt segment, oldest first.
-    pub fn lacking(&self) -> Vec<RangeInclusive<u64>> {
-        let unread = self.unread().clone();
+    pub fn unavailable(&self) -> Vec<RangeInclusive<u64>> {
+        let unread = self.damaged().clone();
         let mut damaged = self.segments.list();
         damaged.retain(|segment| unread.contains(&segment.from));
         let damaged = damaged.into_iter().map(|segment| segment.from..=segment.to);
-        let mut lacking: Vec<_> = self.missing().into_iter().chain(damaged).collect();
-        lacking.sort_unstable_by_key(|range| *range.start());
-        lacking.dedup_by(|next, before| {
-            let goes_on = before.end().saturating_add(1) == *next.start();
-            if goes_on {
+        let mut unavailable: Vec<_> = self.missing().into_iter().chain(damaged).collect();
+        unavailable.sort_unstable_by_key(|range| *range.start());
+        unavailable.dedup_by(|next, before| {
+            let is_adjacent = before.end().saturating_add(1) == *next.start();
+            if is_adjacent {
                 *before = *before.start()..=*next.end();
             }
-            goes_on
+            is_adjacent
         });
-        lacking
+        unavailable
     }
 
     /// Returns the period in which the missing records were written, or `None` if none are missing.
@@ -324,35 +324,35 @@ impl RecordStore {
     }
 
     /// Waits until more records may have gone [missing](Self::missing).
-    pub async fn torn(&self) {
-        self.torn.notified().await;
+    pub async fn wait_gap(&self) {
+        self.gap_opened.notified().await;
     }
 
     /// Returns whether any records of a period may be missing, corrupt or not yet searchable.
-    pub fn may_lack(&self, time: &Range<LogTime>) -> bool {
+    pub fn may_be_incomplete(&self, time: &Range<LogTime>) -> bool {
         // Check this first: a range that is no longer missing is by now either arriving or
         // searchable.
         self.segments.missing().iter().any(|missing| missing.time.overlaps_range(time))
             || self.unsearchable_until() >= Some(time.start)
     }
 
-    /// Returns the latest time for which the store [may lack](Self::may_lack) records, or `None` if
+    /// Returns the latest time for which the store [may lack](Self::may_be_incomplete) records, or `None` if
     /// it is complete.
-    pub fn lacks_to(&self) -> Option<LogTime> {
+    pub fn incomplete_until(&self) -> Option<LogTime> {
         let missing = self.segments.missing().into_iter().map(|missing| missing.time.to).max();
         missing.max(self.unsearchable_until())
     }
 
     /// Returns the latest time in segments that are corrupt or not yet searchable.
     fn unsearchable_until(&self) -> Option<LogTime> {
-        let (arriving, unread) = (*self.arriving(), self.unread());
+        let (arriving, unread) = (*self.backfilling(), self.damaged());
         let unfound = unread.iter().copied().chain(arriving);
         unfound.filter_map(|segment| self.segments.newest(segment)).max()
     }
 
     /// Returns whether the index may lack records because of corrupt or missing files.
     pub fn is_index_incomplete(&self) -> bool {
-        self.may_lack(&(LogTime(0)..LogTime(u64::MAX)))
+        self.may_be_incomplete(&(LogTime(0)..LogTime(u64::MAX)))
     }
 
     /// Reads and verifies the records of a log range, in order, for sending to a peer.
@@ -364,7 +364,7 @@ impl RecordStore {
     pub fn records(&self, range: RangeInclusive<u64>) -> Result<Vec<LoggedRecord>, StorageError> {
         let mut records = Vec::new();
         for segment in self.segments.covering(&range)? {
-            let (_, placed) = self.all(segment)?;
+            let (_, placed) = self.read_segment(segment)?;
             let placed = placed.into_iter().map(|placed| placed.record);
             records.extend(placed.filter(|record| range.contains(&record.index)));
         }
@@ -402,14 +402,14 @@ impl RecordStore {
     pub fn visit(
         &self,
         time: Range<LogTime>,
-        mut see: impl FnMut(&LoggedRecord) -> ControlFlow<()>,
+        mut visitor: impl FnMut(&LoggedRecord) -> ControlFlow<()>,
     ) -> Result<VisitProgress, StorageError> {
         let missing = self.segments.missing();
-        let is_whole = !missing.iter().any(|missing| missing.time.overlaps_range(&time));
-        let mut visited = VisitProgress { last: None, is_whole };
+        let is_complete = !missing.iter().any(|missing| missing.time.overlaps_range(&time));
+        let mut visited = VisitProgress { last: None, is_complete };
         let expiry = self.expiry();
         for segment in self.segments.since(time.start) {
-            let placed = match self.all(segment) {
+            let placed = match self.read_segment(segment) {
                 Ok((_, placed)) => placed,
                 Err(error @ StorageError::Io { .. }) if self.segments.has(segment) => {
                     return Err(error);
@@ -417,13 +417,13 @@ impl RecordStore {
                 // The segment is corrupt or has just expired.
                 Err(error) => {
                     tracing::warn!(%error, "skipping unreadable records");
-                    visited.is_whole = false;
+                    visited.is_complete = false;
                     continue;
                 }
             };
             for PlacedRecord { record, .. } in &placed {
-                let is_seen = record.stamp >= time.start && !expiry.is_over(record);
-                if record.stamp >= time.end || is_seen && see(record).is_break() {
+                let is_seen = record.timestamp >= time.start && !expiry.is_expired(record);
+                if record.timestamp >= time.end || is_seen && visitor(record).is_break() {
                     return Ok(visited);
                 }
                 visited.last = Some((record.index, record.ordinal));
@@ -433,16 +433,19 @@ impl RecordStore {
     }
 
     /// Reads all records of a segment, preventing a concurrent rewrite.
-    fn all(&self, segment: u64) -> Result<(SegmentIdentity, Vec<PlacedRecord>), StorageError> {
-        let _unchanged = self.replaced.read().unwrap_or_else(PoisonError::into_inner);
-        self.segments.all(segment).inspect_err(|error| self.record_corruption(segment, error))
+    fn read_segment(
+        &self,
+        segment: u64,
+    ) -> Result<(SegmentIdentity, Vec<PlacedRecord>), StorageError> {
+        let _unchanged = self.rewrite_lock.read().unwrap_or_else(PoisonError::into_inner);
+        self.segments.read_all(segment).inspect_err(|error| self.record_corruption(segment, error))
     }
 
     /// Records a corrupt segment, so that results are flagged as incomplete and operators are
     /// alerted.
     fn record_corruption(&self, segment: u64, error: &StorageError) {
         if let StorageError::SegmentDamaged { .. } = error
-            && self.unread().insert(segment)
+            && self.damaged().insert(segment)
         {
             tracing::error!(%error, "records for this period are incomplete on this node");
         }
@@ -456,41 +459,41 @@ impl RecordStore {
     fn replace(
         &self,
         segment: u64,
-        kept: &[LoggedRecord],
+        retained: &[LoggedRecord],
         expiry: Expiry,
     ) -> Result<(), StorageError> {
-        let kept = references(kept);
-        let Some(mut written) = self.segments.rewrite(segment, &kept, expiry)? else {
+        let retained = references(retained);
+        let Some(mut written) = self.segments.rewrite(segment, &retained, expiry)? else {
             return Ok(());
         };
         let keys = std::mem::take(&mut written.keys);
-        let _unread = self.replaced.write().unwrap_or_else(PoisonError::into_inner);
+        let _unread = self.rewrite_lock.write().unwrap_or_else(PoisonError::into_inner);
         without_yielding(|| {
             let identity = self.segments.publish(written)?;
             // The segment's index file must be merged or rebuilt.
-            self.work.notify_one();
+            self.maintenance_due.notify_one();
             // Reindex even if the rename is not durable: the old offsets are wrong for the new
             // file.
             let indexed = self.index.add(&identity, keys);
-            self.segments.sync_names().and(indexed)
+            self.segments.sync_dir_entries().and(indexed)
         })
     }
 
-    fn add_to_index(&self, segment: &SegmentIdentity, keys: Keys) {
+    fn add_to_index(&self, segment: &SegmentIdentity, keys: SegmentKeys) {
         if let Err(error) = self.index.add(segment, keys) {
             // Do not fail: the records are durable and must not be written again.
             tracing::error!(%error, "failed to index records; will retry");
         }
     }
 
-    fn arriving(&self) -> MutexGuard<'_, Option<u64>> {
+    fn backfilling(&self) -> MutexGuard<'_, Option<u64>> {
         // Poisoning is harmless: each change is a single assignment.
-        self.arriving.lock().unwrap_or_else(PoisonError::into_inner)
+        self.backfilling.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn unread(&self) -> MutexGuard<'_, BTreeSet<u64>> {
+    fn damaged(&self) -> MutexGuard<'_, BTreeSet<u64>> {
         // Poisoning is harmless: each change is a single insertion or removal.
-        self.unread.lock().unwrap_or_else(PoisonError::into_inner)
+        self.damaged.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -503,11 +506,11 @@ fn references<R: Borrow<LoggedRecord>>(records: &[R]) -> Vec<&LoggedRecord> {
 }
 
 /// Builds the index keys for records at the given offsets.
-fn build_keys<'a>(records: impl Iterator<Item = (&'a LoggedRecord, u64)>) -> Keys {
-    let mut keys = Keys::with_record_capacity(records.size_hint().0);
+fn build_keys<'a>(records: impl Iterator<Item = (&'a LoggedRecord, u64)>) -> SegmentKeys {
+    let mut keys = SegmentKeys::with_record_capacity(records.size_hint().0);
     for (number, (record, offset)) in records.enumerate() {
         if number.is_multiple_of(256) {
-            give_way();
+            yield_cpu();
         }
         keys.add(record, offset);
     }

@@ -29,21 +29,21 @@ use prost::Message;
 use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_128;
 
-use self::pieces::{RECORD_BYTES_MAX, RECORD_HEAD_BYTES, record_at};
+use self::pieces::{RECORD_BYTES_MAX, RECORD_HEADER_BYTES, record_at};
 use super::expiry::Expiry;
 use super::index::By;
-use crate::seams::Disk;
+use crate::environment::Disk;
 use crate::storage::StorageError;
-use crate::storage::forgotten::FORGOTTEN_FILE;
-use crate::storage::framed::{self, Format, path};
+use crate::storage::erasure_progress::PROGRESS_FILE;
+use crate::storage::framed::{self, FileFormat, path};
 
 /// The records subdirectory of the data directory.
 pub const RECORD_DIR: &str = "records";
 const SUFFIX: &str = ".seg";
 
-const FORMAT: Format<Head> = Format {
+const FORMAT: FileFormat<SegmentHeader> = FileFormat {
     magic: *b"QC-RECS\n",
-    readers: &[(1, Head::read_1)],
+    readers: &[(1, SegmentHeader::read_v1)],
     damaged: |file, what| StorageError::SegmentDamaged { file, what },
 };
 
@@ -53,7 +53,7 @@ pub struct LoggedRecord {
     pub index: u64,
     /// The zero-based position among the entry's records.
     pub ordinal: u32,
-    pub stamp: LogTime,
+    pub timestamp: LogTime,
     pub record: Record,
 }
 
@@ -83,7 +83,7 @@ impl Period {
 
 /// A log range whose records are missing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Missing {
+pub(super) struct MissingRange {
     pub range: RangeInclusive<u64>,
     /// When the records were written, inferred from the surrounding records.
     pub time: Period,
@@ -100,7 +100,7 @@ pub struct SegmentIdentity {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Head {
+pub(super) struct SegmentHeader {
     oldest: LogTime,
     newest: LogTime,
     records: u64,
@@ -108,16 +108,16 @@ pub(super) struct Head {
     body_checksum: u128,
     from: u64,
     to: u64,
-    expired: Expiry,
+    expiry: Expiry,
     /// The uncompressed length of the records, or 0 if they are not compressed.
-    unpacked_length: u64,
+    uncompressed_length: u64,
     /// The lengths of the compressed pieces.
     pieces: Vec<u32>,
     /// The file offset of the records. Not stored.
-    body_at: u64,
+    body_offset: u64,
 }
 
-impl Head {
+impl SegmentHeader {
     fn to_stored(&self) -> v1::SegmentHead {
         v1::SegmentHead {
             from: self.from,
@@ -127,10 +127,10 @@ impl Head {
             records: self.records,
             body_length: self.body_length,
             body_checksum: Bytes::copy_from_slice(&self.body_checksum.to_be_bytes()),
-            contacts_expired_ms: self.expired.contacts.0,
-            audit_expired_ms: self.expired.audit.0,
-            counters_expired_ms: self.expired.counters.0,
-            unpacked_length: self.unpacked_length,
+            contacts_expired_ms: self.expiry.contacts.0,
+            audit_expired_ms: self.expiry.audit.0,
+            counters_expired_ms: self.expiry.counters.0,
+            unpacked_length: self.uncompressed_length,
             pieces: self.pieces.clone(),
         }
     }
@@ -140,11 +140,11 @@ impl Head {
             from: self.from,
             to: self.to,
             length: self.body_length,
-            checksum: self.body_checksum ^ self.expired.mark(),
+            checksum: self.body_checksum ^ self.expiry.fingerprint(),
         }
     }
 
-    fn read_1(message: &[u8]) -> Result<Self, String> {
+    fn read_v1(message: &[u8]) -> Result<Self, String> {
         let stored = v1::SegmentHead::decode(message).map_err(|_| "invalid header")?;
         Ok(Self {
             oldest: LogTime(stored.oldest_ms),
@@ -154,14 +154,14 @@ impl Head {
             body_checksum: framed::number(&stored.body_checksum, "checksum")?,
             from: stored.from,
             to: stored.to,
-            expired: Expiry {
+            expiry: Expiry {
                 contacts: LogTime(stored.contacts_expired_ms),
                 audit: LogTime(stored.audit_expired_ms),
                 counters: LogTime(stored.counters_expired_ms),
             },
-            unpacked_length: stored.unpacked_length,
+            uncompressed_length: stored.unpacked_length,
             pieces: stored.pieces,
-            body_at: 0,
+            body_offset: 0,
         })
     }
 }
@@ -169,7 +169,7 @@ impl Head {
 struct Segment {
     to: u64,
     /// `None` if the header was unreadable at startup.
-    head: Option<Head>,
+    header: Option<SegmentHeader>,
 }
 
 pub(super) struct Segments {
@@ -209,11 +209,11 @@ fn parse(file: &str) -> Option<(u64, u64)> {
 impl Segments {
     pub fn open(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
         framed::remove_temporary(&*disk, RECORD_DIR)?;
-        Self::look(disk)
+        Self::open_read_only(disk)
     }
 
     /// Opens the segments without modifying anything.
-    pub fn look(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
+    pub fn open_read_only(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
         let names = disk.list(RECORD_DIR).map_err(StorageError::io("list", RECORD_DIR))?;
         let segments = Self {
             disk,
@@ -226,7 +226,7 @@ impl Segments {
         let mut end = None;
         for file in &names {
             let full = || path(RECORD_DIR, file);
-            if file == FORGOTTEN_FILE {
+            if file == PROGRESS_FILE {
                 continue;
             }
             let Some((from, to)) = parse(file) else {
@@ -239,15 +239,15 @@ impl Segments {
                 return Err(StorageError::SegmentDamaged { file: full(), what });
             }
             end = Some(to);
-            let head = match segments.head(from, to) {
-                Ok((head, _)) => Some(head),
+            let header = match segments.read_header(from, to) {
+                Ok((header, _)) => Some(header),
                 Err(error @ StorageError::Io { .. }) => return Err(error),
                 Err(error) => {
                     tracing::error!(%error, "failed to read record segment");
                     None
                 }
             };
-            segments.write().insert(from, Segment { to, head });
+            segments.write().insert(from, Segment { to, header });
         }
         Ok(segments)
     }
@@ -271,15 +271,18 @@ impl Segments {
         let info = |(from, segment): (&u64, &Segment)| SegmentInfo {
             from: *from,
             to: segment.to,
-            records: segment.head.as_ref().map(|head| head.records),
-            bytes: segment.head.as_ref().map(|head| head.body_length),
+            records: segment.header.as_ref().map(|head| head.records),
+            bytes: segment.header.as_ref().map(|head| head.body_length),
         };
         self.read().iter().map(info).collect()
     }
 
     /// Returns the identities of all segments with readable headers.
     pub fn identities(&self) -> Vec<SegmentIdentity> {
-        self.read().values().filter_map(|segment| Some(segment.head.as_ref()?.identity())).collect()
+        self.read()
+            .values()
+            .filter_map(|segment| Some(segment.header.as_ref()?.identity()))
+            .collect()
     }
 
     pub fn has(&self, from: u64) -> bool {
@@ -291,26 +294,26 @@ impl Segments {
     }
 
     /// Records the last entry and log time of the snapshot that the state was restored from.
-    pub fn restored(&self, last: u64, at: LogTime) {
+    pub fn on_restored(&self, last: u64, at: LogTime) {
         *self.restored.lock().unwrap_or_else(PoisonError::into_inner) = Some((last, at));
     }
 
     /// Returns the ranges without a segment, oldest first: gaps between segments, and the gap up to
     /// the restored snapshot.
-    pub fn missing(&self) -> Vec<Missing> {
+    pub fn missing(&self) -> Vec<MissingRange> {
         let restored = *self.restored.lock().unwrap_or_else(PoisonError::into_inner);
         let segments = self.read();
-        let mut missing: Vec<Missing> = Vec::new();
+        let mut missing: Vec<MissingRange> = Vec::new();
         // The log time of the latest record so far, and the number of gaps before it.
         let (mut written, mut ended) = (LogTime(0), 0);
         let mut next = segments.first_key_value().map_or(0, |(first, _)| *first);
         for (from, segment) in segments.iter() {
             if *from > next {
                 let time = Period { from: written, to: LogTime(u64::MAX) };
-                missing.push(Missing { range: next..=*from - 1, time });
+                missing.push(MissingRange { range: next..=*from - 1, time });
             }
             next = segment.to.saturating_add(1);
-            if let Some(head) = segment.head.as_ref().filter(|head| head.records > 0) {
+            if let Some(head) = segment.header.as_ref().filter(|head| head.records > 0) {
                 missing[ended..].iter_mut().for_each(|range| range.time.to = head.oldest);
                 (written, ended) = (head.newest, missing.len());
             }
@@ -318,8 +321,10 @@ impl Segments {
         drop(segments);
         if let Some((last, at)) = restored {
             if next <= last {
-                missing
-                    .push(Missing { range: next..=last, time: Period { from: written, to: at } });
+                missing.push(MissingRange {
+                    range: next..=last,
+                    time: Period { from: written, to: at },
+                });
             }
             let earlier = missing[ended..].iter_mut().filter(|range| *range.range.end() <= last);
             earlier.for_each(|range| range.time.to = at);
@@ -330,8 +335,8 @@ impl Segments {
     /// Returns the segments that have expired records, oldest first.
     pub fn expiring(&self, expiry: Expiry) -> Vec<u64> {
         let expires = |segment: &Segment| {
-            segment.head.as_ref().is_some_and(|head| {
-                head.records > 0 && expiry.can_delete_more(&head.expired, head.oldest, head.newest)
+            segment.header.as_ref().is_some_and(|head| {
+                head.records > 0 && expiry.can_delete_more(&head.expiry, head.oldest, head.newest)
             })
         };
         let segments = self.read();
@@ -339,7 +344,7 @@ impl Segments {
     }
 
     /// Checks that the range overlaps no existing segment. Gaps are allowed, since peers fill them.
-    fn may_write(&self, from: u64, to: u64) -> Result<(), StorageError> {
+    fn check_no_overlap(&self, from: u64, to: u64) -> Result<(), StorageError> {
         let before = self.read().range(..=to).next_back().map(|(_, segment)| segment.to);
         if from > to || before >= Some(from) {
             return Err(self.out_of_order_error(from, to));
@@ -371,20 +376,20 @@ impl Segments {
         }
         if next <= to {
             let until = segments.range(next..=to).next().map_or(to, |(first, _)| first - 1);
-            let folder = RECORD_DIR.into();
-            return Err(StorageError::SegmentMissing { folder, from: next, to: until });
+            let dir = RECORD_DIR.into();
+            return Err(StorageError::SegmentMissing { folder: dir, from: next, to: until });
         }
         Ok(found)
     }
 
     /// Reads a segment's header, the offset of its records, and their unverified bytes.
-    fn body(&self, from: u64) -> Result<(Head, u64, Bytes), StorageError> {
+    fn read_body(&self, from: u64) -> Result<(SegmentHeader, u64, Bytes), StorageError> {
         let Some(to) = self.read().get(&from).map(|segment| segment.to) else {
-            let folder = RECORD_DIR.into();
-            return Err(StorageError::SegmentMissing { folder, from, to: from });
+            let dir = RECORD_DIR.into();
+            return Err(StorageError::SegmentMissing { folder: dir, from, to: from });
         };
         let full = path(RECORD_DIR, &name(from, to));
-        let (head, body_at) = self.head(from, to)?;
+        let (head, body_at) = self.read_header(from, to)?;
         let file = self.disk.open(&full).map_err(StorageError::io("open", &full))?;
         // `head` has already validated this length against the file size.
         let mut body = vec![0; head.body_length as usize];
@@ -394,15 +399,18 @@ impl Segments {
     }
 
     /// Reads and verifies all records of a segment.
-    pub fn all(&self, from: u64) -> Result<(SegmentIdentity, Vec<PlacedRecord>), StorageError> {
-        let (head, body_at, body) = self.body(from)?;
+    pub fn read_all(
+        &self,
+        from: u64,
+    ) -> Result<(SegmentIdentity, Vec<PlacedRecord>), StorageError> {
+        let (head, body_at, body) = self.read_body(from)?;
         let full = path(RECORD_DIR, &name(from, head.to));
         let damaged =
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
         if body.len() as u64 != head.body_length || xxh3_128(&body) != head.body_checksum {
             return Err(damaged("segment checksum mismatch"));
         }
-        let body = head.unpack_all(body);
+        let body = head.decompress_all(body);
         let mut placed = Vec::new();
         let mut at = 0;
         while at < body.len() {
@@ -423,9 +431,13 @@ impl Segments {
     }
 
     /// Reads and verifies one record. Returns `None` if the segment no longer exists.
-    pub fn one(&self, from: u64, offset: u64) -> Result<Option<LoggedRecord>, StorageError> {
-        let there = self.read().get(&from).map(|segment| (segment.to, segment.head.clone()));
-        let Some((to, head)) = there else { return Ok(None) };
+    pub fn read_record(
+        &self,
+        from: u64,
+        offset: u64,
+    ) -> Result<Option<LoggedRecord>, StorageError> {
+        let existing = self.read().get(&from).map(|segment| (segment.to, segment.header.clone()));
+        let Some((to, head)) = existing else { return Ok(None) };
         let full = path(RECORD_DIR, &name(from, to));
         let failed = || StorageError::io("read", &full);
         let damaged =
@@ -437,28 +449,28 @@ impl Segments {
             Err(error) => return Err(StorageError::io("open", &full)(error)),
         };
         if let Some(head) = head.filter(|head| !head.pieces.is_empty()) {
-            let bytes = self.unpack_at(&head, &*file, offset).map_err(failed())?;
+            let bytes = self.decompress_at(&head, &*file, offset).map_err(failed())?;
             let read = record_at(&bytes, 0).map(|(record, _)| Some(record));
             return read.map_err(|what| damaged(&what));
         }
-        let mut head = [0; RECORD_HEAD_BYTES];
+        let mut head = [0; RECORD_HEADER_BYTES];
         file.read_at(offset, &mut head).map_err(failed())?;
         let length = u32::from_be_bytes([head[0], head[1], head[2], head[3]]) as usize;
         if length > RECORD_BYTES_MAX {
             return Err(damaged("record checksum mismatch"));
         }
-        let mut bytes = vec![0; RECORD_HEAD_BYTES + length];
+        let mut bytes = vec![0; RECORD_HEADER_BYTES + length];
         let read = file.read_at(offset, &mut bytes).map_err(failed())?;
         bytes.truncate(read);
         record_at(&bytes.into(), 0).map(|(record, _)| Some(record)).map_err(|what| damaged(&what))
     }
 
     /// Reads and verifies a segment's header, and returns it with the offset of the records.
-    fn head(&self, from: u64, to: u64) -> Result<(Head, u64), StorageError> {
+    fn read_header(&self, from: u64, to: u64) -> Result<(SegmentHeader, u64), StorageError> {
         let full = path(RECORD_DIR, &name(from, to));
         let file = self.disk.open(&full).map_err(StorageError::io("open", &full))?;
         let (mut head, body_at) = FORMAT.read(&*file, &full)?;
-        head.body_at = body_at;
+        head.body_offset = body_at;
         let length = file.length().map_err(StorageError::io("read", &full))?;
         let damaged =
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
@@ -475,8 +487,8 @@ impl Segments {
     /// none.
     pub fn oldest(&self, by: &By) -> LogTime {
         let oldest = |segment: &Segment| {
-            let head = segment.head.as_ref().filter(|head| head.records > 0)?;
-            let oldest = head.oldest.max(head.expired.of(by));
+            let head = segment.header.as_ref().filter(|head| head.records > 0)?;
+            let oldest = head.oldest.max(head.expiry.of(by));
             (oldest <= head.newest).then_some(oldest)
         };
         // Timestamps increase with the log index.
@@ -487,14 +499,14 @@ impl Segments {
     /// exist.
     pub fn newest(&self, from: u64) -> Option<LogTime> {
         let segments = self.read();
-        let head = segments.get(&from)?.head.as_ref();
+        let head = segments.get(&from)?.header.as_ref();
         Some(head.map_or(LogTime(u64::MAX), |head| head.newest))
     }
 
     /// Returns the segments that may have records at or after `time`, oldest first.
     pub fn since(&self, time: LogTime) -> Vec<u64> {
         let newer =
-            |segment: &Segment| segment.head.as_ref().is_none_or(|head| head.newest >= time);
+            |segment: &Segment| segment.header.as_ref().is_none_or(|head| head.newest >= time);
         let segments = self.read();
         segments.iter().filter(|(_, segment)| newer(segment)).map(|(from, _)| *from).collect()
     }

@@ -1,8 +1,8 @@
+mod customer_erasure;
 mod damage;
-mod erasing;
 mod expiring;
+pub(crate) mod history_chunks;
 mod indexing;
-pub(crate) mod passages;
 
 use std::fs;
 use std::path::PathBuf;
@@ -14,16 +14,16 @@ use acd::command::ClusterCommand;
 use acd::config::Priority;
 use acd::erasure::Erasures;
 use acd::event::{OfferEnd, OverflowCause};
+use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, Seq, SiteId};
 use acd::record::{AuditRecord, ContactRecord, Outcome, Record};
-use acd::report::Tally;
+use acd::report::IntervalStats;
 use acd::text::Attributes;
 use acd::time::Millis;
-use acd::way::{Happened, Moment, Plain};
 use proto::erased::hashed;
 
 use super::*;
-use crate::seams::RealDisk;
+use crate::environment::RealDisk;
 
 /// Returns the `n`th record. Every tenth is an audit entry.
 fn record(n: u64) -> LoggedRecord {
@@ -35,7 +35,12 @@ fn record(n: u64) -> LoggedRecord {
         Record::Contact(Box::new(contact(n)))
     };
     // There are two records per entry.
-    LoggedRecord { index: n / 2, ordinal: (n % 2) as u32, stamp: LogTime(1_000 * (n / 2)), record }
+    LoggedRecord {
+        index: n / 2,
+        ordinal: (n % 2) as u32,
+        timestamp: LogTime(1_000 * (n / 2)),
+        record,
+    }
 }
 
 pub(crate) fn contact(n: u64) -> ContactRecord {
@@ -79,13 +84,13 @@ fn of(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
     (2 * range.start()..2 * (range.end() + 1)).map(record).collect()
 }
 
-fn in_memory(folder: &tempfile::TempDir) -> Result<RecordStore, StorageError> {
-    let disk = Arc::new(RealDisk::new(folder.path()));
+fn in_memory(dir: &tempfile::TempDir) -> Result<RecordStore, StorageError> {
+    let disk = Arc::new(RealDisk::new(dir.path()));
     RecordStore::open(disk, Box::new(MemoryIndex::default()))
 }
 
-fn in_files(folder: &tempfile::TempDir) -> RecordStore {
-    let disk = RealDisk::new(folder.path());
+fn in_files(dir: &tempfile::TempDir) -> RecordStore {
+    let disk = RealDisk::new(dir.path());
     let index = SortedIndex::open(disk.clone()).unwrap();
     RecordStore::open(Arc::new(disk), Box::new(index)).unwrap()
 }
@@ -94,36 +99,36 @@ fn write(store: &RecordStore, range: RangeInclusive<u64>) {
     store.write_segment(range.clone(), of(range)).unwrap();
 }
 
-fn segment_files(folder: &tempfile::TempDir) -> Vec<PathBuf> {
-    let disk = RealDisk::new(folder.path());
+fn segment_files(dir: &tempfile::TempDir) -> Vec<PathBuf> {
+    let disk = RealDisk::new(dir.path());
     let names = disk.list(RECORD_DIR).unwrap();
-    names.iter().map(|name| folder.path().join(RECORD_DIR).join(name)).collect()
+    names.iter().map(|name| dir.path().join(RECORD_DIR).join(name)).collect()
 }
 
-fn index_files(folder: &tempfile::TempDir) -> Vec<PathBuf> {
-    let disk = RealDisk::new(folder.path());
+fn index_files(dir: &tempfile::TempDir) -> Vec<PathBuf> {
+    let disk = RealDisk::new(dir.path());
     let names = disk.list(SORTED_INDEX_DIR).unwrap();
-    names.iter().map(|name| folder.path().join(SORTED_INDEX_DIR).join(name)).collect()
+    names.iter().map(|name| dir.path().join(SORTED_INDEX_DIR).join(name)).collect()
 }
 
-fn new_folder() -> tempfile::TempDir {
+fn new_dir() -> tempfile::TempDir {
     tempfile::tempdir().unwrap()
 }
 
-fn query(by: By) -> Query {
-    Query { by, from: LogTime(0), to: LogTime(u64::MAX), limit: PAGE_MAX, after: None }
+fn query(by: By) -> RecordQuery {
+    RecordQuery { by, from: LogTime(0), to: LogTime(u64::MAX), limit: PAGE_MAX, after: None }
 }
 
-fn found(store: &RecordStore, by: By) -> Vec<LoggedRecord> {
+fn find_all(store: &RecordStore, by: By) -> Vec<LoggedRecord> {
     store.find(&query(by)).unwrap().records
 }
 
 /// Returns whether every search yields the same result as a scan of `records`.
-fn answers_for(store: &RecordStore, records: &[LoggedRecord]) -> bool {
+fn matches_scan(store: &RecordStore, records: &[LoggedRecord]) -> bool {
     let is = |wanted: fn(&Record) -> bool, by| {
         let expected: Vec<_> =
             records.iter().filter(|logged| wanted(&logged.record)).cloned().collect();
-        found(store, by) == expected
+        find_all(store, by) == expected
     };
     let queue = |name| By::Queue(QueueId::new(name).unwrap());
     let principal = |name| By::Principal(PrincipalId::new(name).unwrap());
@@ -143,25 +148,25 @@ fn answers_for(store: &RecordStore, records: &[LoggedRecord]) -> bool {
 
 #[test]
 fn records_are_found_by_each_key() {
-    let folder = new_folder();
-    for store in [in_memory(&folder).unwrap(), in_files(&new_folder())] {
+    let dir = new_dir();
+    for store in [in_memory(&dir).unwrap(), in_files(&new_dir())] {
         write(&store, 0..=9);
         write(&store, 10..=24);
-        assert!(answers_for(&store, &of(0..=24)));
+        assert!(matches_scan(&store, &of(0..=24)));
         assert_eq!(store.covered_to(), Some(24));
     }
     // The same after a restart, from the files alone.
-    assert!(answers_for(&in_memory(&folder).unwrap(), &of(0..=24)));
-    assert!(answers_for(&in_files(&folder), &of(0..=24)));
+    assert!(matches_scan(&in_memory(&dir).unwrap(), &of(0..=24)));
+    assert!(matches_scan(&in_files(&dir), &of(0..=24)));
 }
 
 #[test]
 fn pagination_has_no_gaps_or_duplicates() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     write(&store, 0..=24);
     for limit in [1, 7, 50, 51] {
-        let mut query = Query { limit, ..query(By::Time) };
+        let mut query = RecordQuery { limit, ..query(By::Time) };
         let mut records = Vec::new();
         loop {
             let page = store.find(&query).unwrap();
@@ -178,11 +183,11 @@ fn pagination_has_no_gaps_or_duplicates() {
 
 #[test]
 fn reverse_pagination_goes_from_newest_to_oldest() {
-    for store in [in_memory(&new_folder()).unwrap(), in_files(&new_folder())] {
+    for store in [in_memory(&new_dir()).unwrap(), in_files(&new_dir())] {
         write(&store, 0..=9);
         write(&store, 10..=24);
         for limit in [1, 7, 50, 51] {
-            let mut query = Query { limit, ..query(By::Time) };
+            let mut query = RecordQuery { limit, ..query(By::Time) };
             let mut records = Vec::new();
             loop {
                 let page = store.find_newest_first(&query).unwrap();
@@ -201,10 +206,10 @@ fn reverse_pagination_goes_from_newest_to_oldest() {
 
 #[test]
 fn time_range_is_half_open() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     write(&store, 0..=24);
-    let query = Query { from: LogTime(3_000), to: LogTime(5_000), ..query(By::Time) };
+    let query = RecordQuery { from: LogTime(3_000), to: LogTime(5_000), ..query(By::Time) };
     assert_eq!(store.find(&query).unwrap().records, of(3..=4));
     let mut back = store.find_newest_first(&query).unwrap().records;
     back.reverse();
@@ -213,18 +218,18 @@ fn time_range_is_half_open() {
 
 #[test]
 fn malformed_cursor_is_rejected() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     for cursor in ["", "zz", "дзвінок", &"g".repeat(40)] {
-        let query = Query { after: Some(cursor.into()), ..query(By::Time) };
+        let query = RecordQuery { after: Some(cursor.into()), ..query(By::Time) };
         assert_eq!(store.find(&query).unwrap_err().code(), "E-BAD-CURSOR");
     }
 }
 
 #[test]
 fn ranges_may_leave_gaps_and_never_overlap() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     let refused = |range: RangeInclusive<u64>| {
         let error = store.write_segment(range.clone(), of(range)).unwrap_err();
         assert_eq!(error.code(), "E-SEGMENT-OUT-OF-ORDER");
@@ -251,11 +256,11 @@ fn ranges_may_leave_gaps_and_never_overlap() {
 
 #[test]
 fn snapshot_range_is_missing_until_backfilled_across_restarts() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     assert_eq!((store.missing(), store.missing_period()), (vec![], None));
     // A newly joined node.
-    store.restored(99, LogTime(99_000));
+    store.on_restored(99, LogTime(99_000));
     let time =
         |from: u64, to: u64| Some(Period { from: LogTime(1_000 * from), to: LogTime(1_000 * to) });
     assert_eq!((store.missing(), store.missing_period()), (vec![0..=99], time(0, 99)));
@@ -264,22 +269,22 @@ fn snapshot_range_is_missing_until_backfilled_across_restarts() {
     write(&store, 80..=99);
     assert_eq!((store.missing(), store.missing_period()), (vec![1..=79], time(0, 80)));
     drop(store);
-    let store = in_memory(&folder).unwrap();
+    let store = in_memory(&dir).unwrap();
     assert_eq!(store.missing(), [1..=79]);
     // After a restart, the log replays its entries.
     store.write_next(100..=119, of(100..=119)).unwrap();
-    assert!(answers_for(&store, &of(80..=119)));
+    assert!(matches_scan(&store, &of(80..=119)));
     // The node falls behind and installs another snapshot.
-    store.restored(149, LogTime(149_000));
+    store.on_restored(149, LogTime(149_000));
     assert_eq!((store.missing(), store.missing_period()), (vec![1..=79, 120..=149], time(0, 149)));
     write(&store, 120..=149);
     write(&store, 1..=39);
     assert_eq!((store.missing(), store.missing_period()), (vec![40..=79], time(39, 80)));
     let may_lack =
-        |from: u64, to: u64| store.may_lack(&(LogTime(1_000 * from)..LogTime(1_000 * to)));
+        |from: u64, to: u64| store.may_be_incomplete(&(LogTime(1_000 * from)..LogTime(1_000 * to)));
     assert_eq!([may_lack(0, 39), may_lack(0, 41), may_lack(79, 90)], [false, true, true]);
     assert_eq!([may_lack(81, 200), may_lack(50, 60)], [false, true]);
-    assert_eq!(store.lacks_to(), Some(LogTime(80_000)));
+    assert_eq!(store.incomplete_until(), Some(LogTime(80_000)));
     // Expired records do not count as missing, and do not mask records that are.
     let before = LogTime(30_000);
     expire(&store, Expiry { contacts: before, audit: before, counters: before });
@@ -287,14 +292,14 @@ fn snapshot_range_is_missing_until_backfilled_across_restarts() {
     write(&store, 40..=79);
     assert_eq!((store.missing(), store.missing_period()), (vec![], None));
     assert!(!may_lack(0, 200));
-    assert!(answers_for(&store, &of(30..=149)));
+    assert!(matches_scan(&store, &of(30..=149)));
 }
 
 #[test]
 fn backfilled_records_are_searchable_once_not_missing() {
-    let folder = new_folder();
-    let store = in_files(&folder);
-    store.restored(1_000, LogTime(1_000_000));
+    let dir = new_dir();
+    let store = in_files(&dir);
+    store.on_restored(1_000, LogTime(1_000_000));
     let starts = (0..10_u64).map(|segment| 1 + 100 * segment);
     thread::scope(|scope| {
         // Backfill goes newest first.
@@ -303,19 +308,20 @@ fn backfilled_records_are_searchable_once_not_missing() {
         while !coming.is_finished() {
             for from in starts.clone() {
                 let (from, to) = (LogTime(1_000 * from), LogTime(1_000 * (from + 100)));
-                let may_lack = store.may_lack(&(from..to));
-                let found = store.find(&Query { from, to, ..query(By::Time) }).unwrap().records;
+                let may_lack = store.may_be_incomplete(&(from..to));
+                let found =
+                    store.find(&RecordQuery { from, to, ..query(By::Time) }).unwrap().records;
                 assert!(may_lack || found.len() == 200, "{} from {from:?} on", found.len());
             }
         }
     });
-    assert!(!store.may_lack(&(LogTime(0)..LogTime(u64::MAX))));
+    assert!(!store.may_be_incomplete(&(LogTime(0)..LogTime(u64::MAX))));
 }
 
 #[test]
 fn records_out_of_range_or_order_are_rejected() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     assert!(store.write_segment(0..=4, of(0..=5)).is_err());
     let mut turned = of(0..=4);
     turned.reverse();
@@ -324,17 +330,17 @@ fn records_out_of_range_or_order_are_rejected() {
 }
 
 fn expire(store: &RecordStore, expiry: Expiry) {
-    while store.expire(expiry, Unrecorded::default).unwrap() {}
+    while store.expire(expiry, UnrecordedContacts::default).unwrap() {}
 }
 
 #[test]
 fn unhandled_contacts_are_found_by_outcome() {
-    let folder = new_folder();
-    let store = in_files(&folder);
+    let dir = new_dir();
+    let store = in_files(&dir);
     let ended = |index: u64| {
         let outcome = [Outcome::Handled, Outcome::Abandoned, Outcome::Busy][index as usize % 3];
         let record = Record::Contact(Box::new(ContactRecord { outcome, ..contact(index) }));
-        LoggedRecord { index, ordinal: 0, stamp: LogTime(1_000 * index), record }
+        LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record }
     };
     store.write_segment(0..=8, (0..=8).map(ended).collect()).unwrap();
     assert_eq!(marked(&store, Mark::Ended(Outcome::Abandoned), MarkScope::All), [1, 4, 7]);
@@ -344,34 +350,40 @@ fn unhandled_contacts_are_found_by_outcome() {
 
 /// Returns the log indexes of the contacts with a mark.
 fn marked(store: &RecordStore, mark: Mark, among: MarkScope) -> Vec<u64> {
-    found(store, By::Marked(mark, among)).into_iter().map(|logged| logged.index).collect()
+    find_all(store, By::Marked(mark, among)).into_iter().map(|logged| logged.index).collect()
 }
 
 #[test]
 fn contacts_are_found_by_mark_per_queue_and_site() {
     let (billing, sales) = (QueueId::new("billing").unwrap(), QueueId::new("sales").unwrap());
     let (kyiv, lviv) = (SiteId::new("kyiv").unwrap(), SiteId::new("lviv").unwrap());
-    let offered = || Happened::Offered { agent: AgentId::new("anna").unwrap(), site: lviv.clone() };
+    let offered =
+        || HistoryEvent::Offered { agent: AgentId::new("anna").unwrap(), site: lviv.clone() };
     let (to, cause) = (sales.clone(), OverflowCause::Full);
     // The contacts alternate between `billing` and `sales`.
-    let ways = [
+    let histories = [
         vec![],
-        vec![offered(), Happened::OfferEnded(OfferEnd::Declined)],
-        vec![offered(), Happened::OfferEnded(OfferEnd::Rona)],
-        vec![Happened::Enqueued(billing.clone()), Happened::Overflowed { to, cause }],
-        vec![Happened::BecameCallback(None)],
-        vec![Happened::BecameCallback(Some(cause))],
-        vec![offered(), Happened::Plain(Plain::Connected), Happened::Transferred(billing.clone())],
+        vec![offered(), HistoryEvent::OfferEnded(OfferEnd::Declined)],
+        vec![offered(), HistoryEvent::OfferEnded(OfferEnd::Rona)],
+        vec![HistoryEvent::Enqueued(billing.clone()), HistoryEvent::Overflowed { to, cause }],
+        vec![HistoryEvent::BecameCallback(None)],
+        vec![HistoryEvent::BecameCallback(Some(cause))],
+        vec![
+            offered(),
+            HistoryEvent::Plain(SimpleEvent::Connected),
+            HistoryEvent::Transferred(billing.clone()),
+        ],
     ];
-    let records = (0..).zip(ways).map(|(index, way)| {
+    let records = (0..).zip(histories).map(|(index, history)| {
         let channel = if index == 0 { Channel::Chat } else { Channel::Voice };
-        let moment = |what| Moment { after: Millis(1), what };
-        let way = way.into_iter().map(moment).collect();
-        let record = Record::Contact(Box::new(ContactRecord { channel, way, ..contact(index) }));
-        LoggedRecord { index, ordinal: 0, stamp: LogTime(1_000 * index), record }
+        let moment = |what| HistoryEntry { after: Millis(1), what };
+        let history = history.into_iter().map(moment).collect();
+        let record =
+            Record::Contact(Box::new(ContactRecord { channel, way: history, ..contact(index) }));
+        LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record }
     });
-    let folder = new_folder();
-    let store = in_files(&folder);
+    let dir = new_dir();
+    let store = in_files(&dir);
     store.write_segment(0..=9, records.collect()).unwrap();
     for (mark, expected) in [
         (Mark::Channel(Channel::Chat), vec![0]),
@@ -389,18 +401,22 @@ fn contacts_are_found_by_mark_per_queue_and_site() {
     assert_eq!(marked(&store, Mark::Overflowed, MarkScope::Queue(sales)), [3, 5]);
     assert_eq!(marked(&store, Mark::Declined, MarkScope::Site(lviv.clone())), [1]);
     assert!(marked(&store, Mark::Callback, MarkScope::Site(lviv.clone())).is_empty());
-    let of_lviv = found(&store, By::Site(lviv));
+    let of_lviv = find_all(&store, By::Site(lviv));
     assert_eq!(of_lviv.iter().map(|logged| logged.index).collect::<Vec<_>>(), [1, 2, 6]);
 }
 
 #[test]
 fn contacts_are_found_by_their_customers() {
-    let folder = new_folder();
-    let store = in_files(&folder);
+    let dir = new_dir();
+    let store = in_files(&dir);
     let attributes = |name: &str, value: &str| {
-        Attributes::default().behind("note", "+380441234567").unwrap().behind(name, value).unwrap()
+        Attributes::default()
+            .with_prepended("note", "+380441234567")
+            .unwrap()
+            .with_prepended(name, value)
+            .unwrap()
     };
-    let told = [
+    let customers = [
         (Channel::Voice, attributes("from", "+380441234567")),
         (Channel::Voice, attributes("to", "+380441234567")),
         (Channel::Outgoing, attributes("to", "+380441234567")),
@@ -408,19 +424,19 @@ fn contacts_are_found_by_their_customers() {
         (Channel::Voice, attributes("from", "+38044123456")),
         (
             Channel::Callback,
-            attributes("callback", "+380441234567").behind("from", "anonymous").unwrap(),
+            attributes("callback", "+380441234567").with_prepended("from", "anonymous").unwrap(),
         ),
         (Channel::Message, attributes("from", "00380 (44) 123-45-67")),
     ];
-    let records = (0..).zip(told).map(|(index, (channel, attributes))| {
+    let records = (0..).zip(customers).map(|(index, (channel, attributes))| {
         let record = ContactRecord { channel, attributes, ..contact(index) };
         let record = Record::Contact(Box::new(record));
-        LoggedRecord { index, ordinal: 0, stamp: LogTime(index), record }
+        LoggedRecord { index, ordinal: 0, timestamp: LogTime(index), record }
     });
     let records: Vec<_> = records.collect();
     store.write_segment(0..=9, records.clone()).unwrap();
     let found = |customer: &str| {
-        let records = found(&store, By::Customer(customer.into()));
+        let records = find_all(&store, By::Customer(customer.into()));
         records.iter().map(|logged| logged.index).collect::<Vec<_>>()
     };
     assert_eq!(found("+380441234567"), [0, 2, 5, 6], "also found by the number entered via DTMF");
@@ -433,7 +449,7 @@ fn contacts_are_found_by_their_customers() {
         let (mut seen, mut after) = (Vec::new(), None);
         loop {
             let by = By::Customers(names.map(str::to_owned).to_vec());
-            let query = Query { limit, after, ..query(by) };
+            let query = RecordQuery { limit, after, ..query(by) };
             let page =
                 if newest_first { store.find_newest_first(&query) } else { store.find(&query) };
             let page = page.unwrap();
@@ -457,9 +473,9 @@ fn contacts_are_found_by_their_customers() {
     assert_eq!(anonymous.customer().as_deref(), Some("+380441234567"));
     // Erasure matches the same names. Older releases erased a name exactly as typed.
     for (erased, of) in [("+380441234567", &[0, 2, 5, 6][..]), ("00380 (44) 123-45-67", &[6])] {
-        let whom = Forgotten::listed(Erasures::of_all(5, [hashed(5, erased)], 10));
+        let whom = ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, erased)], 10));
         let forgotten = records.iter().filter(|logged| match &logged.record {
-            Record::Contact(contact) => whom.has(logged.index, contact),
+            Record::Contact(contact) => whom.must_erase(logged.index, contact),
             _ => false,
         });
         assert_eq!(forgotten.map(|logged| logged.index).collect::<Vec<_>>(), of, "{erased}");
@@ -468,50 +484,53 @@ fn contacts_are_found_by_their_customers() {
 
 #[test]
 fn unfinished_segment_is_discarded() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     write(&store, 0..=9);
-    let file = &segment_files(&folder)[0];
+    let file = &segment_files(&dir)[0];
     fs::copy(file, file.with_extension("seg.tmp")).unwrap();
-    assert!(answers_for(&in_memory(&folder).unwrap(), &of(0..=9)));
-    assert_eq!(segment_files(&folder).len(), 1);
+    assert!(matches_scan(&in_memory(&dir).unwrap(), &of(0..=9)));
+    assert_eq!(segment_files(&dir).len(), 1);
 }
 
 #[test]
 fn compressed_records_are_searchable_and_half_the_size() {
-    let folder = new_folder();
-    let attributes = Attributes::default().behind("note", &"x".repeat(200)).unwrap();
+    let dir = new_dir();
+    let attributes = Attributes::default().with_prepended("note", &"x".repeat(200)).unwrap();
     let packed = |index: u64| {
         let record = match index % 1_000 {
-            999 => Record::Tally(Box::new(Tally::since(LogTime(index)))),
+            999 => Record::Tally(Box::new(IntervalStats::since(LogTime(index)))),
             _ => Record::Contact(Box::new(ContactRecord {
                 attributes: attributes.clone(),
-                way: vec![Moment { after: Millis(index), what: Happened::Plain(Plain::Held) }],
+                way: vec![HistoryEntry {
+                    after: Millis(index),
+                    what: HistoryEvent::Plain(SimpleEvent::Held),
+                }],
                 ..contact(index)
             })),
         };
-        LoggedRecord { index, ordinal: 0, stamp: LogTime(1_000 * index), record }
+        LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record }
     };
     let all: Vec<_> = (0..3_000).map(packed).collect();
-    let store = in_memory(&folder).unwrap();
+    let store = in_memory(&dir).unwrap();
     store.write_segment(0..=2_999, all.clone()).unwrap();
     let whole: usize = all.iter().map(|logged| encode_record(&logged.record).len()).sum();
     let bytes = store.segments()[0].bytes.unwrap();
     assert!(bytes < whole as u64 / 2, "{bytes} bytes instead of {whole}");
-    for store in [store, in_memory(&folder).unwrap()] {
+    for store in [store, in_memory(&dir).unwrap()] {
         assert_eq!(store.records(0..=2_999).unwrap(), all);
-        assert_eq!(found(&store, By::Time), all[..PAGE_MAX]);
+        assert_eq!(find_all(&store, By::Time), all[..PAGE_MAX]);
         for logged in all.iter().step_by(70) {
             if let Record::Contact(contact) = &logged.record {
                 assert_eq!(store.contact(&contact.contact).unwrap(), *std::slice::from_ref(logged));
             }
         }
     }
-    let path = &segment_files(&folder)[0];
+    let path = &segment_files(&dir)[0];
     let mut changed = fs::read(path).unwrap();
     let middle = changed.len() / 2;
     changed[middle] ^= 1;
     fs::write(path, changed).unwrap();
-    let damaged = in_memory(&folder).unwrap().records(0..=2_999).unwrap_err();
+    let damaged = in_memory(&dir).unwrap().records(0..=2_999).unwrap_err();
     assert_eq!(damaged.code(), "E-SEGMENT-DAMAGED");
 }

@@ -3,7 +3,7 @@
 
 use std::sync::PoisonError;
 
-use super::{Pair, RecordIndex, RecordStore, SegmentInfo, build_keys};
+use super::{IndexPair, RecordIndex, RecordStore, SegmentInfo, build_keys};
 use crate::storage::StorageError;
 
 /// Maximum number of records indexed inline, which takes about 0.1 s. Larger backlogs are left to
@@ -22,12 +22,12 @@ impl RecordStore {
     /// [`tend`](Self::tend).
     pub(super) fn search(
         &self,
-        search: impl Fn(&dyn RecordIndex) -> Result<Vec<Pair>, StorageError>,
-    ) -> Result<Vec<Pair>, StorageError> {
+        search: impl Fn(&dyn RecordIndex) -> Result<Vec<IndexPair>, StorageError>,
+    ) -> Result<Vec<IndexPair>, StorageError> {
         // Bounded by the file count: rebuilt files are valid unless the disk is failing.
         for _ in 0..self.index.file_count() {
             match search(&*self.index) {
-                Err(error @ StorageError::Index { .. }) => {
+                Err(error @ StorageError::IndexDamaged { .. }) => {
                     tracing::warn!(%error, "rebuilding part of the record index");
                     self.catch_up()?;
                 }
@@ -42,15 +42,15 @@ impl RecordStore {
         after: &[u8],
         to: &[u8],
         limit: usize,
-    ) -> Result<Vec<Pair>, StorageError> {
+    ) -> Result<Vec<IndexPair>, StorageError> {
         self.search(|index| index.scan(after, to, limit))
     }
 
     /// Indexes unindexed segments, unless there are many and the index has background maintenance.
     pub(super) fn catch_up(&self) -> Result<(), StorageError> {
-        let lacking = self.index.lacking();
-        if self.index.is_tended() {
-            let is_lacking = |segment: &SegmentInfo| lacking.binary_search(&segment.from).is_ok();
+        let unindexed = self.index.unindexed();
+        if self.index.needs_compaction() {
+            let is_lacking = |segment: &SegmentInfo| unindexed.binary_search(&segment.from).is_ok();
             let segments = self.segments.list().into_iter().filter(is_lacking);
             let records: u64 = segments.filter_map(|segment| segment.records).sum();
             if records > INLINE_RECORDS_MAX {
@@ -58,29 +58,29 @@ impl RecordStore {
                     records,
                     "indexing records; searches omit them until indexing completes"
                 );
-                self.work.notify_one();
+                self.maintenance_due.notify_one();
                 return Ok(());
             }
         }
-        lacking.into_iter().try_for_each(|segment| self.index_segment(segment))
+        unindexed.into_iter().try_for_each(|segment| self.index_segment(segment))
     }
 
     /// Performs a few milliseconds of index maintenance. Returns whether more work remains.
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Io`] or `StorageError::Index`. The caller should retry later.
-    pub fn tend(&self) -> Result<bool, StorageError> {
-        let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
+    /// Returns [`StorageError::Io`] or `StorageError::IndexDamaged`. The caller should retry later.
+    pub fn maintain_index(&self) -> Result<bool, StorageError> {
+        let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
         // Merge first, to keep the number of files small.
-        if self.index.tend()? {
+        if self.index.compact_step()? {
             return Ok(true);
         }
-        let lacking = self.index.lacking();
+        let unindexed = self.index.unindexed();
         let mut failed = None;
-        for segment in &lacking {
+        for segment in &unindexed {
             match self.index_segment(*segment) {
-                Ok(()) if lacking.len() == 1 => tracing::info!("record indexing complete"),
+                Ok(()) if unindexed.len() == 1 => tracing::info!("record indexing complete"),
                 Ok(()) => {}
                 // One failing segment must not delay the others.
                 Err(error) => {
@@ -94,32 +94,32 @@ impl RecordStore {
     }
 
     /// Returns whether [`tend`](Self::tend) is too urgent to wait for a quiet period.
-    pub fn must_tend(&self) -> bool {
-        self.index.must_tend()
+    pub fn is_maintenance_urgent(&self) -> bool {
+        self.index.is_compaction_urgent()
     }
 
     /// Waits until there may be work for [`tend`](Self::tend).
-    pub async fn work(&self) {
-        self.work.notified().await;
+    pub async fn wait_for_work(&self) {
+        self.maintenance_due.notified().await;
     }
 
     /// Returns whether this store needs [`tend`](Self::tend) to be called.
-    pub fn is_tended(&self) -> bool {
-        self.index.is_tended()
+    pub fn needs_maintenance(&self) -> bool {
+        self.index.needs_compaction()
     }
 
     fn index_segment(&self, from: u64) -> Result<(), StorageError> {
-        match self.segments.all(from) {
+        match self.segments.read_all(from) {
             Ok((segment, placed)) => {
                 let records = placed.iter().map(|placed| (&placed.record, placed.offset));
                 self.index.add(&segment, build_keys(records))?;
-                self.unread().remove(&from);
+                self.damaged().remove(&from);
             }
             Err(error @ StorageError::Io { .. }) => return Err(error),
             Err(error) => {
                 tracing::error!(%error, "failed to index record segment");
                 self.index.remove(from);
-                self.unread().insert(from);
+                self.damaged().insert(from);
             }
         }
         Ok(())

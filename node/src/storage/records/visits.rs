@@ -5,15 +5,17 @@ use std::ops::{ControlFlow, Range};
 use std::sync::PoisonError;
 
 use acd::ids::QueueId;
-use acd::report::Visit;
+use acd::report::QueueVisit;
 use acd::time::LogTime;
 
-use super::index::{LOG_POSITION_BYTES, VISITS, first_position_at, place_in_log, visit_key_prefix};
-use super::{LoggedRecord, Pair, RecordStore};
+use super::index::{
+    LOG_POSITION_BYTES, VISITS, encode_log_position, first_position_at, visit_key_prefix,
+};
+use super::{IndexPair, LoggedRecord, RecordStore};
 use crate::storage::StorageError;
 
 /// Number of visits read per batch, about 1 MB.
-const AT_ONCE: usize = 10_000;
+const VISITS_PER_BATCH: usize = 10_000;
 
 /// The result of reading the visits to a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -25,7 +27,7 @@ pub struct QueueVisits {
 impl QueueVisits {
     /// Returns whether `logged` comes after all of these visits.
     pub fn end_before(&self, logged: &LoggedRecord) -> bool {
-        self.last.is_none_or(|last| place_in_log(logged) > last)
+        self.last.is_none_or(|last| encode_log_position(logged) > last)
     }
 }
 
@@ -36,8 +38,8 @@ impl RecordStore {
         after: &[u8],
         to: &[u8],
         limit: usize,
-    ) -> Result<Vec<Pair>, StorageError> {
-        let _unchanged = self.replaced.read().unwrap_or_else(PoisonError::into_inner);
+    ) -> Result<Vec<IndexPair>, StorageError> {
+        let _unchanged = self.rewrite_lock.read().unwrap_or_else(PoisonError::into_inner);
         self.scan(after, to, limit)
     }
 
@@ -71,23 +73,23 @@ impl RecordStore {
         &self,
         queue: &QueueId,
         time: Range<LogTime>,
-        mut see: impl FnMut(Visit) -> ControlFlow<()>,
+        mut visitor: impl FnMut(QueueVisit) -> ControlFlow<()>,
     ) -> Result<QueueVisits, StorageError> {
         let prefix = visit_key_prefix(queue);
         let key = |time| [&prefix[..], &first_position_at(time)[..8]].concat();
         let (mut after, to) = (key(time.start), key(time.end));
         let mut visits = QueueVisits::default();
         loop {
-            let found = self.scan_visits(&after, &to, AT_ONCE)?;
+            let found = self.scan_visits(&after, &to, VISITS_PER_BATCH)?;
             for (key, place) in &found {
                 let Some(at) = key.last_chunk::<LOG_POSITION_BYTES>() else { continue };
                 let stamp = at.first_chunk().map_or(0, |stamp| u64::from_be_bytes(*stamp));
                 visits.last = Some(*at);
-                if see(Visit::stored(LogTime(stamp), place.offset)).is_break() {
+                if visitor(QueueVisit::stored(LogTime(stamp), place.offset)).is_break() {
                     return Ok(visits);
                 }
             }
-            let is_last = found.len() < AT_ONCE;
+            let is_last = found.len() < VISITS_PER_BATCH;
             match found.into_iter().next_back() {
                 Some((last, _)) if !is_last => after = last,
                 _ => return Ok(visits),

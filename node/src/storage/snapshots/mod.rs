@@ -9,7 +9,7 @@
 //! temporary file, which is removed at the next startup. A received snapshot is a byte-for-byte
 //! copy of the peer's file, and is renamed only after full verification by
 //! [`SnapshotReceiver::finish`]. The log may be purged up to a snapshot only after
-//! [`SnapshotWriter::finish`] or, for a received one, `Snapshot::keep`.
+//! [`SnapshotWriter::finish`] or, for a received one, `Snapshot::persist`.
 //!
 //! All methods block and must run on a blocking thread. Reading or writing takes one pass over the
 //! bytes. Writing also takes a file sync every 4 MiB and two directory syncs.
@@ -27,33 +27,33 @@ use proto::stored::v1;
 use xxhash_rust::xxh3::Xxh3;
 
 use super::StorageError;
-use super::framed::{self, Format, TEMPORARY, path};
+use super::framed::{self, FileFormat, TEMPORARY_SUFFIX, path};
+use crate::environment::{Disk, DiskFile};
 use crate::raft::SnapshotMeta;
 use crate::raft::stored::{
     log_id_from_stored, log_id_to_stored, stored_membership_from_stored,
     stored_membership_to_stored,
 };
-use crate::seams::{Disk, DiskFile};
 
 /// The snapshots subdirectory of the data directory.
 pub const SNAPSHOT_DIR: &str = "snapshots";
 const SUFFIX: &str = ".snap";
 const READ_BYTES: usize = 256 << 10;
 
-const FORMAT: Format<Head> = Format {
+const FORMAT: FileFormat<SnapshotHeader> = FileFormat {
     magic: *b"QC-SNAP\n",
-    readers: &[(1, Head::read_1)],
+    readers: &[(1, SnapshotHeader::parse_v1)],
     damaged: |file, what| StorageError::SnapshotDamaged { file, what },
 };
 
-struct Head {
+struct SnapshotHeader {
     meta: SnapshotMeta,
     payload_length: u64,
     payload_checksum: u128,
 }
 
-impl Head {
-    fn read_1(message: &[u8]) -> Result<Self, String> {
+impl SnapshotHeader {
+    fn parse_v1(message: &[u8]) -> Result<Self, String> {
         let stored = v1::SnapshotFileHead::decode(message).map_err(|_| "invalid header")?;
         let membership = stored.membership.ok_or("the header has no cluster membership")?;
         let last_membership =
@@ -105,7 +105,7 @@ impl SnapshotStore {
     }
 
     /// Opens the snapshot store of a data directory without modifying it.
-    pub fn look(disk: Arc<dyn Disk>) -> Self {
+    pub fn open_read_only(disk: Arc<dyn Disk>) -> Self {
         Self { disk, temporaries: AtomicU64::new(0) }
     }
 
@@ -141,9 +141,15 @@ impl SnapshotStore {
     ///
     /// Returns [`StorageError::Io`].
     pub fn writer(&self, meta: &SnapshotMeta) -> Result<SnapshotWriter, StorageError> {
-        let payload_at = Head::frame(meta, 0, 0).len() as u64;
+        let payload_offset = SnapshotHeader::frame(meta, 0, 0).len() as u64;
         let file = self.temporary(name(meta))?;
-        Ok(SnapshotWriter { file, meta: meta.clone(), payload_at, length: 0, hash: Xxh3::new() })
+        Ok(SnapshotWriter {
+            file,
+            meta: meta.clone(),
+            payload_offset,
+            length: 0,
+            hash: Xxh3::new(),
+        })
     }
 
     /// Starts receiving a snapshot from a peer.
@@ -168,7 +174,7 @@ impl SnapshotStore {
             self.disk.remove(&file).map_err(StorageError::io("remove", &file))?;
         }
         if !older.is_empty() {
-            let sync = self.disk.sync_folder(SNAPSHOT_DIR);
+            let sync = self.disk.sync_dir(SNAPSHOT_DIR);
             sync.map_err(StorageError::io("sync", SNAPSHOT_DIR))?;
         }
         Ok(())
@@ -184,7 +190,7 @@ impl SnapshotStore {
     fn temporary(&self, name: String) -> Result<TemporaryFile, StorageError> {
         // Number the files, since one snapshot may be written while another is received.
         let number = self.temporaries.fetch_add(1, Ordering::Relaxed);
-        let name = format!("{name}.{number}{TEMPORARY}");
+        let name = format!("{name}.{number}{TEMPORARY_SUFFIX}");
         let full = path(SNAPSHOT_DIR, &name);
         let file = self.disk.create(&full).map_err(StorageError::io("create", &full))?;
         Ok(TemporaryFile { disk: self.disk.clone(), name, file: Some(file) })
@@ -205,14 +211,14 @@ impl TemporaryFile {
 
     fn write(&mut self, at: u64, bytes: &[u8]) -> Result<(), StorageError> {
         let path = self.path();
-        let Some(file) = &mut self.file else { return Err(closed(&path)) };
+        let Some(file) = &mut self.file else { return Err(closed_error(&path)) };
         framed::write_part(&mut **file, at, bytes).map_err(StorageError::io("write", &path))
     }
 
     /// Syncs the file and renames it to `name`.
     fn publish(mut self, name: &str) -> Result<(), StorageError> {
         let path = self.path();
-        let Some(mut file) = self.file.take() else { return Err(closed(&path)) };
+        let Some(mut file) = self.file.take() else { return Err(closed_error(&path)) };
         let synced = file.sync().map_err(StorageError::io("sync", &path));
         let published =
             synced.and_then(|()| framed::publish(&*self.disk, SNAPSHOT_DIR, &self.name, name));
@@ -223,7 +229,7 @@ impl TemporaryFile {
     }
 }
 
-fn closed(path: &str) -> StorageError {
+fn closed_error(path: &str) -> StorageError {
     StorageError::io("write", path)(io::ErrorKind::NotConnected.into())
 }
 
@@ -240,7 +246,7 @@ impl Drop for TemporaryFile {
 pub struct SnapshotWriter {
     file: TemporaryFile,
     meta: SnapshotMeta,
-    payload_at: u64,
+    payload_offset: u64,
     length: u64,
     hash: Xxh3,
 }
@@ -253,7 +259,7 @@ impl SnapshotWriter {
     ///
     /// Returns [`StorageError::Io`].
     pub fn write(&mut self, bytes: &[u8]) -> Result<(), StorageError> {
-        self.file.write(self.payload_at + self.length, bytes)?;
+        self.file.write(self.payload_offset + self.length, bytes)?;
         self.hash.update(bytes);
         self.length += bytes.len() as u64;
         Ok(())
@@ -265,8 +271,8 @@ impl SnapshotWriter {
     ///
     /// Returns [`StorageError::Io`].
     pub fn finish(mut self) -> Result<Snapshot, StorageError> {
-        let head = Head::frame(&self.meta, self.length, self.hash.digest128());
-        debug_assert_eq!(head.len() as u64, self.payload_at);
+        let head = SnapshotHeader::frame(&self.meta, self.length, self.hash.digest128());
+        debug_assert_eq!(head.len() as u64, self.payload_offset);
         self.file.write(0, &head)?;
         let name = name(&self.meta);
         let disk = self.file.disk.clone();
@@ -297,7 +303,7 @@ impl SnapshotReceiver {
         self.length
     }
 
-    /// Fully verifies the received snapshot. It does not survive a crash until [`Snapshot::keep`]
+    /// Fully verifies the received snapshot. It does not survive a crash until [`Snapshot::persist`]
     /// is called.
     ///
     /// # Errors
@@ -316,7 +322,7 @@ impl SnapshotReceiver {
             }
             other => other,
         })?;
-        Ok(Snapshot { unnamed: Some(Arc::new(Mutex::new(Some(self.file)))), ..received })
+        Ok(Snapshot { temporary: Some(Arc::new(Mutex::new(Some(self.file)))), ..received })
     }
 }
 
@@ -327,10 +333,10 @@ pub struct Snapshot {
     path: String,
     file: Arc<Mutex<Box<dyn DiskFile>>>,
     length: u64,
-    payload_at: u64,
+    payload_offset: u64,
     payload_checksum: u128,
     /// The temporary file of a received snapshot, until `keep` is called.
-    unnamed: Option<Arc<Mutex<Option<TemporaryFile>>>>,
+    temporary: Option<Arc<Mutex<Option<TemporaryFile>>>>,
 }
 
 impl Snapshot {
@@ -338,18 +344,18 @@ impl Snapshot {
         let path = path(SNAPSHOT_DIR, name);
         let file = disk.open(&path).map_err(StorageError::io("open", &path))?;
         let length = file.length().map_err(StorageError::io("read", &path))?;
-        let (head, payload_at) = FORMAT.read(&*file, &path)?;
-        if head.payload_length.checked_add(payload_at) != Some(length) {
+        let (head, payload_offset) = FORMAT.read(&*file, &path)?;
+        if head.payload_length.checked_add(payload_offset) != Some(length) {
             let what = format!(
                 "the payload has {} bytes, expected {}",
-                length - payload_at,
+                length - payload_offset,
                 head.payload_length
             );
             return Err(StorageError::SnapshotDamaged { file: path, what });
         }
-        let Head { meta, payload_checksum, .. } = head;
+        let SnapshotHeader { meta, payload_checksum, .. } = head;
         let file = Arc::new(Mutex::new(file));
-        Ok(Self { meta, path, file, length, payload_at, payload_checksum, unnamed: None })
+        Ok(Self { meta, path, file, length, payload_offset, payload_checksum, temporary: None })
     }
 
     /// Syncs a received snapshot and renames it to its final name. Does nothing for a locally
@@ -361,8 +367,8 @@ impl Snapshot {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`].
-    pub fn keep(&self) -> Result<(), StorageError> {
-        let Some(unnamed) = &self.unnamed else { return Ok(()) };
+    pub fn persist(&self) -> Result<(), StorageError> {
+        let Some(unnamed) = &self.temporary else { return Ok(()) };
         match unnamed.lock().unwrap_or_else(PoisonError::into_inner).take() {
             Some(file) => file.publish(&name(&self.meta)),
             None => Ok(()),
@@ -384,15 +390,15 @@ impl Snapshot {
         mut each: impl FnMut(&[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
         let mut payload = self.payload();
-        while let Some(piece) = payload.piece()? {
+        while let Some(piece) = payload.next_chunk()? {
             each(&piece)?;
         }
         Ok(())
     }
 
     /// Returns a reader for the payload.
-    pub fn payload(&self) -> Payload {
-        Payload { snapshot: self.clone(), at: self.payload_at, hash: Xxh3::new() }
+    pub fn payload(&self) -> PayloadReader {
+        PayloadReader { snapshot: self.clone(), at: self.payload_offset, hash: Xxh3::new() }
     }
 
     /// Reads raw bytes of the file, including its header, for sending to a peer. A short read means
@@ -429,19 +435,19 @@ impl Snapshot {
 }
 
 /// A reader for a snapshot's payload. The data must not be trusted until the end has been reached.
-pub struct Payload {
+pub struct PayloadReader {
     snapshot: Snapshot,
     at: u64,
     hash: Xxh3,
 }
 
-impl Payload {
+impl PayloadReader {
     /// Returns the next 256 KiB, or `None` once the payload has been fully read and verified.
     ///
     /// # Errors
     ///
     /// Returns [`StorageError::SnapshotDamaged`] or [`StorageError::Io`].
-    pub fn piece(&mut self) -> Result<Option<Bytes>, StorageError> {
+    pub fn next_chunk(&mut self) -> Result<Option<Bytes>, StorageError> {
         let Self { snapshot, at, hash } = self;
         if *at >= snapshot.length {
             return match hash.digest128() == snapshot.payload_checksum {

@@ -3,8 +3,8 @@ use std::fs;
 use std::os::unix::fs::FileExt;
 
 use super::*;
+use crate::environment::RealDisk;
 use crate::raft::{LeaderId, LogId, Member, Membership, StoredMembership};
-use crate::seams::RealDisk;
 
 fn meta(index: u64) -> SnapshotMeta {
     let id = LogId::new(LeaderId { term: 3, node_id: 2 }, index);
@@ -16,9 +16,9 @@ fn meta(index: u64) -> SnapshotMeta {
 }
 
 fn new_store() -> (tempfile::TempDir, SnapshotStore) {
-    let folder = tempfile::tempdir().unwrap();
-    let store = SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
-    (folder, store)
+    let dir = tempfile::tempdir().unwrap();
+    let store = SnapshotStore::open(Arc::new(RealDisk::new(dir.path()))).unwrap();
+    (dir, store)
 }
 
 fn write(store: &SnapshotStore, index: u64, payload: &[u8]) -> Snapshot {
@@ -44,13 +44,13 @@ fn raw(snapshot: &Snapshot) -> Vec<u8> {
     bytes
 }
 
-fn files(folder: &tempfile::TempDir) -> Vec<String> {
-    RealDisk::new(folder.path()).list(SNAPSHOT_DIR).unwrap()
+fn files(dir: &tempfile::TempDir) -> Vec<String> {
+    RealDisk::new(dir.path()).list(SNAPSHOT_DIR).unwrap()
 }
 
 #[test]
 fn latest_snapshot_has_highest_log_index() {
-    let (folder, store) = new_store();
+    let (dir, store) = new_store();
     assert!(store.latest().unwrap().is_none());
     for index in [9, 100, 10] {
         write(&store, index, format!("state at {index}").as_bytes());
@@ -58,13 +58,13 @@ fn latest_snapshot_has_highest_log_index() {
     let latest = store.latest().unwrap().unwrap();
     assert_eq!(latest.meta, meta(100));
     assert_eq!(payload(&latest).unwrap(), b"state at 100");
-    let reopened = SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
+    let reopened = SnapshotStore::open(Arc::new(RealDisk::new(dir.path()))).unwrap();
     assert_eq!(reopened.latest().unwrap().unwrap().meta, meta(100));
 }
 
 #[test]
 fn empty_snapshot_can_be_stored() {
-    let (_folder, store) = new_store();
+    let (_dir, store) = new_store();
     let nothing = SnapshotMeta { last_log_id: None, last_membership: Default::default() };
     store.writer(&nothing).unwrap().finish().unwrap();
     let latest = store.latest().unwrap().unwrap();
@@ -73,35 +73,35 @@ fn empty_snapshot_can_be_stored() {
 
 #[test]
 fn removed_snapshots_stay_readable_while_open() {
-    let (folder, store) = new_store();
+    let (dir, store) = new_store();
     let old = write(&store, 1, b"old");
     let new = write(&store, 2, b"new");
     let newest = write(&store, 3, b"newest");
     store.remove_older_than(&new).unwrap();
-    assert_eq!(files(&folder), [name(&new.meta), name(&newest.meta)]);
+    assert_eq!(files(&dir), [name(&new.meta), name(&newest.meta)]);
     assert_eq!(payload(&old).unwrap(), b"old");
 }
 
 #[test]
 fn unfinished_snapshot_is_discarded() {
-    let (folder, store) = new_store();
+    let (dir, store) = new_store();
     let mut writer = store.writer(&meta(1)).unwrap();
     writer.write(b"half").unwrap();
     assert!(store.latest().unwrap().is_none());
-    assert_eq!(files(&folder).len(), 1);
+    assert_eq!(files(&dir).len(), 1);
     drop(writer);
-    assert_eq!(files(&folder).len(), 0);
+    assert_eq!(files(&dir).len(), 0);
 
     // A file left by a crash.
-    fs::write(folder.path().join(SNAPSHOT_DIR).join("1.snap.0.tmp"), b"half").unwrap();
-    SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
-    assert_eq!(files(&folder).len(), 0);
+    fs::write(dir.path().join(SNAPSHOT_DIR).join("1.snap.0.tmp"), b"half").unwrap();
+    SnapshotStore::open(Arc::new(RealDisk::new(dir.path()))).unwrap();
+    assert_eq!(files(&dir).len(), 0);
 }
 
 #[test]
 fn peer_receives_identical_file() {
-    let (_folder, store) = new_store();
-    let (folder, peer) = new_store();
+    let (_dir, store) = new_store();
+    let (dir, peer) = new_store();
     let sent = write(&store, 5, &[7; 1_000]);
     let mut receiver = peer.receiver().unwrap();
     for piece in raw(&sent).chunks(300) {
@@ -112,36 +112,36 @@ fn peer_receives_identical_file() {
     assert_eq!(received.meta, sent.meta);
     assert_eq!(raw(&received), raw(&sent));
     assert!(peer.latest().unwrap().is_none(), "not visible until Raft has installed the snapshot");
-    received.keep().unwrap();
-    assert_eq!(files(&folder), [name(&sent.meta)]);
+    received.persist().unwrap();
+    assert_eq!(files(&dir), [name(&sent.meta)]);
     assert_eq!(raw(&received), raw(&sent));
 }
 
 #[test]
 fn snapshot_rejected_by_raft_leaves_no_file() {
-    let (_folder, store) = new_store();
-    let (folder, peer) = new_store();
+    let (_dir, store) = new_store();
+    let (dir, peer) = new_store();
     let mut receiver = peer.receiver().unwrap();
     receiver.write(&raw(&write(&store, 5, &[7; 1_000]))).unwrap();
     drop(receiver.finish().unwrap());
-    assert_eq!(files(&folder).len(), 0);
+    assert_eq!(files(&dir).len(), 0);
 }
 
 #[test]
 fn any_corrupt_byte_is_detected() {
-    let (folder, store) = new_store();
+    let (dir, store) = new_store();
     let snapshot = write(&store, 5, b"the state of the contact centre");
-    let good = raw(&snapshot);
-    let path = folder.path().join(SNAPSHOT_DIR).join(name(&snapshot.meta));
+    let original = raw(&snapshot);
+    let path = dir.path().join(SNAPSHOT_DIR).join(name(&snapshot.meta));
     let file = fs::OpenOptions::new().write(true).open(path).unwrap();
-    for at in 0..good.len() {
-        file.write_all_at(&[good[at] ^ 0x20], at as u64).unwrap();
+    for at in 0..original.len() {
+        file.write_all_at(&[original[at] ^ 0x20], at as u64).unwrap();
         let read = store.latest().and_then(|latest| payload(&latest.unwrap()));
         let error = read.unwrap_err();
         assert_eq!(error.code(), "E-SNAPSHOT-DAMAGED", "byte {at}");
-        file.write_all_at(&good[at..=at], at as u64).unwrap();
+        file.write_all_at(&original[at..=at], at as u64).unwrap();
     }
-    for length in (0..good.len()).rev() {
+    for length in (0..original.len()).rev() {
         file.set_len(length as u64).unwrap();
         let read = store.latest().and_then(|latest| payload(&latest.unwrap()));
         assert_eq!(read.unwrap_err().code(), "E-SNAPSHOT-DAMAGED", "{length} bytes");
@@ -150,28 +150,28 @@ fn any_corrupt_byte_is_detected() {
 
 #[test]
 fn corrupt_received_snapshot_is_not_published() {
-    let (_folder, store) = new_store();
-    let good = raw(&write(&store, 5, b"the state of the contact centre"));
-    let (folder, peer) = new_store();
+    let (_dir, store) = new_store();
+    let original = raw(&write(&store, 5, b"the state of the contact centre"));
+    let (dir, peer) = new_store();
     let receive = |bytes: &[u8]| {
         let mut receiver = peer.receiver().unwrap();
         receiver.write(bytes).unwrap();
         receiver.finish().map(drop).unwrap_err()
     };
-    for at in 0..good.len() {
-        let mut bytes = good.clone();
+    for at in 0..original.len() {
+        let mut bytes = original.clone();
         bytes[at] ^= 0x20;
         assert_eq!(receive(&bytes).code(), "E-SNAPSHOT-REFUSED", "byte {at}");
-        assert_eq!(receive(&good[..at]).code(), "E-SNAPSHOT-REFUSED", "{at} bytes");
+        assert_eq!(receive(&original[..at]).code(), "E-SNAPSHOT-REFUSED", "{at} bytes");
     }
-    assert_eq!(files(&folder).len(), 0);
+    assert_eq!(files(&dir).len(), 0);
     assert!(peer.latest().unwrap().is_none());
 }
 
 /// Existing disks depend on this encoding.
 #[test]
 fn snapshot_encoding_is_stable() {
-    let (_folder, store) = new_store();
+    let (_dir, store) = new_store();
     let bytes = raw(&write(&store, 5, b"hi"));
     let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
     assert_eq!(

@@ -7,15 +7,17 @@ use acd::ids::{AgentId, PrincipalId, SessionEpoch};
 use proto::api::v1::desktop_event::Why;
 use proto::api::v1::{DesktopEvent, IngressEvent};
 
-use super::{Connected, OpenSession, STREAMS_PER_INGRESS_MAX, Stream, StreamRejection, index_of};
+use super::{
+    Connections, OpenSession, STREAMS_PER_INGRESS_MAX, StreamRejection, StreamSlot, index_of,
+};
 use crate::streams::desktop_view::{self, DesktopView};
 use crate::streams::outbox::Outbox;
 
 // -- Sessions -----------------------------------------------------------------------------------
 
 /// A login in progress. On drop, any session that it opened without a stream is reported as lost.
-pub(in crate::streams) struct Joining {
-    connected: Arc<Connected>,
+pub(in crate::streams) struct LoginGuard {
+    connections: Arc<Connections>,
     agent: AgentId,
     /// Whether a login was sent and its outcome is unknown.
     in_doubt: bool,
@@ -23,24 +25,24 @@ pub(in crate::streams) struct Joining {
     session: Option<SessionEpoch>,
 }
 
-impl Connected {
+impl Connections {
     /// Registers a login attempt. Must be called before the login is sent.
-    pub(in crate::streams) fn joining(self: &Arc<Self>, agent: AgentId) -> Joining {
-        *self.routes().joining.entry(agent.clone()).or_default() += 1;
-        Joining { connected: self.clone(), agent, in_doubt: false, session: None }
+    pub(in crate::streams) fn begin_login(self: &Arc<Self>, agent: AgentId) -> LoginGuard {
+        *self.table().logging_in.entry(agent.clone()).or_default() += 1;
+        LoginGuard { connections: self.clone(), agent, in_doubt: false, session: None }
     }
 }
 
-impl Joining {
+impl LoginGuard {
     /// Records that the login is being sent or resent.
-    pub(in crate::streams) fn sent(&mut self) {
+    pub(in crate::streams) fn mark_sent(&mut self) {
         self.in_doubt = true;
     }
 
     /// Records that a login's outcome will remain unknown.
-    pub(in crate::streams) fn doubt(&self) {
-        let mut routes = self.connected.routes();
-        routes.record_in_doubt_login(self.connected.state.view().centre(), &self.agent);
+    pub(in crate::streams) fn mark_in_doubt(&self) {
+        let mut routes = self.connections.table();
+        routes.record_in_doubt_login(self.connections.state.view().centre(), &self.agent);
     }
 
     /// Records that the last login attempt failed.
@@ -48,7 +50,7 @@ impl Joining {
         self.in_doubt = false;
     }
 
-    pub(in crate::streams) fn opened(&mut self, epoch: SessionEpoch) {
+    pub(in crate::streams) fn on_opened(&mut self, epoch: SessionEpoch) {
         self.in_doubt = false;
         self.session = Some(epoch);
     }
@@ -59,14 +61,14 @@ impl Joining {
     /// # Errors
     ///
     /// Returns the reason if the session has already ended.
-    pub(in crate::streams) fn take_place(
+    pub(in crate::streams) fn register(
         mut self,
         outbox: Arc<Outbox<DesktopEvent>>,
     ) -> Result<SessionGuard, Why> {
         // The session was never opened.
         let epoch = self.session.ok_or(Why::Lost)?;
-        let connected = self.connected.clone();
-        let mut routes = connected.routes();
+        let connected = self.connections.clone();
+        let mut routes = connected.table();
         if routes.is_closed {
             // Release the lock first: dropping `self` needs it to report the session as lost.
             drop(routes);
@@ -75,7 +77,7 @@ impl Joining {
         let placed = {
             let view = connected.state.view();
             let (centre, index) = (view.centre(), index_of(&view));
-            desktop_view::present(centre, &self.agent, epoch)
+            desktop_view::connected_agent(centre, &self.agent, epoch)
                 .map_err(|why| why.unwrap_or(Why::Lost))
                 .map(|agent| (DesktopView::open(centre, index, agent, epoch), index))
         };
@@ -90,44 +92,44 @@ impl Joining {
         self.session = None;
         routes.end_session(&self.agent, index, Why::TakenOver, None);
         outbox.replace_queued(opened);
-        routes.sessions.insert(self.agent.clone(), OpenSession { epoch, shown, outbox });
-        routes.taken += 1;
+        routes.sessions.insert(self.agent.clone(), OpenSession { epoch, view: shown, outbox });
+        routes.slots_used += 1;
         drop(routes);
         Ok(SessionGuard {
-            connected: self.connected.clone(),
+            connections: self.connections.clone(),
             agent: self.agent.clone(),
             epoch,
-            is_over: false,
+            has_ended: false,
         })
     }
 }
 
-impl Drop for Joining {
+impl Drop for LoginGuard {
     fn drop(&mut self) {
-        let mut routes = self.connected.routes();
-        if let Some(under_way) = routes.joining.get_mut(&self.agent) {
-            *under_way -= 1;
-            if *under_way == 0 {
-                routes.joining.remove(&self.agent);
+        let mut routes = self.connections.table();
+        if let Some(in_flight) = routes.logging_in.get_mut(&self.agent) {
+            *in_flight -= 1;
+            if *in_flight == 0 {
+                routes.logging_in.remove(&self.agent);
             }
         }
         if let Some(epoch) = self.session {
-            self.connected.reports.on_session_lost(self.agent.clone(), epoch);
+            self.connections.reports.on_session_lost(self.agent.clone(), epoch);
         }
-        let view = self.connected.state.view();
+        let view = self.connections.state.view();
         if self.in_doubt {
             routes.record_in_doubt_login(view.centre(), &self.agent);
         }
-        routes.check_in_doubt_login(&self.connected, view.centre(), &self.agent);
+        routes.check_in_doubt_login(&self.connections, view.centre(), &self.agent);
     }
 }
 
 /// A session's slot. Dropping it reports the session as lost, unless the session has already ended.
 pub(in crate::streams) struct SessionGuard {
-    connected: Arc<Connected>,
+    connections: Arc<Connections>,
     agent: AgentId,
     epoch: SessionEpoch,
-    is_over: bool,
+    has_ended: bool,
 }
 
 impl SessionGuard {
@@ -137,21 +139,21 @@ impl SessionGuard {
 
     /// Records that the cluster already knows that the session has ended.
     pub(in crate::streams) fn mark_logged_out(&mut self) {
-        self.is_over = true;
+        self.has_ended = true;
     }
 }
 
 impl Drop for SessionGuard {
     fn drop(&mut self) {
-        let mut routes = self.connected.routes();
-        routes.taken -= 1;
+        let mut routes = self.connections.table();
+        routes.slots_used -= 1;
         if routes.sessions.get(&self.agent).is_none_or(|open| open.epoch != self.epoch) {
             return; // Ended from here.
         }
         routes.sessions.remove(&self.agent);
-        if !self.is_over {
+        if !self.has_ended {
             tracing::debug!(agent = %self.agent, epoch = self.epoch.0, "session lost: session stream disconnected");
-            self.connected.reports.on_session_lost(self.agent.clone(), self.epoch);
+            self.connections.reports.on_session_lost(self.agent.clone(), self.epoch);
         }
     }
 }
@@ -160,22 +162,22 @@ impl Drop for SessionGuard {
 
 /// An ingress stream that is being opened.
 pub(in crate::streams) struct AttachGuard {
-    connected: Arc<Connected>,
+    connections: Arc<Connections>,
     ingress: PrincipalId,
     in_doubt: bool,
 }
 
-impl Connected {
+impl Connections {
     /// Registers an attach attempt. Must be called before the stream is reported to the cluster.
     ///
     /// # Errors
     ///
     /// Fails if the ingress has too many streams or the node is shutting down.
-    pub(in crate::streams) fn attaching(
+    pub(in crate::streams) fn begin_attach(
         self: &Arc<Self>,
         ingress: PrincipalId,
     ) -> Result<AttachGuard, StreamRejection> {
-        let mut routes = self.routes();
+        let mut routes = self.table();
         if routes.is_closed {
             return Err(StreamRejection::Closed);
         }
@@ -186,7 +188,7 @@ impl Connected {
         front_end.attaching += 1;
         drop(routes);
         self.reports.cancel_stream_report(&ingress);
-        Ok(AttachGuard { connected: self.clone(), ingress, in_doubt: false })
+        Ok(AttachGuard { connections: self.clone(), ingress, in_doubt: false })
     }
 
     /// Runs `act` if the ingress has no open or opening stream here, holding a lock that prevents
@@ -194,12 +196,12 @@ impl Connected {
     pub(in crate::streams) fn run_if_no_streams(
         &self,
         ingress: &PrincipalId,
-        act: impl FnOnce(),
+        action: impl FnOnce(),
     ) -> bool {
-        let routes = self.routes();
+        let routes = self.table();
         let is_without = !routes.ingresses.contains_key(ingress);
         if is_without {
-            act();
+            action();
         }
         is_without
     }
@@ -207,23 +209,23 @@ impl Connected {
 
 impl AttachGuard {
     /// Records that the stream is being reported to the cluster.
-    pub(in crate::streams) fn sent(&mut self) {
+    pub(in crate::streams) fn mark_sent(&mut self) {
         self.in_doubt = true;
     }
 
     /// Records that the report's outcome is known.
-    pub(in crate::streams) fn answered(&mut self) {
+    pub(in crate::streams) fn mark_resolved(&mut self) {
         self.in_doubt = false;
     }
 
     /// Registers the stream, so that further events go to `outbox`. The entry that attached it must
     /// already be applied. Returns `None` if it is no longer attached.
-    pub(in crate::streams) fn take_place(
+    pub(in crate::streams) fn register(
         self,
         outbox: Arc<Outbox<IngressEvent>>,
     ) -> Option<StreamGuard> {
-        let connected = self.connected.clone();
-        let mut routes = connected.routes();
+        let connected = self.connections.clone();
+        let mut routes = connected.table();
         let (is_attached, after) = {
             let view = connected.state.view();
             (connected.is_attached(view.centre(), &self.ingress), index_of(&view))
@@ -233,13 +235,13 @@ impl AttachGuard {
             return None;
         }
         routes.last_stream += 1;
-        routes.taken += 1;
+        routes.slots_used += 1;
         let number = routes.last_stream;
-        let front_end = routes.ingresses.entry(self.ingress.clone()).or_default();
-        front_end.streams.push(Stream { number, after, outbox });
+        let ingress = routes.ingresses.entry(self.ingress.clone()).or_default();
+        ingress.streams.push(StreamSlot { number, after, outbox });
         drop(routes);
         Some(StreamGuard {
-            connected: self.connected.clone(),
+            connections: self.connections.clone(),
             ingress: self.ingress.clone(),
             number,
         })
@@ -248,15 +250,16 @@ impl AttachGuard {
 
 impl Drop for AttachGuard {
     fn drop(&mut self) {
-        let mut routes = self.connected.routes();
+        let mut routes = self.connections.table();
         // A principal without roles cannot attach.
-        let has_roles = || self.connected.state.view().centre().principal(&self.ingress).is_some();
+        let has_roles =
+            || self.connections.state.view().centre().principal(&self.ingress).is_some();
         if self.in_doubt && has_roles() {
-            routes.doubtful_ingresses.insert(self.ingress.clone());
+            routes.in_doubt_ingresses.insert(self.ingress.clone());
         }
-        if let Some(front_end) = routes.ingresses.get_mut(&self.ingress) {
-            front_end.attaching -= 1;
-            routes.on_stream_closed(&self.connected.reports, &self.ingress);
+        if let Some(ingress) = routes.ingresses.get_mut(&self.ingress) {
+            ingress.attaching -= 1;
+            routes.on_stream_closed(&self.connections.reports, &self.ingress);
         }
     }
 }
@@ -264,21 +267,21 @@ impl Drop for AttachGuard {
 /// A stream's slot. When an ingress's last guard on this node is dropped, the ingress is reported
 /// as detached.
 pub(in crate::streams) struct StreamGuard {
-    connected: Arc<Connected>,
+    connections: Arc<Connections>,
     ingress: PrincipalId,
     number: u64,
 }
 
 impl Drop for StreamGuard {
     fn drop(&mut self) {
-        let mut routes = self.connected.routes();
-        routes.taken -= 1;
+        let mut routes = self.connections.table();
+        routes.slots_used -= 1;
         let Some(front_end) = routes.ingresses.get_mut(&self.ingress) else { return };
         let before = front_end.streams.len();
         front_end.streams.retain(|stream| stream.number != self.number);
         if front_end.streams.len() < before {
             tracing::debug!(ingress = %self.ingress, "ingress stream closed");
-            routes.on_stream_closed(&self.connected.reports, &self.ingress);
+            routes.on_stream_closed(&self.connections.reports, &self.ingress);
         }
     }
 }

@@ -12,7 +12,7 @@ use acd::config::{AgentConfig, Assignment, Capacity, Grade, QueueConfig};
 use acd::ids::{AgentId, ContactId, NodeId, OfferToken, QueueId, SiteId};
 use acd::reply::Reply;
 use acd::roles::Role;
-use node::api::SESSION;
+use node::api::SESSION_METADATA_KEY;
 use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::administration_client::AdministrationClient;
@@ -26,15 +26,15 @@ use proto::stored::v1::{contact_command, submission};
 use tonic::{Code, Request, Response, Status};
 
 /// Three sites with two queues, three agents and one principal of each kind.
-pub struct Centre {
+pub struct TestCentre {
     pub cluster: Cluster,
     /// Connections for unary calls.
-    channels: Mutex<BTreeMap<(u64, String), Net>>,
+    channels: Mutex<BTreeMap<(u64, String), TestChannel>>,
 }
 
-impl Centre {
+impl TestCentre {
     pub async fn open(settings: &str) -> Self {
-        let cluster = Cluster::found(settings).await;
+        let cluster = Cluster::bootstrap(settings).await;
         let centre = Self { cluster, channels: Mutex::default() };
         for command in [
             put_queue("billing"),
@@ -54,39 +54,39 @@ impl Centre {
             centre.cluster.grant(who, &[role], site).await;
         }
         // Wait until all nodes know the roles.
-        centre.cluster.agree().await;
+        centre.cluster.assert_converged().await;
         centre
     }
 
     /// Returns the connection shared by all of a principal's calls to a node.
-    fn shared(&self, number: u64, who: &str) -> Net {
+    fn shared_channel(&self, number: u64, who: &str) -> TestChannel {
         let mut channels = self.channels.lock().unwrap();
-        let known = channels.entry((number, who.to_owned()));
-        known.or_insert_with(|| self.channel(number, who)).clone()
+        let entry = channels.entry((number, who.to_owned()));
+        entry.or_insert_with(|| self.channel(number, who)).clone()
     }
 
     /// Opens a dedicated connection.
-    pub fn channel(&self, number: u64, who: &str) -> Net {
+    pub fn channel(&self, number: u64, who: &str) -> TestChannel {
         self.cluster.channel(number, &self.cluster.identity(who))
     }
 
-    pub fn contacts(&self, number: u64, who: &str) -> ContactsClient<Net> {
-        ContactsClient::with_origin(self.shared(number, who), origin())
+    pub fn contacts(&self, number: u64, who: &str) -> ContactsClient<TestChannel> {
+        ContactsClient::with_origin(self.shared_channel(number, who), origin())
     }
 
-    pub fn work(&self, number: u64, who: &str) -> WorkClient<Net> {
-        WorkClient::with_origin(self.shared(number, who), origin())
+    pub fn work(&self, number: u64, who: &str) -> WorkClient<TestChannel> {
+        WorkClient::with_origin(self.shared_channel(number, who), origin())
     }
 
-    pub fn administration(&self, number: u64, who: &str) -> AdministrationClient<Net> {
-        AdministrationClient::with_origin(self.shared(number, who), origin())
+    pub fn administration(&self, number: u64, who: &str) -> AdministrationClient<TestChannel> {
+        AdministrationClient::with_origin(self.shared_channel(number, who), origin())
     }
 
-    pub fn reads(&self, number: u64, who: &str) -> ReadsClient<Net> {
-        ReadsClient::with_origin(self.shared(number, who), origin())
+    pub fn reads(&self, number: u64, who: &str) -> ReadsClient<TestChannel> {
+        ReadsClient::with_origin(self.shared_channel(number, who), origin())
     }
 
-    pub fn watches(&self, number: u64, who: &str) -> WatchesClient<Net> {
+    pub fn watches(&self, number: u64, who: &str) -> WatchesClient<TestChannel> {
         WatchesClient::with_origin(self.channel(number, who), origin())
     }
 
@@ -94,7 +94,9 @@ impl Centre {
     pub async fn configure(&self, command: ConfigCommand) {
         let request = Some(request());
         let reply = committed(async || {
-            let submission::Command::Config(command) = choice(command.clone()) else { panic!() };
+            let submission::Command::Config(command) = stored_command(command.clone()) else {
+                panic!()
+            };
             let request = api::ConfigureRequest {
                 request: request.clone(),
                 reason: None,
@@ -104,7 +106,7 @@ impl Centre {
         });
         assert!(matches!(reply.await, Reply::Revised { .. }));
         // Tests may read the result from any node.
-        self.cluster.agree().await;
+        self.cluster.assert_converged().await;
     }
 
     /// Submits a command that has no unary method to a node.
@@ -114,7 +116,7 @@ impl Centre {
 
     /// Logs an agent in at a node and makes them ready. Returns the session epoch.
     pub async fn log_in(&self, number: u64, who: &str) -> u64 {
-        self.cluster.serving(number).await;
+        self.cluster.wait_serving(number).await;
         let agent = AgentId::new(who).unwrap();
         let log_in = AgentCommand::LogIn { agent: agent.clone(), node: NodeId(number) };
         let Reply::LoggedIn { epoch, .. } = self.submit(number, who, log_in).await else {
@@ -142,14 +144,14 @@ impl Centre {
     pub async fn contact(&self, id: &str) -> api::GetContactResponse {
         let contact = id.to_owned();
         let request = api::GetContactRequest { linearizable: true, contact };
-        patiently(async || self.reads(1, "vera").get_contact(request.clone()).await).await
+        with_retry(async || self.reads(1, "vera").get_contact(request.clone()).await).await
     }
 
     /// Waits until a contact is offered and returns the offer token. Offers may be delayed while a
     /// site is briefly suspect.
     pub async fn token(&self, id: &str) -> u64 {
         let offered = async || Some(self.contact(id).await.live.unwrap().with?.token);
-        answered("it is offered", offered).await
+        wait_for("it is offered", offered).await
     }
 
     /// Has an agent accept the offered call and be connected.
@@ -162,7 +164,7 @@ impl Centre {
     }
 }
 
-pub fn choice(command: impl Into<Command>) -> submission::Command {
+pub fn stored_command(command: impl Into<Command>) -> submission::Command {
     let encoded = encode_submission(&submission("any", command));
     stored::Submission::decode(&*encoded).unwrap().command.unwrap()
 }
@@ -192,7 +194,8 @@ pub fn call(id: &str, queue: &str) -> stored::Enqueue {
         QueueId::new(queue).unwrap(),
         Kind::Voice,
     );
-    let submission::Command::Contact(command) = choice(ContactCommand::Enqueue(enqueue)) else {
+    let submission::Command::Contact(command) = stored_command(ContactCommand::Enqueue(enqueue))
+    else {
         panic!()
     };
     let Some(contact_command::Command::Enqueue(enqueue)) = command.command else { panic!() };
@@ -200,9 +203,9 @@ pub fn call(id: &str, queue: &str) -> stored::Enqueue {
 }
 
 /// Retries a request while the node is unavailable.
-pub async fn patiently<T>(mut ask: impl AsyncFnMut() -> Result<Response<T>, Status>) -> T {
-    answered("the node can tell", async || match ask().await {
-        Ok(told) => Some(told.into_inner()),
+pub async fn with_retry<T>(mut attempt: impl AsyncFnMut() -> Result<Response<T>, Status>) -> T {
+    wait_for("the node can tell", async || match attempt().await {
+        Ok(response) => Some(response.into_inner()),
         Err(status) if status.code() == Code::Unavailable => None,
         Err(status) => panic!("{status:?}"),
     })
@@ -211,9 +214,9 @@ pub async fn patiently<T>(mut ask: impl AsyncFnMut() -> Result<Response<T>, Stat
 
 /// Retries a command until it is committed. Its request id makes this idempotent.
 pub async fn committed(
-    mut ask: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
+    mut attempt: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
 ) -> Reply {
-    answered("carried out", async || match ask().await.unwrap().into_inner().answer.unwrap() {
+    wait_for("carried out", async || match attempt().await.unwrap().into_inner().answer.unwrap() {
         Outcome::Committed(committed) => {
             assert!(committed.index > 0);
             Some(reply_from_stored(committed.reply.unwrap()).unwrap())
@@ -256,6 +259,6 @@ pub async fn invalid<T: std::fmt::Debug>(
 /// Builds an agent's request with its session header.
 pub fn in_session<M>(session: u64, message: M) -> Request<M> {
     let mut request = Request::new(message);
-    request.metadata_mut().insert(SESSION, session.to_string().parse().unwrap());
+    request.metadata_mut().insert(SESSION_METADATA_KEY, session.to_string().parse().unwrap());
     request
 }

@@ -2,7 +2,7 @@
 
 use acd::codec::encode_submission;
 use acd::command::{
-    AgentCommand, ClusterCommand, ConfigCommand, ContactCommand, Overhearing, SiteCommand,
+    AgentCommand, ClusterCommand, ConfigCommand, ContactCommand, MonitorMode, SiteCommand,
     Submission, WorkCommand,
 };
 use acd::config::{Phone, PhoneName, SiteConfig};
@@ -11,8 +11,8 @@ use acd::reply::Reply;
 use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::time::LogTime;
-use node::api::SESSION;
-use node::seams::{SystemClock, WallClock};
+use node::api::SESSION_METADATA_KEY;
+use node::environment::{SystemClock, WallClock};
 use node::submit::Answer;
 use proto::CONTACT_OVER;
 use proto::api::v1 as api;
@@ -26,7 +26,7 @@ use crate::common::*;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unary_calls_cover_contact_lifecycle() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let session = centre.log_in(1, "anna").await;
     let Reply::Enqueued { seq, .. } = centre.enqueue("c1", "billing").await else { panic!() };
     let Reply::Enqueued { seq: again, .. } = centre.enqueue("c1", "billing").await else {
@@ -37,12 +37,12 @@ async fn unary_calls_cover_contact_lifecycle() {
 
     // An agent must name a session, whereas a gateway manages sessions itself.
     let accept = work_command::Accept { contact: contact.clone(), token };
-    let (index, code, words) = refused(centre.work(3, "anna").accept(accept.clone())).await;
+    let (index, code, message) = refused(centre.work(3, "anna").accept(accept.clone())).await;
     assert_eq!((index, &*code), (0, "session-missing"));
-    assert!(words.contains(SESSION), "{words}");
-    let mut odd = Request::new(accept.clone());
-    odd.metadata_mut().insert(SESSION, "first".parse().unwrap());
-    assert_eq!(refused(centre.work(3, "anna").accept(odd)).await.1, "malformed");
+    assert!(message.contains(SESSION_METADATA_KEY), "{message}");
+    let mut malformed = Request::new(accept.clone());
+    malformed.metadata_mut().insert(SESSION_METADATA_KEY, "first".parse().unwrap());
+    assert_eq!(refused(centre.work(3, "anna").accept(malformed)).await.1, "malformed");
     let stale = in_session(session + 1_000_000, accept.clone());
     assert_eq!(refused(centre.work(3, "anna").accept(stale)).await.1, "stale-session");
     let anna = async || centre.work(3, "anna").accept(in_session(session, accept.clone())).await;
@@ -52,15 +52,17 @@ async fn unary_calls_cover_contact_lifecycle() {
     let id = ContactId::new("c1").unwrap();
     let command = WorkCommand::Accept { contact: id, token: OfferToken(token) };
     let without = Submission::new(PrincipalId::new("anna").unwrap(), command.into());
-    let answer = centre.cluster.ask(3, &centre.cluster.identity("anna"), &without).await;
+    let answer = centre.cluster.submit(3, &centre.cluster.identity("anna"), &without).await;
     assert!(
-        matches!(&answer, Answer::Refused { code, .. } if code == "session-missing"),
+        matches!(&answer, Answer::Rejected { code, .. } if code == "session-missing"),
         "{answer:?}"
     );
     // A lagging node may not know a gateway's roles yet, so it reports unavailability instead of
     // rejecting.
-    let nobody = Submission { principal: PrincipalId::new("nobody").unwrap(), ..without };
-    let answer = centre.cluster.ask(3, &centre.cluster.identity("nobody"), &nobody).await;
+    let unknown_principal =
+        Submission { principal: PrincipalId::new("nobody").unwrap(), ..without };
+    let answer =
+        centre.cluster.submit(3, &centre.cluster.identity("nobody"), &unknown_principal).await;
     assert!(matches!(&answer, Answer::Unavailable { .. }), "{answer:?}");
     let desk = async || centre.work(2, "desk").accept(accept.clone()).await;
     assert_eq!(committed(desk).await, Reply::Accepted { bridging: true });
@@ -112,7 +114,7 @@ async fn unary_calls_cover_contact_lifecycle() {
     assert_eq!(centre.contact("c2").await.live, None);
 
     // The state machine rejects a stale token and reports the current one.
-    for (index, code, words) in [
+    for (index, code, message) in [
         refused(
             centre
                 .contacts(1, "edge")
@@ -128,19 +130,19 @@ async fn unary_calls_cover_contact_lifecycle() {
     ] {
         assert!(index > 0);
         assert_eq!(code, "stale-token");
-        assert!(words.contains("is closed"), "{words}");
+        assert!(message.contains("is closed"), "{message}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
     /// Returns the reply, and whether the response flags the contact as closed.
-    async fn told(
-        mut ask: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
+    async fn reply_and_closed(
+        mut request: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
     ) -> (Reply, bool) {
         let mut is_over = false;
         let reply = committed(async || {
-            let answer = ask().await?;
+            let answer = request().await?;
             is_over = answer.metadata().contains_key(CONTACT_OVER);
             if let Some(api::answer::Answer::Committed(committed)) = &answer.get_ref().answer {
                 assert_eq!(committed.over, is_over);
@@ -151,7 +153,7 @@ async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
         (reply, is_over)
     }
 
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.log_in(1, "anna").await;
     centre.enqueue("c1", "billing").await;
     centre.talk("anna", "c1").await;
@@ -162,10 +164,10 @@ async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
     let promised = async || centre.work(3, "desk").call_back_at(promise.clone()).await;
     let new = call("c2", "billing");
     let enqueued = async || centre.contacts(3, "edge").enqueue(new.clone()).await;
-    let first = (told(promised).await, told(enqueued).await);
+    let first = (reply_and_closed(promised).await, reply_and_closed(enqueued).await);
     assert!(!first.0.1 && !first.1.1, "{first:?}");
     assert_eq!(
-        (told(promised).await, told(enqueued).await),
+        (reply_and_closed(promised).await, reply_and_closed(enqueued).await),
         first,
         "a retry before the end gets the original response"
     );
@@ -174,19 +176,22 @@ async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
     committed(async || centre.contacts(2, "edge").withdraw_callback(withdraw.clone()).await).await;
     centre.hang_up("c2").await;
     // The other nodes apply this slightly later.
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     let ((promise, _), (new, _)) = first;
-    assert_eq!((told(promised).await, told(enqueued).await), ((promise, true), (new, true)));
+    assert_eq!(
+        (reply_and_closed(promised).await, reply_and_closed(enqueued).await),
+        ((promise, true), (new, true))
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let path = "/quorumcall.api.v1.Contacts/Enqueue takes one of the roles ingress, gateway";
-    let words = denied(centre.contacts(2, "vera").enqueue(call("c1", "billing"))).await;
-    assert_eq!(words, format!("{path}; vera has viewer"));
-    let words = denied(centre.contacts(2, "nobody").enqueue(call("c1", "billing"))).await;
-    assert_eq!(words, format!("{path}; nobody has no roles known to this node"));
+    let message = denied(centre.contacts(2, "vera").enqueue(call("c1", "billing"))).await;
+    assert_eq!(message, format!("{path}; vera has viewer"));
+    let message = denied(centre.contacts(2, "nobody").enqueue(call("c1", "billing"))).await;
+    assert_eq!(message, format!("{path}; nobody has no roles known to this node"));
     denied(centre.reads(1, "edge").get_cluster(api::GetClusterRequest::default())).await;
     denied(centre.reads(1, "anna").get_cluster(api::GetClusterRequest::default())).await;
     denied(centre.watches(1, "edge").watch(api::WatchRequest::default())).await;
@@ -201,19 +206,19 @@ async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
         expected: None,
     };
     centre.configure(grant(&[Role::Viewer])).await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     let cluster = centre.reads(2, "nobody").get_cluster(api::GetClusterRequest::default()).await;
     assert_eq!(cluster.unwrap().into_inner().cluster.unwrap().name, "Test");
     centre.configure(grant(&[])).await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     denied(centre.reads(2, "nobody").get_cluster(api::GetClusterRequest::default())).await;
 
     // A malformed id gets a command rejected, and makes a read an invalid argument.
-    let (index, code, words) =
+    let (index, code, message) =
         refused(centre.contacts(1, "edge").enqueue(call("a b", "billing"))).await;
-    assert_eq!((index, &*code, &*words), (0, "invalid-id", "\"a b\" is not a contact id"));
-    let nowhere = stored::Enqueue { queue: "Billing".into(), ..call("c1", "billing") };
-    assert_eq!(refused(centre.contacts(1, "edge").enqueue(nowhere)).await.1, "invalid-id");
+    assert_eq!((index, &*code, &*message), (0, "invalid-id", "\"a b\" is not a contact id"));
+    let invalid_queue = stored::Enqueue { queue: "Billing".into(), ..call("c1", "billing") };
+    assert_eq!(refused(centre.contacts(1, "edge").enqueue(invalid_queue)).await.1, "invalid-id");
     let mut reads = centre.reads(1, "vera");
     let contact = "a b".to_owned();
     let get = api::GetContactRequest { linearizable: false, contact: contact.clone() };
@@ -225,8 +230,8 @@ async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
     let list = api::ListQueuesRequest { queue: Some("!".into()), ..Default::default() };
     invalid(reads.list_queues(list)).await;
     let list = api::ListAgentsRequest { presence: Some("gone".into()), ..Default::default() };
-    let words = invalid(reads.list_agents(list)).await;
-    assert_eq!(words, "presence must be one of: offline, ready, not-ready, unreachable");
+    let message = invalid(reads.list_agents(list)).await;
+    assert_eq!(message, "presence must be one of: offline, ready, not-ready, unreachable");
     let list = api::ListAgentsRequest { page_size: 1_001, ..Default::default() };
     assert_eq!(invalid(reads.list_agents(list)).await, "the page size must be at most 1000 rows");
     let list = api::ListContactsRequest { stage: Some("lost".into()), ..Default::default() };
@@ -287,21 +292,21 @@ async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn admin_methods_require_request_id_and_matching_command() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.log_in(1, "anna").await;
-    let config = |command: ConfigCommand| match choice(command) {
+    let config = |command: ConfigCommand| match stored_command(command) {
         submission::Command::Config(command) => Some(command),
         _ => panic!(),
     };
-    let agent = |command: AgentCommand| match choice(command) {
+    let agent = |command: AgentCommand| match stored_command(command) {
         submission::Command::Agent(command) => Some(command),
         _ => panic!(),
     };
-    let site = |command: SiteCommand| match choice(command) {
+    let site = |command: SiteCommand| match stored_command(command) {
         submission::Command::Site(command) => Some(command),
         _ => panic!(),
     };
-    let contact = |command: ContactCommand| match choice(command) {
+    let contact = |command: ContactCommand| match stored_command(command) {
         submission::Command::Contact(command) => Some(command),
         _ => panic!(),
     };
@@ -325,8 +330,8 @@ async fn admin_methods_require_request_id_and_matching_command() {
     let other = api::ConfigureRequest { request: Some(request()), ..put.clone() };
     assert_eq!(refused(sasha.configure(other)).await.1, "stale-revision");
     let nothing = api::ConfigureRequest { command: None, request: Some(request()), reason: None };
-    let (_, code, words) = refused(sasha.configure(nothing)).await;
-    assert_eq!((&*code, words.contains("missing")), ("malformed", true), "{words}");
+    let (_, code, message) = refused(sasha.configure(nothing)).await;
+    assert_eq!((&*code, message.contains("missing")), ("malformed", true), "{message}");
 
     // Authorisation is finer-grained than per method.
     let settings =
@@ -342,7 +347,7 @@ async fn admin_methods_require_request_id_and_matching_command() {
         steer(agent(AgentCommand::SetNotReady { agent: anna.clone(), reason: label("training") }));
     committed(async || sasha.clone().steer_agent(not_ready.clone()).await).await;
     let ask = api::GetAgentRequest { linearizable: true, agent: "anna".to_owned() };
-    let now = patiently(async || centre.reads(1, "vera").get_agent(ask.clone()).await).await;
+    let now = with_retry(async || centre.reads(1, "vera").get_agent(ask.clone()).await).await;
     assert_eq!(now.agent.unwrap().set_by.as_deref(), Some("sasha"));
     let log_in = steer(agent(AgentCommand::LogIn { agent: anna, node: NodeId(1) }));
     assert_eq!(refused(sasha.steer_agent(log_in)).await.1, "wrong-method");
@@ -358,7 +363,7 @@ async fn admin_methods_require_request_id_and_matching_command() {
     let hang_up = steer(contact(ContactCommand::HangUp { contact: c1.clone() }));
     assert_eq!(refused(sasha.steer_contact(hang_up)).await.1, "wrong-method");
     let phone = Phone { name: PhoneName::new("7001").unwrap(), site: SiteId::new("kyiv").unwrap() };
-    let (contact_id, how) = (c1.clone(), Overhearing::Listen);
+    let (contact_id, how) = (c1.clone(), MonitorMode::Listen);
     let listen = steer(contact(ContactCommand::Overhear { contact: contact_id, phone, how }));
     assert_eq!(refused(sasha.steer_contact(listen)).await.1, "reason-missing");
     let remove = steer(contact(ContactCommand::Remove { contact: c1 }));
@@ -380,7 +385,7 @@ async fn admin_methods_require_request_id_and_matching_command() {
         assert_eq!((index, &*code), (0, "wrong-method"));
     }
     let submission::Command::Cluster(advance) =
-        choice(ClusterCommand::AdvanceTo { to: LogTime(SystemClock.now_ms()) })
+        stored_command(ClusterCommand::AdvanceTo { to: LogTime(SystemClock.now_ms()) })
     else {
         panic!()
     };
@@ -392,8 +397,8 @@ async fn admin_methods_require_request_id_and_matching_command() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unknown_fields_cannot_bloat_the_log() {
-    let centre = Centre::open("").await;
-    let operator = &centre.cluster.founded.operator;
+    let centre = TestCentre::open("").await;
+    let operator = &centre.cluster.bootstrapped.operator;
     let skill = ConfigCommand::PutSkill {
         skill: SkillId::new("german").unwrap(),
         name: Label::new("German").unwrap(),
@@ -406,10 +411,10 @@ async fn unknown_fields_cannot_bloat_the_log() {
         prost::encoding::bytes::encode(1_000, &vec![0; bytes], &mut padded);
         padded
     };
-    let answer = centre.cluster.ask_encoded(1, operator, padded(1_000)).await;
+    let answer = centre.cluster.submit_encoded(1, operator, padded(1_000)).await;
     assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
-    let answer = centre.cluster.ask_encoded(1, operator, padded(128 << 10)).await;
-    let Answer::Refused { index: 0, code, message, .. } = answer else { panic!("{answer:?}") };
+    let answer = centre.cluster.submit_encoded(1, operator, padded(128 << 10)).await;
+    let Answer::Rejected { index: 0, code, message, .. } = answer else { panic!("{answer:?}") };
     assert_eq!(code, "malformed");
     assert!(message.contains("131072 bytes"), "{message}");
 }
@@ -422,8 +427,8 @@ async fn command_stream_cannot_bypass_checks_of_other_methods() {
     use acd::ids::DrillId;
     use acd::time::Millis;
 
-    let centre = Centre::open("").await;
-    let operator = &centre.cluster.founded.operator;
+    let centre = TestCentre::open("").await;
+    let operator = &centre.cluster.bootstrapped.operator;
     let kyiv = SiteId::new("kyiv").unwrap();
     let plan = DrillPlan {
         scenario: Scenario::SiteLoss { site: kyiv.clone() },
@@ -451,8 +456,8 @@ async fn command_stream_cannot_bypass_checks_of_other_methods() {
     for command in refused {
         let raw = Submission::new(operator.principal().clone(), command);
         for at in 1..=3 {
-            let answer = centre.cluster.ask(at, operator, &raw).await;
-            let Answer::Refused { index: 0, code, .. } = &answer else {
+            let answer = centre.cluster.submit(at, operator, &raw).await;
+            let Answer::Rejected { index: 0, code, .. } = &answer else {
                 panic!("{raw:?}: {answer:?}")
             };
             assert_eq!(code, "wrong-method", "{raw:?}");
@@ -461,7 +466,7 @@ async fn command_stream_cannot_bypass_checks_of_other_methods() {
     // The centre stays at its previous feature level.
     let settings = ConfigCommand::PutSettings { settings: Settings::default(), expected: None };
     centre.configure(settings).await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     let view = centre.cluster.node(1).state().view();
     assert_eq!(view.centre().version(), acd::limits::CLUSTER_VERSION_MAX);
     assert!(view.centre().drills().is_empty());

@@ -11,39 +11,39 @@ use proto::stored::v1 as stored;
 use super::centre::*;
 use crate::common::*;
 
-fn from(number: &str) -> Attributes {
-    Attributes::default().behind("from", number).unwrap()
+fn from_attribute(number: &str) -> Attributes {
+    Attributes::default().with_prepended("from", number).unwrap()
 }
 
 /// Enqueues a call through the unary API, and ends it.
-async fn call_from(centre: &Centre, id: &str, number: &str) {
-    let attributes = from(number).as_bytes().to_vec().into();
+async fn call_from(centre: &TestCentre, id: &str, number: &str) {
+    let attributes = from_attribute(number).as_bytes().to_vec().into();
     let call = stored::Enqueue { attributes, ..call(id, "billing") };
     committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
     centre.hang_up(id).await;
 }
 
 /// The `from` attributes of the closed contacts of a customer, or of all customers.
-async fn recorded(centre: &Centre, customer: Option<&str>) -> Vec<String> {
+async fn recorded(centre: &TestCentre, customer: Option<&str>) -> Vec<String> {
     let customer = customer.map(str::to_owned);
     let request = api::ListRecordsRequest { linearizable: true, customer, ..Default::default() };
     let found =
-        patiently(async || centre.reads(3, "vera").list_records(request.clone()).await).await;
+        with_retry(async || centre.reads(3, "vera").list_records(request.clone()).await).await;
     let records = found.contacts.into_iter().map(|contact| contact.record.unwrap());
     records
         .map(|record| Attributes::new(&record.attributes).unwrap().value("from").unwrap())
         .collect()
 }
 
-async fn erase(centre: &Centre, customer: &str) {
+async fn erase(centre: &TestCentre, customer: &str) {
     let (request, customer) = (Some(request()), customer.to_owned());
     let erase = api::EraseCustomerRequest { request, reason: None, customer };
     committed(async || centre.administration(1, ADMIN).erase_customer(erase.clone()).await).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_address_is_found_and_erased_in_any_letter_case() {
-    let centre = Centre::open("").await;
+async fn address_erasure_ignores_case() {
+    let centre = TestCentre::open("").await;
     let spellings = ["Андрій@Приклад.укр", "андріи\u{306}@приклад.укр"];
     call_from(&centre, "c-1", spellings[0]).await;
     call_from(&centre, "c-2", spellings[1]).await;
@@ -59,7 +59,7 @@ async fn numbers_are_completed_by_the_node_and_erased_with_their_old_spelling() 
     const AT_LEVEL_4: &str = "+493008921800";
     let plan = NumberPlan { area: "30".into(), local_digits: 8, ..NumberPlan::new("49") };
     language::numbers::preload(&plan);
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let mut settings = WholeSettings::default();
     settings.options.numbers = Some(plan);
     centre.configure(ConfigCommand::Put(Put::new(settings))).await;
@@ -67,14 +67,20 @@ async fn numbers_are_completed_by_the_node_and_erased_with_their_old_spelling() 
     call_from(&centre, "c-1", AT_LEVEL_4).await;
     call_from(&centre, "c-2", "089 2180-0").await;
     let (id, queue) = (ContactId::new("c-3").unwrap(), QueueId::new("billing").unwrap());
-    let streamed =
-        Enqueue { attributes: from("08921800"), ..Enqueue::new(id, queue, Channel::Voice) };
+    let streamed = Enqueue {
+        attributes: from_attribute("08921800"),
+        ..Enqueue::new(id, queue, Channel::Voice)
+    };
     centre.submit(1, "edge", ContactCommand::Enqueue(streamed)).await;
     centre.hang_up("c-3").await;
     call_from(&centre, "c-4", "12345678").await;
 
-    for asked in [MUNICH, "089 2180-0"] {
-        assert_eq!(recorded(&centre, Some(asked)).await, [AT_LEVEL_4, MUNICH, MUNICH], "{asked}");
+    for spelling in [MUNICH, "089 2180-0"] {
+        assert_eq!(
+            recorded(&centre, Some(spelling)).await,
+            [AT_LEVEL_4, MUNICH, MUNICH],
+            "{spelling}"
+        );
     }
     erase(&centre, MUNICH).await;
     assert_eq!(recorded(&centre, None).await, ["+493012345678"]);
@@ -82,7 +88,7 @@ async fn numbers_are_completed_by_the_node_and_erased_with_their_old_spelling() 
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_address_is_found_and_erased_with_its_domain_in_unicode_or_punycode() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let spellings = ["Anna@Bücher.example", "anna@xn--bcher-kva.example"];
     for (round, asked) in spellings.into_iter().enumerate() {
         for (n, address) in spellings.into_iter().enumerate() {

@@ -45,11 +45,11 @@ fn check(service: &str) -> HealthCheckRequest {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn health_is_serving_while_node_runs_with_leader() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     leader(&centre.cluster).await;
     // Any principal with a cluster certificate may check health.
     let health = HealthClient::with_origin(centre.channel(2, "probe"), origin());
-    answered("it serves", async || {
+    wait_for("it serves", async || {
         let status = health.clone().check(check("")).await.unwrap().into_inner().status();
         (status == ServingStatus::Serving).then_some(())
     })
@@ -85,25 +85,25 @@ async fn health_is_serving_while_node_runs_with_leader() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reflection_describes_the_api() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let mut reflection = ServerReflectionClient::with_origin(centre.channel(1, "probe"), origin());
-    let ask =
-        |question| ServerReflectionRequest { host: "any".into(), message_request: Some(question) };
-    let questions = [
-        ask(Question::ListServices(String::new())),
-        ask(Question::FileContainingSymbol("quorumcall.api.v1.Contacts".into())),
-        ask(Question::FileContainingSymbol("quorumcall.api.v1.Reads.GetAgent".into())),
-        ask(Question::FileByFilename("quorumcall/stored/v1/contact_command.proto".into())),
-        ask(Question::FileContainingSymbol("quorumcall.api.v1.Sales".into())),
-        ask(Question::AllExtensionNumbersOfType("quorumcall.api.v1.Answer".into())),
+    let request =
+        |query| ServerReflectionRequest { host: "any".into(), message_request: Some(query) };
+    let queries = [
+        request(Question::ListServices(String::new())),
+        request(Question::FileContainingSymbol("quorumcall.api.v1.Contacts".into())),
+        request(Question::FileContainingSymbol("quorumcall.api.v1.Reads.GetAgent".into())),
+        request(Question::FileByFilename("quorumcall/stored/v1/contact_command.proto".into())),
+        request(Question::FileContainingSymbol("quorumcall.api.v1.Sales".into())),
+        request(Question::AllExtensionNumbersOfType("quorumcall.api.v1.Answer".into())),
         ServerReflectionRequest { host: "any".into(), message_request: None },
     ];
-    let asked = reflection.server_reflection_info(stream::iter(questions.clone())).await.unwrap();
-    let mut asked = asked.into_inner();
+    let responses = reflection.server_reflection_info(stream::iter(queries.clone())).await.unwrap();
+    let mut responses = responses.into_inner();
     let mut answers = Vec::new();
-    while let Some(answer) = asked.message().await.unwrap() {
+    while let Some(answer) = responses.message().await.unwrap() {
         assert_eq!(answer.valid_host, "any");
-        assert_eq!(answer.original_request.as_ref(), Some(&questions[answers.len()]));
+        assert_eq!(answer.original_request.as_ref(), Some(&queries[answers.len()]));
         answers.push(answer.message_response.unwrap());
     }
     let Answer::ListServicesResponse(list) = &answers[0] else { panic!("{:?}", answers[0]) };

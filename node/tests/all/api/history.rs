@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use acd::time::LogTime;
-use node::seams::RealDisk;
-use node::storage::screens::{KeptScreen, ScreenStore};
+use node::environment::RealDisk;
+use node::storage::dashboard_snapshots::{ScreenStore, StoredScreen};
 use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::history_client::HistoryClient;
@@ -16,34 +16,34 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-fn history(centre: &Centre, number: u64, who: &str) -> HistoryClient<Net> {
+fn history(centre: &TestCentre, number: u64, who: &str) -> HistoryClient<TestChannel> {
     HistoryClient::with_origin(centre.channel(number, who), origin())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_node_serves_past_screens_and_events() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.enqueue("c1", "loans").await;
     for id in ["one", "two", "three"] {
         centre.configure(put_skill(id)).await;
     }
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     for number in 1..=3 {
         let mut history = history(&centre, number, "vera");
         // The node stores a screen every 10 s.
-        let screen = answered("a screen is kept", async || {
+        let screen = wait_for("a screen is kept", async || {
             let at_ms = u64::MAX;
-            let told = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
+            let response = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
             assert_eq!(
-                told.unwrap().into_inner().screen,
+                response.unwrap().into_inner().screen,
                 None,
                 "the window does not extend into the future"
             );
             let at_ms = centre.cluster.node(number).now().0;
-            let told = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
+            let response = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
             // Skip screens stored before the contact was enqueued.
             let waits = |screen: &api::Screen| screen.queues.iter().any(|queue| queue.waiting > 0);
-            told.unwrap().into_inner().screen.filter(waits)
+            response.unwrap().into_inner().screen.filter(waits)
         });
         let screen = screen.await;
         let freshness = screen.freshness.unwrap();
@@ -56,27 +56,27 @@ async fn every_node_serves_past_screens_and_events() {
 
         let (from_ms, to_ms) = (freshness.now_ms - 60_000, freshness.now_ms + 1);
         // One point per second, since only the first screen in each interval is used.
-        let curve = api::GetCurveRequest { from_ms, to_ms, points: 60 };
-        let points = history.get_curve(curve).await.unwrap().into_inner().points;
+        let time_series = api::GetCurveRequest { from_ms, to_ms, points: 60 };
+        let points = history.get_curve(time_series).await.unwrap().into_inner().points;
         let last = points.last().unwrap();
         assert_eq!((last.at_ms, last.waiting, last.sites), (freshness.now_ms, 1, 3));
 
         // Page through the events, newest first.
-        let (mut told, mut before) = (Vec::new(), None);
+        let (mut response, mut before) = (Vec::new(), None);
         loop {
             let kinds = vec![Kind::Config.into()];
             let wanted =
                 api::ListEventsRequest { from_ms: 0, to_ms: u64::MAX, kinds, size: 2, before };
             let page = history.list_events(wanted).await.unwrap().into_inner();
             assert!(page.events.len() < 4 && page.since_ms.is_some());
-            told.extend(page.events);
+            response.extend(page.events);
             before = page.next;
             if before.is_none() {
                 break;
             }
         }
-        assert!(told.windows(2).all(|pair| pair[0].index >= pair[1].index));
-        let ids = told.iter().take(3).map(|past| match &past.event.as_ref().unwrap().event {
+        assert!(response.windows(2).all(|pair| pair[0].index >= pair[1].index));
+        let ids = response.iter().take(3).map(|past| match &past.event.as_ref().unwrap().event {
             Some(event::Event::Config(changed)) => &*changed.id,
             other => panic!("{other:?}"),
         });
@@ -92,7 +92,7 @@ async fn every_node_serves_past_screens_and_events() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn returning_node_backfills_screens() {
-    let mut centre = Centre::open("").await;
+    let mut centre = TestCentre::open("").await;
     let then = centre.cluster.node(1).now().0 - 7_200_000;
     centre.cluster.stop(3).await;
     centre.cluster.stop(1).await;
@@ -101,31 +101,32 @@ async fn returning_node_backfills_screens() {
     for now_ms in (then..then + 1_800_000).step_by(10_000) {
         let freshness = Some(api::Freshness { now_ms, ..Default::default() });
         let screen = api::Screen { freshness, ..Default::default() }.encode_to_vec().into();
-        store.keep(KeptScreen { at: LogTime(now_ms), screen }).unwrap();
+        store.add_screen(StoredScreen { at: LogTime(now_ms), screen }).unwrap();
     }
     drop(store);
     centre.cluster.start(1).await;
     centre.cluster.start(3).await;
     let at_ms = then + 600_000;
-    let screen = answered("the screens have come", async || {
-        let told = history(&centre, 3, "vera").get_screen(api::GetScreenRequest { at_ms }).await;
-        told.ok()?.into_inner().screen
+    let screen = wait_for("the screens have come", async || {
+        let response =
+            history(&centre, 3, "vera").get_screen(api::GetScreenRequest { at_ms }).await;
+        response.ok()?.into_inner().screen
     });
     assert_eq!(screen.await.freshness.unwrap().now_ms, at_ms);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn gateways_receive_events_without_acting_principal() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let queues =
         async || centre.reads(1, "vera").list_queues(api::ListQueuesRequest::default()).await;
-    let after = patiently(queues).await.freshness.unwrap().token;
+    let after = with_retry(queues).await.freshness.unwrap().token;
     centre.configure(put_skill("one")).await;
-    centre.cluster.agree().await;
-    for (who, is_told) in [("vera", true), ("desk", false)] {
+    centre.cluster.assert_converged().await;
+    for (who, is_visible) in [("vera", true), ("desk", false)] {
         let watch = api::WatchRequest { after, filter: None };
         let mut watch = centre.watches(1, who).watch(watch).await.unwrap().into_inner();
-        let news = answered("the skill is told", async || {
+        let news = wait_for("the skill is told", async || {
             let news = watch.message().await.unwrap().unwrap().news;
             let events = match news.unwrap() {
                 News::Entry(entry) => entry.events.into_iter().filter_map(|event| event.event),
@@ -135,11 +136,12 @@ async fn gateways_receive_events_without_acting_principal() {
             events.iter().any(|event| matches!(event, event::Event::Config(_))).then_some(events)
         });
         let is_act = |event: &event::Event| matches!(event, event::Event::Audit(_));
-        assert_eq!(news.await.iter().any(is_act), is_told, "{who}");
+        assert_eq!(news.await.iter().any(is_act), is_visible, "{who}");
 
         let kinds = vec![Kind::Audit.into()];
-        let acts = api::ListEventsRequest { to_ms: u64::MAX, kinds, size: 9, ..Default::default() };
-        let acts = history(&centre, 1, who).list_events(acts).await.unwrap().into_inner();
-        assert_eq!(!acts.events.is_empty(), is_told, "{who}");
+        let audit =
+            api::ListEventsRequest { to_ms: u64::MAX, kinds, size: 9, ..Default::default() };
+        let audit = history(&centre, 1, who).list_events(audit).await.unwrap().into_inner();
+        assert_eq!(!audit.events.is_empty(), is_visible, "{who}");
     }
 }

@@ -13,13 +13,14 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-impl Centre {
+impl TestCentre {
     /// Reads the impact of draining a site, as a plan would.
     async fn impact(&self, at: u64, site: &str) -> (api::Freshness, api::SiteImpact) {
         let request = api::GetSiteImpactRequest { linearizable: true, site: site.into() };
         let reads = self.reads(at, "vera");
-        let told = patiently(async || reads.clone().get_site_impact(request.clone()).await).await;
-        (told.freshness.unwrap(), told.impact.unwrap())
+        let response =
+            with_retry(async || reads.clone().get_site_impact(request.clone()).await).await;
+        (response.freshness.unwrap(), response.impact.unwrap())
     }
 
     /// Requests a drain and returns the outcome, whatever it is.
@@ -34,13 +35,13 @@ impl Centre {
         }
         .into();
         let Some(Group::Site(command)) = command_to_stored(&command).command else { panic!() };
-        let ask = api::SteerSiteRequest {
+        let rpc_request = api::SteerSiteRequest {
             request: Some(request.clone()),
             reason: Some("maintenance".into()),
             command: Some(command),
         };
-        answered("an outcome", async || {
-            let answer = self.administration(at, ADMIN).steer_site(ask.clone()).await;
+        wait_for("an outcome", async || {
+            let answer = self.administration(at, ADMIN).steer_site(rpc_request.clone()).await;
             let answer = answer.ok()?.into_inner().answer;
             answer.filter(|answer| matches!(answer, Outcome::Committed(_) | Outcome::Refused(_)))
         })
@@ -50,7 +51,7 @@ impl Centre {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn second_concurrent_drain_is_rejected_as_stale() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let (first, second) = (centre.impact(1, "lviv").await.1, centre.impact(3, "lviv").await.1);
     assert_eq!(first.revision, second.revision);
     let one = request();
@@ -65,9 +66,10 @@ async fn second_concurrent_drain_is_rejected_as_stale() {
     // Any node can look up either outcome by request id.
     let reads = centre.reads(2, "vera");
     let outcome = async |id: bytes::Bytes| {
-        let ask = api::GetOutcomeRequest { linearizable: true, id };
-        let told = patiently(async || reads.clone().get_outcome(ask.clone()).await).await;
-        told.answer.and_then(|answer| answer.answer)
+        let rpc_request = api::GetOutcomeRequest { linearizable: true, id };
+        let response =
+            with_retry(async || reads.clone().get_outcome(rpc_request.clone()).await).await;
+        response.answer.and_then(|answer| answer.answer)
     };
     let Some(Outcome::Committed(done)) = outcome(one.id).await else { panic!() };
     assert_eq!((done.index, done.reply.is_some()), (0, true));
@@ -83,13 +85,13 @@ async fn second_concurrent_drain_is_rejected_as_stale() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn impact_reports_remaining_work_and_quorum() {
-    let mut centre = Centre::open("").await;
+    let mut centre = TestCentre::open("").await;
     centre.log_in(1, "anna").await;
     centre.enqueue("c1", "billing").await;
     centre.enqueue("c2", "billing").await;
     let leads = leader(&centre.cluster).await;
     // Nodes probe their peers every second.
-    let (freshness, kyiv, quorum) = answered("all answer", async || {
+    let (freshness, kyiv, quorum) = wait_for("all answer", async || {
         let (freshness, impact) = centre.impact(leads, "kyiv").await;
         let quorum = impact.quorum.clone().unwrap();
         (quorum.answer_elsewhere == 2).then_some((freshness, impact, quorum))
@@ -105,7 +107,7 @@ async fn impact_reports_remaining_work_and_quorum() {
     );
     assert_eq!((quorum.voters, quorum.needed, quorum.kept), (3, 2, true));
     assert_eq!((quorum.leader, freshness.leader), (Some(leads), Some(leads)));
-    assert_eq!(quorum.leader_site.as_deref(), Some(CITIES[leads as usize - 1]));
+    assert_eq!(quorum.leader_site.as_deref(), Some(SITES[leads as usize - 1]));
     assert_eq!(quorum.voter_sites, ["dnipro", "kyiv", "lviv"]);
 
     assert_eq!(quorum.drained_needed, [""; 0]);
@@ -120,13 +122,13 @@ async fn impact_reports_remaining_work_and_quorum() {
     // With one site lost, the quorum cannot survive losing another.
     let gone = leads % 3 + 1;
     centre.cluster.stop(gone).await;
-    let quorum = answered("one does not answer", async || {
-        let quorum = centre.impact(leads, CITIES[leads as usize - 1]).await.1.quorum.unwrap();
+    let quorum = wait_for("one does not answer", async || {
+        let quorum = centre.impact(leads, SITES[leads as usize - 1]).await.1.quorum.unwrap();
         (quorum.answer_elsewhere == 1).then_some(quorum)
     })
     .await;
     assert!(!quorum.kept, "{quorum:?}");
-    let gone = centre.impact(leads, CITIES[gone as usize - 1]).await.1.quorum.unwrap();
+    let gone = centre.impact(leads, SITES[gone as usize - 1]).await.1.quorum.unwrap();
     assert!(gone.kept, "a node that is already down is no further loss: {gone:?}");
 
     let request = api::GetSiteImpactRequest { linearizable: false, site: "odesa".into() };

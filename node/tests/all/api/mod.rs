@@ -1,18 +1,18 @@
 //! Network tests of the API for ingresses, desktops and operators, against three in-process nodes.
 
-mod boards;
 mod centre;
 mod commands;
 mod customer_spellings;
+mod dashboards;
 mod grpc;
 mod history;
 mod impact;
-mod limits;
-mod older_records;
 mod passwords;
 mod previews;
 mod providers;
 mod reads;
+mod record_gaps;
 mod recorded;
-mod seat;
+mod scopes;
 mod watches;
+mod workspace;

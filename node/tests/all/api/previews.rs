@@ -1,7 +1,7 @@
 //! Command previews over the network, and their authorisation.
 
 use acd::codec::command_to_stored;
-use acd::command::{Command, ConfigCommand, ContactCommand, Overhearing};
+use acd::command::{Command, ConfigCommand, ContactCommand, MonitorMode};
 use acd::config::{Assignment, Grade, Phone, PhoneName};
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId};
 use acd::scope::Scope;
@@ -16,7 +16,7 @@ use tonic::{Response, Status};
 use super::centre::*;
 use crate::common::*;
 
-impl Centre {
+impl TestCentre {
     async fn preview(
         &self,
         who: &str,
@@ -26,35 +26,35 @@ impl Centre {
     }
 
     async fn previewed(&self, who: &str, command: impl Into<Command>) -> api::PreviewResponse {
-        self.previewed_all(who, ask([command.into()])).await
+        self.previewed_all(who, preview_request([command.into()])).await
     }
 
     async fn previewed_all(&self, who: &str, request: api::PreviewRequest) -> api::PreviewResponse {
-        patiently(async || self.preview(who, request.clone()).await).await
+        with_retry(async || self.preview(who, request.clone()).await).await
     }
 }
 
-fn ask(commands: impl IntoIterator<Item = Command>) -> api::PreviewRequest {
+fn preview_request(commands: impl IntoIterator<Item = Command>) -> api::PreviewRequest {
     let commands = commands.into_iter().map(|command| command_to_stored(&command)).collect();
     api::PreviewRequest { linearizable: true, commands, ..Default::default() }
 }
 
 /// Returns the rejection code, if any, of each previewed command.
-fn refusals(told: &api::PreviewResponse) -> Vec<Option<&str>> {
-    let refusals = told.answers.iter().map(|answer| match &answer.answer {
+fn rejections(response: &api::PreviewResponse) -> Vec<Option<&str>> {
+    let rejections = response.answers.iter().map(|answer| match &answer.answer {
         Some(Answer::Refused(refused)) => Some(&*refused.code),
         _ => None,
     });
-    refusals.collect()
+    rejections.collect()
 }
 
-fn refusal(told: &api::PreviewResponse) -> Option<&str> {
-    refusals(told)[0]
+fn refusal(response: &api::PreviewResponse) -> Option<&str> {
+    rejections(response)[0]
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn preview_of_queue_closure_changes_nothing() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     for n in 1..=3 {
         centre.enqueue(&format!("call-{n}"), "billing").await;
     }
@@ -64,8 +64,8 @@ async fn preview_of_queue_closure_changes_nothing() {
         flush: true,
         expected: None,
     };
-    let told = centre.previewed("sasha", close.clone()).await;
-    assert_eq!(refusal(&told), None);
+    let response = centre.previewed("sasha", close.clone()).await;
+    assert_eq!(refusal(&response), None);
     let fate = wire::Fate {
         queue: "billing".to_owned(),
         callback: false,
@@ -73,43 +73,49 @@ async fn preview_of_queue_closure_changes_nothing() {
         contacts: 3,
         first: (1..=3).map(|n| format!("call-{n}")).collect(),
     };
-    assert_eq!(told.fates, [fate]);
+    assert_eq!(response.fates, [fate]);
     let fate = Some(acd::codec::overflow_to_stored(&acd::config::Overflow::Reject));
     assert_eq!(
-        told.newcomers,
+        response.newcomers,
         [wire::Newcomers { queue: "billing".into(), channels: vec![], fate }]
     );
-    assert!(told.events.len() >= 4 && told.more == 0, "{told:?}");
+    assert!(response.events.len() >= 4 && response.more == 0, "{response:?}");
 
     // A viewer gets only the permission error.
-    let told = centre.previewed("vera", close).await;
-    assert_eq!((refusal(&told), told.fates.len()), (Some("not-permitted"), 0));
+    let response = centre.previewed("vera", close).await;
+    assert_eq!((refusal(&response), response.fates.len()), (Some("not-permitted"), 0));
 
     let listed = api::ListContactsRequest { linearizable: true, ..Default::default() };
-    let listed = patiently(async || centre.reads(1, "vera").list_contacts(listed.clone()).await);
+    let listed = with_retry(async || centre.reads(1, "vera").list_contacts(listed.clone()).await);
     assert_eq!(listed.await.total, 3, "all contacts are still waiting");
     let audit = api::ListAuditRequest { linearizable: true, ..Default::default() };
-    let audit = patiently(async || centre.reads(1, "vera").list_audit(audit.clone()).await).await;
+    let audit = with_retry(async || centre.reads(1, "vera").list_audit(audit.clone()).await).await;
     assert!(!format!("{audit:?}").contains("CloseQueue"), "{audit:?}");
 
     // A command that requires a reason also requires it in a preview.
     let phone = Phone { name: PhoneName::new("7001").unwrap(), site: site("kyiv") };
-    let (contact, how) = (ContactId::new("call-1").unwrap(), Overhearing::Listen);
-    let listen = ask([ContactCommand::Overhear { contact, phone, how }.into()]);
-    let told = centre.previewed_all("sasha", listen.clone()).await;
-    assert_eq!(refusal(&told), Some("reason-missing"));
+    let (contact, how) = (ContactId::new("call-1").unwrap(), MonitorMode::Listen);
+    let listen = preview_request([ContactCommand::Overhear { contact, phone, how }.into()]);
+    let response = centre.previewed_all("sasha", listen.clone()).await;
+    assert_eq!(refusal(&response), Some("reason-missing"));
     let explained = api::PreviewRequest { reason: Some("training".to_owned()), ..listen };
-    let told = centre.previewed_all("sasha", explained).await;
-    assert_eq!(refusal(&told), Some("wrong-state"), "the call has not been answered");
+    let response = centre.previewed_all("sasha", explained).await;
+    assert_eq!(refusal(&response), Some("wrong-state"), "the call has not been answered");
 
     let lost = acd::command::SiteCommand::Lost { site: site("kyiv") };
-    assert!(invalid(centre.preview("sasha", ask([lost.into()]))).await.contains("only the leader"));
-    assert!(invalid(centre.preview("sasha", ask([]))).await.contains("1 to 10000 commands"));
+    assert!(
+        invalid(centre.preview("sasha", preview_request([lost.into()])))
+            .await
+            .contains("only the leader")
+    );
+    assert!(
+        invalid(centre.preview("sasha", preview_request([]))).await.contains("1 to 10000 commands")
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn plan_steps_are_previewed_together() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.log_in(1, "anna").await;
     centre.enqueue("loan", "loans").await;
     let to = |agent: &str, queue: &str| {
@@ -118,12 +124,13 @@ async fn plan_steps_are_previewed_together() {
         let (home_site, duration) = (None, Some(Millis::hours(1)));
         ConfigCommand::MoveAgent { agent, queues, home_site, duration, expected: None }.into()
     };
-    let steps = ask([to("anna", "loans"), to("nobody", "loans"), to("bohdan", "loans")]);
-    let told = centre.previewed_all("sasha", steps.clone()).await;
-    assert_eq!(refusals(&told), [None, Some("unknown"), None]);
+    let steps =
+        preview_request([to("anna", "loans"), to("nobody", "loans"), to("bohdan", "loans")]);
+    let response = centre.previewed_all("sasha", steps.clone()).await;
+    assert_eq!(rejections(&response), [None, Some("unknown"), None]);
     let offered = State::Stage("offered".to_owned());
     assert_eq!(
-        told.fates.iter().map(|fate| fate.state.as_ref()).collect::<Vec<_>>(),
+        response.fates.iter().map(|fate| fate.state.as_ref()).collect::<Vec<_>>(),
         [Some(&offered)]
     );
     let offline = |offline| Some(api::AgentCounts { offline, ..Default::default() });
@@ -132,25 +139,25 @@ async fn plan_steps_are_previewed_together() {
     let staffing =
         |queue: &str, before, after| wire::Staffing { queue: queue.into(), before, after };
     assert_eq!(
-        told.staffing,
+        response.staffing,
         [staffing("billing", free, offline(0)), staffing("loans", offline(1), busy)]
     );
 
     // A minute later the offer has timed out.
     let later = api::PreviewRequest { after_ms: 60_000, ..steps };
-    let told = centre.previewed_all("sasha", later).await;
+    let response = centre.previewed_all("sasha", later).await;
     let queued = State::Stage("queued".to_owned());
     assert_eq!(
-        told.fates.iter().map(|fate| fate.state.as_ref()).collect::<Vec<_>>(),
+        response.fates.iter().map(|fate| fate.state.as_ref()).collect::<Vec<_>>(),
         [Some(&queued)]
     );
-    let longer = api::PreviewRequest { after_ms: 60_001, ..ask([to("anna", "loans")]) };
+    let longer = api::PreviewRequest { after_ms: 60_001, ..preview_request([to("anna", "loans")]) };
     assert!(invalid(centre.preview("sasha", longer)).await.contains("at most 60000 ms"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn preview_is_limited_to_caller_scope() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.configure(put_agent("iryna", "Iryna", "dnipro", &["loans", "billing"])).await;
     let (principal, queues) =
         (PrincipalId::new("sasha").unwrap(), vec![QueueId::new("loans").unwrap()]);
@@ -160,13 +167,16 @@ async fn preview_is_limited_to_caller_scope() {
     centre.enqueue("loan", "loans").await;
     centre.token("loan").await;
     centre.enqueue("bill", "billing").await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     let remove = |id: &str| ContactCommand::Remove { contact: ContactId::new(id).unwrap() };
     // The agent would be offered the next call, which is outside `loans`.
     let all = format!("{:?}", centre.previewed(ADMIN, remove("loan")).await);
     assert!(all.contains("bill"), "{all}");
-    let told = centre.previewed("sasha", remove("loan")).await;
-    let text = format!("{told:?}");
-    assert!(refusal(&told).is_none() && text.contains("loan") && !text.contains("bill"), "{text}");
+    let response = centre.previewed("sasha", remove("loan")).await;
+    let text = format!("{response:?}");
+    assert!(
+        refusal(&response).is_none() && text.contains("loan") && !text.contains("bill"),
+        "{text}"
+    );
     assert!(refusal(&centre.previewed("sasha", remove("bill")).await).is_some());
 }

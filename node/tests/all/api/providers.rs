@@ -13,7 +13,7 @@ use tonic::{Code, Status};
 use super::centre::*;
 use crate::common::*;
 
-fn begin() -> Wanted {
+fn begin_request() -> Wanted {
     Wanted::Begin(Begin {
         redirect_uri: "https://desk.example/seat/oidc/back".to_owned(),
         state: "state".to_owned(),
@@ -22,23 +22,24 @@ fn begin() -> Wanted {
 }
 
 /// Returns the error that a gateway receives when it cannot open a connection.
-async fn refusal(desk: &SignInClient<Net>, wanted: Wanted) -> Status {
-    let (say, said) = unbounded();
-    let says = |message| {
-        say.unbounded_send(api::WithProviderRequest { message: Some(message) })
+async fn refusal(desk: &SignInClient<TestChannel>, wanted: Wanted) -> Status {
+    let (sender, receiver) = unbounded();
+    let send = |message| {
+        sender
+            .unbounded_send(api::WithProviderRequest { message: Some(message) })
             .expect("a listen address");
     };
-    says(wanted);
-    let mut heard = match desk.clone().with_provider(said).await {
-        Ok(heard) => heard.into_inner(),
+    send(wanted);
+    let mut responses = match desk.clone().with_provider(receiver).await {
+        Ok(responses) => responses.into_inner(),
         Err(status) => return status,
     };
     loop {
-        match heard.message().await {
+        match responses.message().await {
             Err(status) => return status,
             Ok(Some(api::WithProviderResponse { message: Some(Said::Connect(to)) })) => {
                 assert_eq!((&*to.host, to.port), ("id.example", 443));
-                says(Wanted::Closed("no way out".to_owned()));
+                send(Wanted::Closed("no way out".to_owned()));
             }
             Ok(_) => panic!("the IdP was not queried"),
         }
@@ -47,14 +48,14 @@ async fn refusal(desk: &SignInClient<Net>, wanted: Wanted) -> Status {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn provider_sign_in_requires_configured_reachable_provider() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let desk = SignInClient::with_origin(centre.channel(1, "desk"), origin());
     let name = async || {
-        let asked = api::GetProviderRequest {};
-        patiently(async || desk.clone().get_provider(asked).await).await.name
+        let request = api::GetProviderRequest {};
+        with_retry(async || desk.clone().get_provider(request).await).await.name
     };
     assert_eq!(name().await, None);
-    assert_eq!(refusal(&desk, begin()).await.code(), Code::FailedPrecondition);
+    assert_eq!(refusal(&desk, begin_request()).await.code(), Code::FailedPrecondition);
 
     let (group, roles) = (label("leads"), Roles::of(&[Role::Supervisor]));
     let leads = GroupRoles { group, roles, scope: None };
@@ -70,8 +71,8 @@ async fn provider_sign_in_requires_configured_reachable_provider() {
     };
     let provider = Some(provider);
     centre.configure(ConfigCommand::PutProvider { provider, expected: None }).await;
-    answered("the node knows it", async || name().await.filter(|name| name == "Example ID")).await;
-    let unreached = refusal(&desk, begin()).await;
+    wait_for("the node knows it", async || name().await.filter(|name| name == "Example ID")).await;
+    let unreached = refusal(&desk, begin_request()).await;
     assert_eq!(unreached.code(), Code::Unavailable, "{unreached}");
 
     let renew = Renew {
@@ -79,7 +80,7 @@ async fn provider_sign_in_requires_configured_reachable_provider() {
         refresh_token: "token".to_owned(),
         client_secret: None,
     };
-    let over = answered("a majority says so", async || {
+    let over = wait_for("a majority says so", async || {
         let refused = refusal(&desk, Wanted::Renew(renew.clone())).await;
         Some(refused).filter(|refused| refused.code() != Code::Unavailable)
     });

@@ -31,7 +31,7 @@ fn agent_ids(response: &api::ListAgentsResponse) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn lists_support_filters_pagination_and_totals() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.log_in(1, "anna").await;
     centre.log_in(2, "bohdan").await;
     for n in 1..=7 {
@@ -46,7 +46,7 @@ async fn lists_support_filters_pagination_and_totals() {
     let reads = centre.reads(1, "vera");
     let contacts = async |request: api::ListContactsRequest| {
         let request = api::ListContactsRequest { linearizable: true, ..request };
-        patiently(async || reads.clone().list_contacts(request.clone()).await).await
+        with_retry(async || reads.clone().list_contacts(request.clone()).await).await
     };
     let all = contacts(api::ListContactsRequest::default()).await;
     assert_eq!((all.total, all.contacts.len()), (10, 10));
@@ -81,7 +81,7 @@ async fn lists_support_filters_pagination_and_totals() {
     // Agents are ordered by id.
     let agents = async |request: api::ListAgentsRequest| {
         let request = api::ListAgentsRequest { linearizable: true, ..request };
-        patiently(async || reads.clone().list_agents(request.clone()).await).await
+        with_retry(async || reads.clone().list_agents(request.clone()).await).await
     };
     let all = agents(api::ListAgentsRequest::default()).await;
     assert_eq!(
@@ -100,11 +100,11 @@ async fn lists_support_filters_pagination_and_totals() {
     let ready = api::ListAgentsRequest { presence: Some("ready".into()), ..Default::default() };
     assert_eq!(agent_ids(&agents(ready).await), ["anna", "bohdan"]);
     for (site, who) in [("kyiv", "anna"), ("lviv", "bohdan"), ("dnipro", "iryna")] {
-        let there = api::ListAgentsRequest { site: Some(site.into()), ..Default::default() };
-        assert_eq!(agent_ids(&agents(there).await), [who], "{site}");
+        let at_site = api::ListAgentsRequest { site: Some(site.into()), ..Default::default() };
+        assert_eq!(agent_ids(&agents(at_site).await), [who], "{site}");
     }
     let anna = api::GetAgentRequest { linearizable: true, agent: "anna".into() };
-    let anna = patiently(async || reads.clone().get_agent(anna.clone()).await).await;
+    let anna = with_retry(async || reads.clone().get_agent(anna.clone()).await).await;
     let anna = anna.agent.unwrap();
     assert_eq!(anna, all.agents[0]);
     assert_eq!(anna.session.unwrap().site, "kyiv");
@@ -118,7 +118,7 @@ async fn lists_support_filters_pagination_and_totals() {
 
     // Queues are ordered by id and include agent and contact counts.
     let queues = api::ListQueuesRequest { linearizable: true, queue: None };
-    let queues = patiently(async || reads.clone().list_queues(queues.clone()).await).await.queues;
+    let queues = with_retry(async || reads.clone().list_queues(queues.clone()).await).await.queues;
     assert_eq!(ids(&queues, |queue| &queue.config.as_ref().unwrap().id), ["billing", "loans"]);
     let billing = &queues[0];
     assert!(billing.open);
@@ -129,13 +129,13 @@ async fn lists_support_filters_pagination_and_totals() {
     assert_eq!(billing.metrics.as_ref().unwrap().today.as_ref().unwrap().answered, 1);
     assert_eq!(queues[1].agents, Some(api::AgentCounts { offline: 1, ..Default::default() }));
     let one = api::ListQueuesRequest { linearizable: true, queue: Some("loans".into()) };
-    let one = patiently(async || reads.clone().list_queues(one.clone()).await).await.queues;
+    let one = with_retry(async || reads.clone().list_queues(one.clone()).await).await.queues;
     assert_eq!((one.len(), one[0].waiting), (1, 3));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn contact_is_explained_while_live_and_recorded_when_closed() {
-    let centre = Centre::open(SMALL_LOG).await;
+    let centre = TestCentre::open(SMALL_LOG).await;
     centre.log_in(2, "bohdan").await;
     centre.enqueue("first", "billing").await;
     centre.enqueue("second", "billing").await;
@@ -145,7 +145,7 @@ async fn contact_is_explained_while_live_and_recorded_when_closed() {
     let reads = centre.reads(3, "vera");
     let explain = async |id: &str| {
         let request = api::ExplainContactRequest { linearizable: true, contact: id.to_owned() };
-        patiently(async || reads.clone().explain_contact(request.clone()).await).await
+        with_retry(async || reads.clone().explain_contact(request.clone()).await).await
     };
     let first = explain("first").await;
     let with = first.with.unwrap();
@@ -174,9 +174,9 @@ async fn contact_is_explained_while_live_and_recorded_when_closed() {
     let first = explain("first").await;
     let past: Vec<_> = first.past_offers.iter().map(|o| (o.token, &*o.agent, o.end())).collect();
     assert_eq!(past, [(token, "bohdan", stored::OfferEnd::Declined)]);
-    let way = centre.contact("first").await.live.unwrap().way;
+    let history = centre.contact("first").await.live.unwrap().way;
     let declined = stored::moment::What::OfferEnded(stored::OfferEnd::Declined.into());
-    assert_eq!(way.last().and_then(|last| last.what.clone()), Some(declined), "{way:?}");
+    assert_eq!(history.last().and_then(|last| last.what.clone()), Some(declined), "{history:?}");
 
     // A closed contact's record is readable immediately, before it is written to a file.
     centre.hang_up("first").await;
@@ -189,37 +189,37 @@ async fn contact_is_explained_while_live_and_recorded_when_closed() {
     // A connected callback that is transferred waits like an inbound call.
     centre.log_in(3, "iryna").await;
     let channel = stored::Channel::Callback.into();
-    let wish = stored::Enqueue { channel, ..call("wish", "loans") };
-    committed(async || centre.contacts(1, "edge").enqueue(wish.clone()).await).await;
+    let callback = stored::Enqueue { channel, ..call("wish", "loans") };
+    committed(async || centre.contacts(1, "edge").enqueue(callback.clone()).await).await;
     assert_eq!(centre.contact("wish").await.live.unwrap().waits_as, None);
     centre.talk("iryna", "wish").await;
     let (contact, token) = (ContactId::new("wish").unwrap(), centre.token("wish").await);
     let to = TransferTarget::Queue(QueueId::new("billing").unwrap());
     let transfer = WorkCommand::Transfer { contact, token: OfferToken(token), to };
     centre.submit(1, "iryna", transfer).await;
-    let wish = centre.contact("wish").await.live.unwrap();
-    assert_eq!((&*wish.stage, &*wish.queue), ("queued", "billing"));
-    let kinds = (wish.channel(), wish.waits_as());
+    let callback = centre.contact("wish").await.live.unwrap();
+    assert_eq!((&*callback.stage, &*callback.queue), ("queued", "billing"));
+    let kinds = (callback.channel(), callback.waits_as());
     assert_eq!(kinds, (stored::Channel::Callback, stored::Channel::Voice));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn wait_times_advance_when_idle_and_freeze_without_leader() {
-    let mut centre = Centre::open("").await;
+    let mut centre = TestCentre::open("").await;
     centre.enqueue("call", "loans").await;
     let leads = leader(&centre.cluster).await;
     let follows = leads % 3 + 1;
-    let told = async |reads: &ReadsClient<Net>| {
+    let response = async |reads: &ReadsClient<TestChannel>| {
         let queue = Some("loans".to_owned());
         let request = api::ListQueuesRequest { queue, ..api::ListQueuesRequest::default() };
-        let told = patiently(async || reads.clone().list_queues(request.clone()).await).await;
-        (told.freshness.unwrap(), told.queues[0].oldest_wait_ms)
+        let response = with_retry(async || reads.clone().list_queues(request.clone()).await).await;
+        (response.freshness.unwrap(), response.queues[0].oldest_wait_ms)
     };
     for number in [leads, follows] {
         let reads = centre.reads(number, "vera");
         let mut first = None;
-        answered("more waiting, and no entry", async || {
-            let (freshness, wait) = told(&reads).await;
+        wait_for("more waiting, and no entry", async || {
+            let (freshness, wait) = response(&reads).await;
             let (index, before) = *first.get_or_insert((freshness.applied, wait?));
             if index != freshness.applied {
                 // Another entry was applied in between; the next is due in 30 s.
@@ -237,8 +237,8 @@ async fn wait_times_advance_when_idle_and_freeze_without_leader() {
         centre.cluster.stop(number).await;
     }
     let after = async |silence: u64| {
-        answered("it is silent", async || {
-            let (freshness, wait) = told(&reads).await;
+        wait_for("it is silent", async || {
+            let (freshness, wait) = response(&reads).await;
             (freshness.age_ms? >= silence).then_some((freshness.now_ms, wait?))
         })
         .await
@@ -250,7 +250,7 @@ async fn wait_times_advance_when_idle_and_freeze_without_leader() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cluster_status_lists_nodes_and_sites() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.log_in(1, "anna").await;
     centre.log_in(2, "bohdan").await;
     centre.enqueue("c1", "billing").await;
@@ -259,22 +259,24 @@ async fn cluster_status_lists_nodes_and_sites() {
     let follows = leads % 3 + 1;
     let request = api::GetClusterRequest { linearizable: true };
     let reads = centre.reads(follows, "vera");
-    let get = async || patiently(async || reads.clone().get_cluster(request).await).await;
+    let get = async || with_retry(async || reads.clone().get_cluster(request).await).await;
     // Nodes probe their peers every second, and request link statistics only while these are
     // watched.
-    centre.cluster.node(follows).neighbours().watch_links();
-    let (told, own_hash) = answered("all are heard, and have told of their lines", async || {
-        let told = get().await;
-        let api::ClusterStatus { nodes, lines, .. } = told.cluster.as_ref().unwrap();
-        let is_told = nodes.iter().all(|node| node.applied.is_some()) && lines.len() == 6;
-        // The hashes are comparable only if no entry was applied since the read.
-        let state = centre.cluster.node(follows).state();
-        let view = state.view();
-        let is_same = state.token(&view).index == told.freshness.as_ref().unwrap().applied;
-        (is_told && is_same).then(|| (told, format!("{:032x}", view.centre().state_hash())))
-    })
-    .await;
-    let (freshness, cluster) = (told.freshness.unwrap(), told.cluster.unwrap());
+    centre.cluster.node(follows).peer_probes().watch_links();
+    let (response, own_hash) =
+        wait_for("all are heard, and have told of their lines", async || {
+            let response = get().await;
+            let api::ClusterStatus { nodes, lines, .. } = response.cluster.as_ref().unwrap();
+            let is_reported = nodes.iter().all(|node| node.applied.is_some()) && lines.len() == 6;
+            // The hashes are comparable only if no entry was applied since the read.
+            let state = centre.cluster.node(follows).state();
+            let view = state.view();
+            let is_same = state.token(&view).index == response.freshness.as_ref().unwrap().applied;
+            (is_reported && is_same)
+                .then(|| (response, format!("{:032x}", view.centre().state_hash())))
+        })
+        .await;
+    let (freshness, cluster) = (response.freshness.unwrap(), response.cluster.unwrap());
     assert_eq!(
         (&*freshness.cluster, freshness.node, freshness.leader),
         ("Test", follows, Some(leads))
@@ -286,16 +288,16 @@ async fn cluster_status_lists_nodes_and_sites() {
         (&*cluster.name, cluster.version, cluster.replay),
         ("Test", acd::limits::CLUSTER_VERSION_MAX, false)
     );
-    assert_eq!(cluster.id, centre.cluster.founded.founding.cluster.to_string());
+    assert_eq!(cluster.id, centre.cluster.bootstrapped.bootstrap.cluster.to_string());
     assert_eq!((cluster.contacts, cluster.agents, cluster.queues), (2, 3, 2));
     assert_eq!(cluster.state_hash, own_hash);
 
     for (number, node) in (1..).zip(&cluster.nodes) {
-        assert_eq!((node.node, &*node.site), (number, CITIES[number as usize - 1]));
+        assert_eq!((node.node, &*node.site), (number, SITES[number as usize - 1]));
         assert_eq!(node.address, centre.cluster.setup(number).config.address);
         assert_eq!((node.voter, node.leads), (true, number == leads));
-        let heard = (node.heard_ms.is_some(), node.round_trip_us.is_some());
-        assert_eq!(heard, (true, number != follows), "a node has no round-trip time to itself");
+        let seen = (node.heard_ms.is_some(), node.round_trip_us.is_some());
+        assert_eq!(seen, (true, number != follows), "a node has no round-trip time to itself");
     }
     let works = |line: &api::LineStatus| line.round_trip_us.is_some() && line.from != line.to;
     assert!(cluster.lines.iter().all(works), "every link between sites is up: {:?}", cluster.lines);
@@ -319,9 +321,9 @@ async fn cluster_status_lists_nodes_and_sites() {
     let before = cluster.nodes[gone as usize - 1].heard_ms.unwrap();
     centre.cluster.stop(gone).await;
     let reads = centre.reads(follows, "vera");
-    let node = answered("it gets old", async || {
-        let told = reads.clone().get_cluster(api::GetClusterRequest::default()).await.unwrap();
-        let node = told.into_inner().cluster.unwrap().nodes.swap_remove(gone as usize - 1);
+    let node = wait_for("it gets old", async || {
+        let response = reads.clone().get_cluster(api::GetClusterRequest::default()).await.unwrap();
+        let node = response.into_inner().cluster.unwrap().nodes.swap_remove(gone as usize - 1);
         // Longer than the probe interval.
         (node.heard_ms.unwrap() > before + 1_500).then_some(node)
     })
@@ -331,13 +333,13 @@ async fn cluster_status_lists_nodes_and_sites() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn configuration_streams_completely_in_dependency_order() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     centre.configure(put_skill("russian")).await;
     centre.configure(put_queue("loans")).await;
     let read = async |whole| {
         let request = api::GetConfigurationRequest { whole };
-        let begun = async || centre.reads(2, "vera").get_configuration(request).await;
-        let mut stream = patiently(begun).await;
+        let started = async || centre.reads(2, "vera").get_configuration(request).await;
+        let mut stream = with_retry(started).await;
         let mut objects = Vec::new();
         while let Some(object) = stream.message().await.unwrap() {
             objects.push((object.revision, object.object.unwrap()));
@@ -390,7 +392,7 @@ async fn configuration_streams_completely_in_dependency_order() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn linearizable_follower_read_sees_latest_commit() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     for n in 1..=20 {
         let leads = leader(&centre.cluster).await;
         let id = format!("call-{n}");
@@ -398,8 +400,8 @@ async fn linearizable_follower_read_sees_latest_commit() {
         let contact = id.clone();
         let get = api::GetContactRequest { linearizable: true, contact };
         let follower = centre.reads(leads % 3 + 1, "vera");
-        let told = patiently(async || follower.clone().get_contact(get.clone()).await).await;
-        assert_eq!(told.live.unwrap().ahead, Some(n - 1));
+        let response = with_retry(async || follower.clone().get_contact(get.clone()).await).await;
+        assert_eq!(response.live.unwrap().ahead, Some(n - 1));
     }
 }
 
@@ -408,7 +410,7 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
     // Enough to trigger a snapshot, and therefore a segment.
     const CALLS: u32 = 200;
 
-    let centre = Centre::open(SMALL_LOG).await;
+    let centre = TestCentre::open(SMALL_LOG).await;
     for n in 0..CALLS {
         let id = format!("call-{n}");
         centre.enqueue(&id, "billing").await;
@@ -418,7 +420,7 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
     let report = async |node: u64, request: api::GetReportRequest| {
         let reads = centre.reads(node, "vera");
         let request = api::GetReportRequest { linearizable: true, ..request };
-        patiently(async || reads.clone().get_report(request).await).await
+        with_retry(async || reads.clone().get_report(request).await).await
     };
     let queues = api::GetReportRequest {
         subject: api::ReportSubject::Queues.into(),
@@ -451,7 +453,7 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
     assert!(bohdan.ready_ms + bohdan.not_ready.iter().map(|time| time.ms).sum::<u64>() > 0);
 
     let reads = centre.reads(1, "vera");
-    let behind = api::ListRecordsRequest {
+    let matching = api::ListRecordsRequest {
         linearizable: true,
         from_ms,
         queue: Some("billing".into()),
@@ -459,14 +461,18 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
         counted_as: Some(api::CountedAs::Abandoned.into()),
         ..api::ListRecordsRequest::default()
     };
-    let behind = patiently(async || reads.clone().list_records(behind.clone()).await).await;
-    assert_eq!(behind.contacts.len(), CALLS as usize, "the drill-down lists the counted contacts");
+    let matching = with_retry(async || reads.clone().list_records(matching.clone()).await).await;
+    assert_eq!(
+        matching.contacts.len(),
+        CALLS as usize,
+        "the drill-down lists the counted contacts"
+    );
     let of = |agent: &str| api::ListAgentStatesRequest {
         linearizable: true,
         agent: agent.into(),
         ..api::ListAgentStatesRequest::default()
     };
-    let bohdan = patiently(async || reads.clone().list_agent_states(of("bohdan")).await).await;
+    let bohdan = with_retry(async || reads.clone().list_agent_states(of("bohdan")).await).await;
     assert_eq!((bohdan.states.len(), bohdan.present.is_some()), (1, true), "{bohdan:?}");
     let nobody = reads.clone().list_agent_states(of("nobody")).await.unwrap_err();
     assert_eq!(nobody.code(), tonic::Code::NotFound, "{nobody}");
@@ -479,7 +485,7 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
     for node in 2..=3 {
         assert_eq!(report(node, agents).await.rows, first, "node {node}");
     }
-    for wrong in [
+    for invalid_request in [
         api::GetReportRequest { from_ms: 0, ..queues },
         api::GetReportRequest { interval_ms: Some(7 * 60_000), ..queues },
         api::GetReportRequest { interval_ms: Some(0), ..queues },
@@ -489,20 +495,20 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
         api::GetReportRequest { repeat_days: Some(32), ..queues },
         api::GetReportRequest { repeat_days: Some(7), subject, ..queues },
     ] {
-        let refused = reads.clone().get_report(wrong).await.unwrap_err();
+        let refused = reads.clone().get_report(invalid_request).await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::InvalidArgument, "{refused}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn abandoned_caller_stays_on_callback_list_until_answered() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let mut settings = WholeSettings::default();
     settings.options.numbers = Some(NumberPlan::new("380"));
     centre.configure(ConfigCommand::Put(Put::new(settings))).await;
     let arrive = async |id: &str, from: &str, customer: &str| {
-        let attributes = Attributes::default().behind("from", from).unwrap();
-        let attributes = attributes.behind("customer", customer).unwrap();
+        let attributes = Attributes::default().with_prepended("from", from).unwrap();
+        let attributes = attributes.with_prepended("customer", customer).unwrap();
         let attributes = attributes.as_bytes().to_vec().into();
         let call = stored::Enqueue { attributes, ..call(id, "billing") };
         committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
@@ -515,8 +521,8 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
             ..api::ListRecordsRequest::default()
         };
         let reads = centre.reads(node, "vera");
-        let told = patiently(async || reads.clone().list_records(request.clone()).await).await;
-        ids(&told.contacts, |contact| &contact.record.as_ref().unwrap().contact)
+        let response = with_retry(async || reads.clone().list_records(request.clone()).await).await;
+        ids(&response.contacts, |contact| &contact.record.as_ref().unwrap().contact)
     };
     // One customer calls twice with differently formatted numbers, one withholds the number, and
     // one also has a customer id.
@@ -552,23 +558,23 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
         ..api::ListRecordsRequest::default()
     };
     let reads = centre.reads(2, "vera");
-    let found = patiently(async || reads.clone().list_records(digits.clone()).await).await;
+    let found = with_retry(async || reads.clone().list_records(digits.clone()).await).await;
     assert_eq!(ids(&found.live, |contact| &contact.id), ["c-6"]);
     let closed = ids(&found.contacts, |contact| &contact.record.as_ref().unwrap().contact);
     assert_eq!(closed, ["c-1", "c-3"]);
     // Any format of the number matches.
-    for asked in ["+380441111111", "(044) 111-11-11"] {
-        let customer = Some(asked.to_owned());
+    for spelling in ["+380441111111", "(044) 111-11-11"] {
+        let customer = Some(spelling.to_owned());
         let of = api::ListRecordsRequest { customer, text: None, ..digits.clone() };
-        let found = patiently(async || reads.clone().list_records(of.clone()).await).await;
+        let found = with_retry(async || reads.clone().list_records(of.clone()).await).await;
         let closed = ids(&found.contacts, |contact| &contact.record.as_ref().unwrap().contact);
-        assert_eq!((found.live.len(), closed), (1, vec!["c-1".into(), "c-3".into()]), "{asked}");
+        assert_eq!((found.live.len(), closed), (1, vec!["c-1".into(), "c-3".into()]), "{spelling}");
     }
     let (request, customer) = (Some(request()), "0441111111".to_owned());
     let erase = api::EraseCustomerRequest { request, reason: None, customer };
     committed(async || centre.administration(1, ADMIN).erase_customer(erase.clone()).await).await;
     let all = api::ListRecordsRequest { linearizable: true, ..api::ListRecordsRequest::default() };
-    let left = patiently(async || reads.clone().list_records(all.clone()).await).await;
+    let left = with_retry(async || reads.clone().list_records(all.clone()).await).await;
     let left = ids(&left.contacts, |contact| &contact.record.as_ref().unwrap().contact);
     assert_eq!(left, ["c-2", "c-4", "c-5"]);
     for (agent, id, _) in again {
@@ -583,17 +589,17 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restarted_node_withholds_records_until_erasures_are_known() {
-    let mut centre = Centre::open("").await;
+    let mut centre = TestCentre::open("").await;
     // The ingress uses a custom attribute to identify customers.
     let attributes = vec![label("account")];
     centre.configure(ConfigCommand::PutCustomerAttributes { attributes, expected: None }).await;
     let caller = "4711";
-    let attributes = Attributes::default().behind("account", caller).unwrap();
+    let attributes = Attributes::default().with_prepended("account", caller).unwrap();
     let attributes = attributes.as_bytes().to_vec().into();
     let call = stored::Enqueue { attributes, ..call("c-1", "billing") };
     committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
     centre.hang_up("c-1").await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     centre.cluster.stop(3).await;
     let request = Some(request());
     let erase = async |customer: &str| {
@@ -624,6 +630,6 @@ async fn restarted_node_withholds_records_until_erasures_are_known() {
     assert_eq!(queues.into_inner().queues.len(), 2, "the current state is readable");
 
     centre.cluster.start(1).await;
-    let told = patiently(async || reads.clone().list_records(past.clone()).await).await;
-    assert_eq!(told.contacts, []);
+    let response = with_retry(async || reads.clone().list_records(past.clone()).await).await;
+    assert_eq!(response.contacts, []);
 }

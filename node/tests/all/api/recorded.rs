@@ -1,14 +1,14 @@
 //! The audit log and contact histories.
 
 use acd::command::{
-    AgentCommand, ConfigCommand, DutyCommand, NewSession, TransferTarget, WorkCommand,
+    AgentCommand, ConfigCommand, NewSession, OperationsCommand, TransferTarget, WorkCommand,
 };
 use acd::config::QueueConfig;
 use acd::ids::{AgentId, ContactId, OfferToken, QueueId};
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
-use node::seams::{SystemClock, WallClock};
-use node::sessions::key_of;
+use node::environment::{SystemClock, WallClock};
+use node::sessions::hash_secret;
 use proto::api::v1 as api;
 use proto::api::v1::history_client::HistoryClient;
 use proto::api::v1::reads_client::ReadsClient;
@@ -27,7 +27,7 @@ const HOLDS: usize = 32;
 
 /// Runs a call that Anna transfers to Iryna, who holds it repeatedly. Anna is still in wrap-up when
 /// the call closes.
-async fn long_call(centre: &Centre) {
+async fn long_call(centre: &TestCentre) {
     let billing = QueueConfig::new(QueueId::new("billing").unwrap(), label("billing"));
     let config = QueueConfig { wrap_up: Millis::hours(1), ..billing };
     centre.configure(ConfigCommand::PutQueue { config, expected: None }).await;
@@ -57,10 +57,10 @@ async fn long_call(centre: &Centre) {
 }
 
 /// Asserts that a node has the call's full history and finds the call by its early events.
-async fn check_long_call(reads: &ReadsClient<Net>, node: u64) {
+async fn check_long_call(reads: &ReadsClient<TestChannel>, node: u64) {
     let get = api::GetContactRequest { linearizable: true, contact: "long".to_owned() };
-    let told = patiently(async || reads.clone().get_contact(get.clone()).await).await;
-    let [record] = &*told.records else { panic!("{:?}", told.records) };
+    let response = with_retry(async || reads.clone().get_contact(get.clone()).await).await;
+    let [record] = &*response.records else { panic!("{:?}", response.records) };
     let whats: Vec<_> = record.way.iter().filter_map(|moment| moment.what.clone()).collect();
     let plain = |plain: Plain| What::Plain(plain.into());
     let offered = |agent: &str, site: &str| {
@@ -83,23 +83,23 @@ async fn check_long_call(reads: &ReadsClient<Net>, node: u64) {
     }
     let end = [plain(Plain::Ended), What::WrappedUp("anna".to_owned())];
     assert!(whats.ends_with(&end), "node {node}: {whats:?}");
-    assert_eq!((&record.passages, told.amendments.len()), (&None, 0), "node {node}");
+    assert_eq!((&record.passages, response.amendments.len()), (&None, 0), "node {node}");
 
-    let passed_on = api::ListRecordsRequest {
+    let transferred = api::ListRecordsRequest {
         linearizable: true,
         from_ms: record.arrived_ms,
         agent: Some("anna".to_owned()),
         counted_as: Some(api::CountedAs::Transferred.into()),
         ..api::ListRecordsRequest::default()
     };
-    let behind = patiently(async || reads.clone().list_records(passed_on.clone()).await).await;
-    let [listed] = &*behind.contacts else { panic!("node {node}: {:?}", behind.contacts) };
+    let matching = with_retry(async || reads.clone().list_records(transferred.clone()).await).await;
+    let [listed] = &*matching.contacts else { panic!("node {node}: {:?}", matching.contacts) };
     assert_eq!(listed.record.as_ref(), Some(record), "node {node}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn all_nodes_serve_full_audit_log_and_contact_history() {
-    let centre = Centre::open(SMALL_LOG).await;
+    let centre = TestCentre::open(SMALL_LOG).await;
     long_call(&centre).await;
     for n in 0..30 {
         centre.configure(put_skill(&format!("skill-{n}"))).await;
@@ -120,7 +120,7 @@ async fn all_nodes_serve_full_audit_log_and_contact_history() {
         };
         Some(put.skill.clone())
     };
-    let mut told = Vec::new();
+    let mut response = Vec::new();
     for node in 1..=3 {
         let reads = centre.reads(node, "vera");
         let mut skills = Vec::new();
@@ -133,7 +133,7 @@ async fn all_nodes_serve_full_audit_log_and_contact_history() {
                 after: after.clone(),
                 ..api::ListAuditRequest::default()
             };
-            let page = patiently(async || reads.clone().list_audit(request.clone()).await).await;
+            let page = with_retry(async || reads.clone().list_audit(request.clone()).await).await;
             skills.extend(page.entries.iter().filter_map(skill));
             match page.next {
                 Some(next) => after = Some(next),
@@ -143,69 +143,75 @@ async fn all_nodes_serve_full_audit_log_and_contact_history() {
         assert_eq!(skills.last().map(String::as_str), Some("last"), "node {node}");
         let wanted = (0..30).map(|n| format!("skill-{n}")).chain(["last".to_owned()]);
         assert_eq!(skills, wanted.collect::<Vec<_>>(), "node {node}");
-        told.push(skills);
+        response.push(skills);
         check_long_call(&reads, node).await;
     }
     // At each node, Vera has read the same call and one list, and changed nothing.
     let mut contacts = Vec::new();
     // Each node submits its entries in order, and the list was Vera's last read at each.
-    let acts = answered("all three lists are audited", async || {
-        let acts = acts_of(&centre, "vera", 6).await;
-        let lists = acts.iter().filter_map(read).filter(|(contact, ..)| contact.is_none());
-        (lists.count() >= 3).then_some(acts)
+    let entries = wait_for("all three lists are audited", async || {
+        let entries = audit_entries_of(&centre, "vera", 6).await;
+        let lists =
+            entries.iter().filter_map(decode_read).filter(|(contact, ..)| contact.is_none());
+        (lists.count() >= 3).then_some(entries)
     })
     .await;
-    for act in &acts {
-        let (contact, customer, way) = read(act).unwrap_or_else(|| panic!("{act:?}"));
+    for act in &entries {
+        let (contact, customer, origin) = decode_read(act).unwrap_or_else(|| panic!("{act:?}"));
         assert!(
-            !customer && way.starts_with("certificate ") && way.contains(" from 127."),
-            "{way}"
+            !customer && origin.starts_with("certificate ") && origin.contains(" from 127."),
+            "{origin}"
         );
-        contacts.push((contact.map(str::to_owned), way));
+        contacts.push((contact.map(str::to_owned), origin));
     }
     contacts.sort_unstable();
     // The setup also read the call, which yields a separate entry if the minute has changed since.
     contacts.dedup_by(|one, other| one.0.is_some() && one == other);
     let contacts: Vec<_> = contacts.into_iter().map(|(contact, _)| contact).collect();
     let call = || Some("long".to_owned());
-    assert_eq!(contacts, [None, None, None, call(), call(), call()], "{acts:?}");
+    assert_eq!(contacts, [None, None, None, call(), call(), call()], "{entries:?}");
 }
 
 /// Waits until `who` has `count` audit entries and returns them.
-async fn acts_of(centre: &Centre, who: &str, count: usize) -> Vec<stored::AuditRecord> {
+async fn audit_entries_of(
+    centre: &TestCentre,
+    who: &str,
+    count: usize,
+) -> Vec<stored::AuditRecord> {
     let request = api::ListAuditRequest {
         linearizable: true,
         principal: Some(who.to_owned()),
         ..api::ListAuditRequest::default()
     };
     let reads = centre.reads(1, "vera");
-    answered("what they did", async || {
-        let told = patiently(async || reads.clone().list_audit(request.clone()).await).await;
-        let acts: Vec<_> = told.entries.into_iter().filter_map(|entry| entry.record).collect();
-        (acts.len() >= count).then_some(acts)
+    wait_for("what they did", async || {
+        let response = with_retry(async || reads.clone().list_audit(request.clone()).await).await;
+        let entries: Vec<_> =
+            response.entries.into_iter().filter_map(|entry| entry.record).collect();
+        (entries.len() >= count).then_some(entries)
     })
     .await
 }
 
 /// Decodes the audit entry of a read: the contact (`None` for a list), whether it was a customer
 /// search, and the authentication origin. Returns `None` for other entries.
-pub(super) fn read(act: &stored::AuditRecord) -> Option<(Option<&str>, bool, &str)> {
+pub(super) fn decode_read(entry: &stored::AuditRecord) -> Option<(Option<&str>, bool, &str)> {
     use stored::any_command::Command;
     use stored::duty_command::Command as Duty;
-    let Command::Duty(duty) = act.command.as_ref()?.command.as_ref()? else { return None };
+    let Command::Duty(duty) = entry.command.as_ref()?.command.as_ref()? else { return None };
     let (contact, customer) = match duty.command.as_ref()? {
         Duty::Read(read) => (&read.contact, read.customer),
         Duty::Access(access) => (&access.contact, access.kind() == stored::AccessKind::Customer),
         _ => return None,
     };
-    Some((contact.as_deref(), customer, act.way.as_deref()?))
+    Some((contact.as_deref(), customer, entry.way.as_deref()?))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_customer_search_is_audited_except_by_a_gateway() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let customer = "+380441112233";
-    let attributes = Attributes::default().behind("from", customer).unwrap();
+    let attributes = Attributes::default().with_prepended("from", customer).unwrap();
     let attributes = attributes.as_bytes().to_vec().into();
     let enqueue = stored::Enqueue { attributes, ..call("c1", "billing") };
     committed(async || centre.contacts(2, "edge").enqueue(enqueue.clone()).await).await;
@@ -214,61 +220,67 @@ async fn each_customer_search_is_audited_except_by_a_gateway() {
         api::ListRecordsRequest { linearizable: true, live: true, customer, ..Default::default() };
     for who in ["vera", "vera", "desk"] {
         let reads = centre.reads(2, who);
-        let told = patiently(async || reads.clone().list_records(request.clone()).await).await;
-        assert_eq!(told.live.len(), 1, "{who}");
+        let response = with_retry(async || reads.clone().list_records(request.clone()).await).await;
+        assert_eq!(response.live.len(), 1, "{who}");
     }
-    let acts = acts_of(&centre, "vera", 2).await;
-    assert_eq!(acts.iter().map(|act| read(act).unwrap().0).collect::<Vec<_>>(), [Some("c1"); 2]);
+    let entries = audit_entries_of(&centre, "vera", 2).await;
+    assert_eq!(
+        entries.iter().map(|entry| decode_read(entry).unwrap().0).collect::<Vec<_>>(),
+        [Some("c1"); 2]
+    );
     // A node logs the reads that it serves in order.
     let get = api::GetContactRequest { linearizable: true, contact: "c1".to_owned() };
     for who in ["desk", "vera"] {
         let reads = centre.reads(2, who);
-        patiently(async || reads.clone().get_contact(get.clone()).await).await;
+        with_retry(async || reads.clone().get_contact(get.clone()).await).await;
     }
-    let whole: Vec<_> =
-        acts_of(&centre, "vera", 3).await.iter().map(|act| read(act).unwrap().1).collect();
+    let whole: Vec<_> = audit_entries_of(&centre, "vera", 3)
+        .await
+        .iter()
+        .map(|entry| decode_read(entry).unwrap().1)
+        .collect();
     assert_eq!(whole, [true, true, false]);
-    assert!(acts_of(&centre, "desk", 0).await.is_empty());
+    assert!(audit_entries_of(&centre, "desk", 0).await.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn read_without_quorum_is_audited_once_quorum_returns() {
-    let mut centre = Centre::open("").await;
+    let mut centre = TestCentre::open("").await;
     centre.enqueue("c1", "loans").await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     for away in [1, 2] {
         centre.cluster.stop(away).await;
     }
     let get = api::GetContactRequest { linearizable: false, contact: "c1".to_owned() };
     let reads = centre.reads(3, "vera");
-    patiently(async || reads.clone().get_contact(get.clone()).await).await;
+    with_retry(async || reads.clone().get_contact(get.clone()).await).await;
     let mut traces = std::fs::read_dir(centre.cluster.data(3).join("reads")).unwrap();
     let trace = traces.next().unwrap().unwrap().path();
-    let kept = std::fs::read(&trace).unwrap();
+    let saved = std::fs::read(&trace).unwrap();
     for away in [1, 2] {
         centre.cluster.start(away).await;
     }
     // The restarted nodes may not know Vera until they catch up.
-    centre.cluster.agree().await;
-    let acts = acts_of(&centre, "vera", 1).await;
-    assert_eq!(read(&acts[0]).unwrap().0, Some("c1"));
+    centre.cluster.assert_converged().await;
+    let entries = audit_entries_of(&centre, "vera", 1).await;
+    assert_eq!(decode_read(&entries[0]).unwrap().0, Some("c1"));
 
     // Simulate a stop before the node learned that the entry was committed. Pending entries are
     // submitted oldest first.
     centre.cluster.stop(3).await;
-    std::fs::write(&trace, kept).unwrap();
+    std::fs::write(&trace, saved).unwrap();
     centre.cluster.start(3).await;
     let reads = ReadsClient::with_origin(centre.channel(3, "vera"), origin());
     let get = api::GetContactRequest { linearizable: true, ..get };
-    patiently(async || reads.clone().get_contact(get.clone()).await).await;
-    let acts = acts_of(&centre, "vera", 2).await;
-    assert_eq!(acts.len(), 2);
-    assert_ne!(acts[0].command, acts[1].command, "the actions have different times");
+    with_retry(async || reads.clone().get_contact(get.clone()).await).await;
+    let entries = audit_entries_of(&centre, "vera", 2).await;
+    assert_eq!(entries.len(), 2);
+    assert_ne!(entries[0].command, entries[1].command, "the actions have different times");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reading_contact_events_is_audited() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     for (who, kind) in [("sasha", Kind::Alarm), ("vera", Kind::Contact)] {
         let kinds = vec![kind.into()];
         let filter = Some(Filter { kinds: kinds.clone() });
@@ -277,20 +289,20 @@ async fn reading_contact_events_is_audited() {
         let mut history = HistoryClient::with_origin(centre.channel(3, who), origin());
         history.list_events(events).await.unwrap();
     }
-    let acts = acts_of(&centre, "vera", 2).await;
-    assert!(acts.iter().all(|act| read(act).unwrap().0.is_none()), "{acts:?}");
-    assert!(acts_of(&centre, "sasha", 0).await.is_empty());
+    let entries = audit_entries_of(&centre, "vera", 2).await;
+    assert!(entries.iter().all(|entry| decode_read(entry).unwrap().0.is_none()), "{entries:?}");
+    assert!(audit_entries_of(&centre, "sasha", 0).await.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_gateways_may_forward_client_address() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let secret = "qs_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
-    let (key, ssh_key) = (key_of(secret.as_bytes()), None);
+    let (key, ssh_key) = (hash_secret(secret.as_bytes()), None);
     let expires = LogTime(SystemClock.now_ms()).plus(Millis::hours(1));
     let session = Some(NewSession { key, expires, ssh_key, vouched: false });
-    centre.submit(1, "vera", DutyCommand::SignIn { way: label("a page"), session }).await;
-    centre.cluster.agree().await;
+    centre.submit(1, "vera", OperationsCommand::SignIn { way: label("a page"), session }).await;
+    centre.cluster.assert_converged().await;
     for (carrier, contact) in [("desk", "c1"), ("sasha", "c2")] {
         centre.enqueue(contact, "loans").await;
         let reads = centre.reads(2, carrier);
@@ -302,12 +314,13 @@ async fn only_gateways_may_forward_client_address() {
             metadata.insert(proto::PROGRAM_ADDRESS, "10.1.0.9".parse().unwrap());
             get
         };
-        patiently(async || reads.clone().get_contact(get()).await).await;
+        with_retry(async || reads.clone().get_contact(get()).await).await;
     }
     // The first entry is the sign-in.
-    let acts = acts_of(&centre, "vera", 3).await;
-    let ways: Vec<_> = acts.iter().filter_map(read).map(|(_, _, way)| way).collect();
-    let [by_gateway, by_another] = *ways else { panic!("{ways:?}") };
+    let entries = audit_entries_of(&centre, "vera", 3).await;
+    let origins: Vec<_> =
+        entries.iter().filter_map(decode_read).map(|(_, _, origin)| origin).collect();
+    let [by_gateway, by_another] = *origins else { panic!("{origins:?}") };
     assert!(by_gateway.starts_with("a page from 10.1.0.9 by desk from 127."), "{by_gateway}");
     assert!(by_another.starts_with("a page by sasha from 127."), "{by_another}");
 }

@@ -10,7 +10,7 @@ use futures::future::{BoxFuture, join_all};
 use hyper::body::Incoming;
 use hyper::client::conn::http2::SendRequest;
 use hyper_util::rt::{TokioExecutor, TokioIo};
-use node::seams::{Connector as _, SystemClock, TcpConnector, WallClock};
+use node::environment::{Connector as _, SystemClock, TcpConnector, WallClock};
 use proto::api::v1 as api;
 use proto::api::v1::watch_request::{Filter, Kind};
 use proto::api::v1::watch_response::{News, Why};
@@ -24,7 +24,7 @@ use super::centre::*;
 use crate::common::*;
 
 async fn watch(
-    centre: &Centre,
+    centre: &TestCentre,
     number: u64,
     after: Option<api::Token>,
     kinds: &[Kind],
@@ -35,7 +35,7 @@ async fn watch(
 }
 
 async fn next(watch: &mut Streaming<api::WatchResponse>) -> (api::Token, News) {
-    let message = tokio::time::timeout(PATIENCE, watch.message()).await.unwrap();
+    let message = tokio::time::timeout(TEST_TIMEOUT, watch.message()).await.unwrap();
     let api::WatchResponse { token, news } = message.unwrap().unwrap();
     (token.unwrap(), news.unwrap())
 }
@@ -55,39 +55,39 @@ async fn ended(watch: &mut Streaming<api::WatchResponse>) -> Why {
 }
 
 /// Collects events up to `index`, grouped by entry, each group with its token.
-async fn told_up_to(
+async fn events_up_to(
     watch: &mut Streaming<api::WatchResponse>,
     index: u64,
 ) -> Vec<(api::Token, Vec<Event>)> {
-    let mut told = Vec::new();
+    let mut received = Vec::new();
     loop {
         let (token, News::Entry(entry)) = next(watch).await else {
             panic!("the elevation has ended")
         };
         assert!(!entry.events.is_empty() && !entry.more && entry.stamp_ms > 0);
-        told.push((token, entry.events));
+        received.push((token, entry.events));
         if token.index >= index {
-            return told;
+            return received;
         }
     }
 }
 
-async fn token(centre: &Centre, number: u64) -> api::Token {
+async fn token(centre: &TestCentre, number: u64) -> api::Token {
     let request = api::ListQueuesRequest { linearizable: true, queue: None };
     let list = async || centre.reads(number, "vera").list_queues(request.clone()).await;
-    patiently(list).await.freshness.unwrap().token.unwrap()
+    with_retry(list).await.freshness.unwrap().token.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn watch_resumes_exactly_after_list_on_every_node() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let from = token(&centre, 1).await;
     for id in ["one", "two", "three"] {
         centre.configure(put_skill(id)).await;
     }
     centre.enqueue("c1", "loans").await;
     centre.hang_up("c1").await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     let upto = token(&centre, 1).await;
 
     // Only the three configuration events, without earlier ones or repetitions.
@@ -107,16 +107,16 @@ async fn watch_resumes_exactly_after_list_on_every_node() {
     let mut at_1 = watch(&centre, 1, Some(from), &kinds).await;
     started(&mut at_1).await;
     let mut all = Vec::new();
-    let over = |told: &[(api::Token, Vec<Event>)]| {
+    let over = |received: &[(api::Token, Vec<Event>)]| {
         let over = |event: &Event| {
             matches!(&event.event, Some(event::Event::Contact(contact))
             if matches!(contact.event, Some(proto::stored::v1::contact_event::Event::Closed(_))))
         };
-        told.iter().any(|(_, events)| events.iter().any(over))
+        received.iter().any(|(_, events)| events.iter().any(over))
     };
     while !over(&all) {
         let index = all.last().map_or(from.index, |(token, _): &(api::Token, _)| token.index) + 1;
-        all.extend(told_up_to(&mut at_1, index).await);
+        all.extend(events_up_to(&mut at_1, index).await);
     }
     assert_eq!(all.len(), 5, "{all:?}");
     let (last, _) = all[all.len() - 1];
@@ -127,7 +127,7 @@ async fn watch_resumes_exactly_after_list_on_every_node() {
         };
         let mut watch = watch(&centre, number, Some(resumed), &kinds).await;
         assert_eq!(started(&mut watch).await, resumed);
-        assert_eq!(told_up_to(&mut watch, last.index).await, rest);
+        assert_eq!(events_up_to(&mut watch, last.index).await, rest);
     }
 
     // Without a token, the watch starts at the current position.
@@ -135,17 +135,19 @@ async fn watch_resumes_exactly_after_list_on_every_node() {
     started(&mut live).await;
     centre.configure(put_skill("four")).await;
     // Vera's contact watch is audited too.
-    let act = loop {
+    let audit_entry = loop {
         let (_, News::Entry(entry)) = next(&mut live).await else { panic!() };
-        let acts = entry.events.into_iter().map(|event| match event.event {
-            Some(event::Event::Audit(act)) => act,
+        let audit_entries = entry.events.into_iter().map(|event| match event.event {
+            Some(event::Event::Audit(audit_entry)) => audit_entry,
             other => panic!("{other:?}"),
         });
-        if let Some(act) = acts.into_iter().find(|act| act.principal != "vera") {
-            break act;
+        if let Some(audit_entry) =
+            audit_entries.into_iter().find(|audit_entry| audit_entry.principal != "vera")
+        {
+            break audit_entry;
         }
     };
-    assert_eq!((&*act.principal, &act.refused), (ADMIN, &None));
+    assert_eq!((&*audit_entry.principal, &audit_entry.refused), (ADMIN, &None));
 
     // A token from another epoch, and one that is ahead of all nodes.
     let other_life = api::Token { epoch: from.epoch + 1, ..from };
@@ -167,12 +169,12 @@ async fn watch_resumes_exactly_after_list_on_every_node() {
 
 /// A connection with a small flow-control window, simulating a slow reader.
 #[derive(Clone)]
-struct Narrow(SendRequest<Body>);
+struct SlowConnection(SendRequest<Body>);
 
-impl Narrow {
+impl SlowConnection {
     const WINDOW_BYTES: u32 = 65_535;
 
-    async fn open(centre: &Centre, number: u64, who: &str) -> Self {
+    async fn open(centre: &TestCentre, number: u64, who: &str) -> Self {
         let dial = centre.cluster.dial(number, &centre.cluster.identity(who));
         let stream = TcpConnector.connect(&dial.address).await.unwrap();
         let tls = tokio_rustls::TlsConnector::from(dial.tls.config());
@@ -188,7 +190,7 @@ impl Narrow {
     }
 }
 
-impl tower_service::Service<hyper::Request<Body>> for Narrow {
+impl tower_service::Service<hyper::Request<Body>> for SlowConnection {
     type Response = hyper::Response<Incoming>;
     type Error = hyper::Error;
     type Future = BoxFuture<'static, Result<Self::Response, Self::Error>>;
@@ -208,9 +210,9 @@ impl tower_service::Service<hyper::Request<Body>> for Narrow {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn slow_watcher_uses_bounded_memory_and_ends_as_compacted() {
     let settings = "[events]\nkeep_bytes = 0\n[limits]\nwatch_events = 1024\n";
-    let centre = Centre::open(settings).await;
+    let centre = TestCentre::open(settings).await;
     let from = token(&centre, 1).await;
-    let narrow = Narrow::open(&centre, 1, "vera").await;
+    let narrow = SlowConnection::open(&centre, 1, "vera").await;
     let mut client = WatchesClient::with_origin(narrow, origin());
     let request = api::WatchRequest { after: Some(from), filter: None };
     let mut unread = client.watch(request).await.unwrap().into_inner();
@@ -233,7 +235,7 @@ async fn slow_watcher_uses_bounded_memory_and_ends_as_compacted() {
         }
     });
     join_all(calls).await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
 
     // Events that were in flight when the window filled arrive in order, then the stream ends: the
     // node buffered one message for this watch, not 2 MB.
@@ -263,23 +265,23 @@ async fn slow_watcher_uses_bounded_memory_and_ends_as_compacted() {
 /// Returns the configuration events from `from` up to the object named `last`, or `None` if the
 /// node does not have them all.
 async fn configured(
-    centre: &Centre,
+    centre: &TestCentre,
     number: u64,
     from: api::Token,
     last: &str,
 ) -> Option<Vec<(api::Token, String)>> {
     let mut watch = watch(centre, number, Some(from), &[Kind::Config]).await;
-    let mut told = Vec::new();
+    let mut received = Vec::new();
     loop {
         match next(&mut watch).await {
             (token, News::Started(_)) => assert_eq!(token, from),
             (token, News::Entry(entry)) => {
                 for event in entry.events {
                     let Some(event::Event::Config(changed)) = event.event else { panic!() };
-                    told.push((token, changed.id));
+                    received.push((token, changed.id));
                 }
-                if told.last().is_some_and(|(_, id)| id == last) {
-                    return Some(told);
+                if received.last().is_some_and(|(_, id)| id == last) {
+                    return Some(received);
                 }
             }
             (_, News::Ended(_)) => return None,
@@ -291,12 +293,12 @@ async fn configured(
 async fn restarted_and_lagging_nodes_serve_events_from_disk() {
     let settings =
         "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 0\n[limits]\nwatch_events = 1024\n";
-    let mut centre = Centre::open(settings).await;
+    let mut centre = TestCentre::open(settings).await;
     let from = token(&centre, 1).await;
     let away = 3;
     let before = centre.cluster.stop(away).await.applied;
     // Waits until neither the log nor memory has the events after the token.
-    let purged = |centre: &Centre, number| {
+    let purged = |centre: &TestCentre, number| {
         use openraft_rt::watch::WatchReceiver;
         let metrics = centre.cluster.node(number).raft().metrics();
         let purged = metrics.borrow_watched().purged;
@@ -320,11 +322,11 @@ async fn restarted_and_lagging_nodes_serve_events_from_disk() {
     centre.cluster.stop(2).await;
     centre.cluster.start(2).await;
     centre.cluster.start(away).await;
-    centre.cluster.agree().await;
+    centre.cluster.assert_converged().await;
     let restarted = configured(&centre, 2, from, "the-last").await;
     assert_eq!(restarted.as_ref(), Some(&all));
     // The node installed a snapshot and backfills the earlier events.
-    let fetched = answered("it has fetched the events", async || {
+    let fetched = wait_for("it has fetched the events", async || {
         configured(&centre, away, from, "the-last").await
     });
     assert_eq!(fetched.await, all);
@@ -336,7 +338,7 @@ async fn restarted_and_lagging_nodes_serve_events_from_disk() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn large_entry_is_split_across_messages() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let attributes = proto::stored::v1::Attributes {
         items: vec![proto::stored::v1::Attribute { name: "note".into(), value: "x".repeat(4_000) }],
     };
@@ -380,7 +382,7 @@ async fn large_entry_is_split_across_messages() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn watch_ends_when_role_is_removed() {
-    let centre = Centre::open("").await;
+    let centre = TestCentre::open("").await;
     let from = token(&centre, 2).await;
     let mut contacts = watch(&centre, 2, Some(from), &[Kind::Contact]).await;
     started(&mut contacts).await;
@@ -389,8 +391,8 @@ async fn watch_ends_when_role_is_removed() {
     let now = ConfigCommand::PutPrincipal { principal, roles, site: None, expected: None };
     centre.configure(now).await;
     centre.enqueue("c1", "loans").await;
-    let told = tokio::time::timeout(PATIENCE, contacts.message()).await.unwrap();
-    let status = told.unwrap_err();
+    let received = tokio::time::timeout(TEST_TIMEOUT, contacts.message()).await.unwrap();
+    let status = received.unwrap_err();
     assert_eq!(status.code(), Code::PermissionDenied, "{status}");
     assert!(status.message().contains("vera has ingress"), "{status}");
 }

@@ -9,11 +9,11 @@ use acd::time::Millis;
 use data_encoding::BASE64URL_NOPAD;
 use node::TokioRuntime;
 use node::daemon::{Daemon, create_data_dir};
-use node::founding::{AUTHORITY_FILE, NewCluster};
-use node::identity::{Authority, ClusterId, sha256};
-use node::joining::{JoinError, Joined, Pending, Token, TokenKey, ask};
-use node::seams::{SystemClock, TcpAcceptor, TcpConnector, WallClock};
-use node::setup::Setup;
+use node::environment::{SystemClock, TcpAcceptor, TcpConnector, WallClock};
+use node::founding::{CA_FILE, NewCluster};
+use node::identity::{CertificateAuthority, ClusterId, sha256};
+use node::joining::{JoinError, JoinGrant, PendingJoin, Token, TokenKey, request_join};
+use node::setup::NodeSetup;
 use node::storage::DiskIdentity;
 use openraft_rt::watch::WatchReceiver;
 use prost::Message;
@@ -25,20 +25,25 @@ use super::*;
 pub const HOUR: Millis = Millis::hours(1);
 
 /// Bootstraps a cluster with the CA key on node 1.
-pub async fn found(sites: &[&str]) -> Cluster {
-    found_with(sites, "").await
+pub async fn bootstrap(sites: &[&str]) -> Cluster {
+    bootstrap_with(sites, "").await
 }
 
-/// Like [`found`], with more settings in each `node.toml`.
-pub async fn found_with(sites: &[&str], settings: &str) -> Cluster {
-    let keep = |founded: &NewCluster, folder: &Path| {
-        if folder.ends_with("node-1") {
-            founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap();
+/// Like [`bootstrap`], with more settings in each `node.toml`.
+pub async fn bootstrap_with(sites: &[&str], settings: &str) -> Cluster {
+    let keep = |new_cluster: &NewCluster, dir: &Path| {
+        if dir.ends_with("node-1") {
+            new_cluster.ca.save(&dir.join(CA_FILE)).unwrap();
         }
     };
-    let cluster =
-        Cluster::found_as(How { sites, settings, prepare: &keep, ..How::default() }).await;
-    until("somebody leads", || cluster.node(1).serves()).await;
+    let cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        sites,
+        settings,
+        prepare: &keep,
+        ..ClusterOptions::default()
+    })
+    .await;
+    wait_until("somebody leads", || cluster.node(1).is_serving()).await;
     cluster
 }
 
@@ -46,40 +51,34 @@ pub fn secret(number: u8) -> [u8; 32] {
     [number; 32]
 }
 
-pub async fn act(cluster: &Cluster, node: u64, command: SiteCommand) {
+pub async fn submit_site_command(cluster: &Cluster, node: u64, command: SiteCommand) {
     cluster.reply(node, ADMIN, command).await;
 }
 
 /// Issues a join token for one node.
 pub async fn invite(cluster: &Cluster, number: u8, site: &str, role: NodeRole) -> Token {
     let (hash, site) = (TokenKey::from_secret(&secret(number)).hash(), super::site(site));
-    act(cluster, 1, SiteCommand::IssueToken { hash, site, role, ttl: HOUR }).await;
+    submit_site_command(cluster, 1, SiteCommand::IssueToken { hash, site, role, ttl: HOUR }).await;
     token(cluster, number)
 }
 
 /// Builds a join token for this cluster without issuing it.
 pub fn token(cluster: &Cluster, number: u8) -> Token {
-    let (id, authority) = (cluster.founded.founding.cluster, &cluster.founded.authority);
-    token_of(id, authority, number, &cluster.setup(1).config.address)
+    let (id, ca) = (cluster.bootstrapped.bootstrap.cluster, &cluster.bootstrapped.ca);
+    token_of(id, ca, number, &cluster.setup(1).config.address)
 }
 
-pub fn token_of(cluster: ClusterId, authority: &Authority, number: u8, address: &str) -> Token {
-    let authority = sha256(&[authority.certificate()]);
-    Token::parse(&token_text(cluster, &authority, number, address, "lviv")).unwrap()
+pub fn token_of(cluster: ClusterId, ca: &CertificateAuthority, number: u8, address: &str) -> Token {
+    let ca = sha256(&[ca.certificate()]);
+    Token::parse(&token_text(cluster, &ca, number, address, "lviv")).unwrap()
 }
 
 /// Formats a token as `cluster join-token` prints it. `authority` is the SHA-256 of the CA
 /// certificate.
-pub fn token_text(
-    cluster: ClusterId,
-    authority: &[u8],
-    number: u8,
-    address: &str,
-    site: &str,
-) -> String {
+pub fn token_text(cluster: ClusterId, ca: &[u8], number: u8, address: &str, site: &str) -> String {
     let token = api::JoinToken {
         cluster: cluster.0.to_be_bytes().to_vec().into(),
-        authority: authority.to_vec().into(),
+        authority: ca.to_vec().into(),
         secret: secret(number).to_vec().into(),
         addresses: vec![address.to_owned()],
         site: site.into(),
@@ -94,7 +93,7 @@ pub fn token_text(
 
 /// A machine that is about to join the cluster.
 pub struct Joiner {
-    pub folder: PathBuf,
+    pub dir: PathBuf,
     pub acceptor: TcpAcceptor,
     pub address: String,
 }
@@ -105,30 +104,36 @@ impl Joiner {
         let host = listen.rsplit_once(':').unwrap().0;
         let acceptor = TcpAcceptor::bind(&format!("{host}:0")).await.unwrap();
         let address = acceptor.address().unwrap().to_string();
-        Self { folder: cluster.folder.path().join(name), acceptor, address }
+        Self { dir: cluster.dir.path().join(name), acceptor, address }
     }
 
-    pub fn begin(&self, token: &Token) -> Pending {
-        Pending::begin(&self.folder, token, rand::random(), &self.address).unwrap().unwrap()
+    pub fn begin(&self, token: &Token) -> PendingJoin {
+        PendingJoin::resume_or_start(&self.dir, token, rand::random(), &self.address)
+            .unwrap()
+            .unwrap()
     }
 
-    pub async fn ask(&self, token: &Token, pending: &Pending) -> Result<Joined, JoinError> {
+    pub async fn request_join(
+        &self,
+        token: &Token,
+        pending: &PendingJoin,
+    ) -> Result<JoinGrant, JoinError> {
         let (connector, clock) = (Arc::new(TcpConnector), Arc::new(SystemClock));
-        ask::<TokioRuntime>(connector, clock, token, pending, &self.address).await
+        request_join::<TokioRuntime>(connector, clock, token, pending, &self.address).await
     }
 
     /// Attempts to join, and asserts that the attempt is rejected and leaves no files.
     pub async fn refused(&self, token: &Token) -> JoinError {
         let pending = self.begin(token);
-        let error = self.ask(token, &pending).await.unwrap_err();
+        let error = self.request_join(token, &pending).await.unwrap_err();
         pending.undo().unwrap();
-        assert!(!self.folder.exists(), "the directory was not cleaned up");
+        assert!(!self.dir.exists(), "the directory was not cleaned up");
         error
     }
 
-    pub async fn settle(&self, token: &Token, pending: Pending, joined: &Joined) {
-        let mut config = pending.settle(joined, &self.address, &self.address).unwrap();
-        config.data.clone_from(&self.folder);
+    pub async fn write_dir(&self, token: &Token, pending: PendingJoin, joined: &JoinGrant) {
+        let mut config = pending.write_node_files(joined, &self.address, &self.address).unwrap();
+        config.data.clone_from(&self.dir);
         let marker = DiskIdentity {
             cluster: token.cluster.0,
             node: joined.node.0,
@@ -136,23 +141,23 @@ impl Joiner {
             site: joined.site.to_string(),
         };
         create_data_dir(&config, &marker).await.unwrap();
-        pending.end().unwrap();
+        pending.finish().unwrap();
     }
 
     /// Joins the cluster and starts the node.
-    pub async fn join(self, token: &Token) -> Member {
+    pub async fn join(self, token: &Token) -> JoinedNode {
         let pending = self.begin(token);
-        let joined = self.ask(token, &pending).await.unwrap();
-        self.settle(token, pending, &joined).await;
-        let setup = Setup::load(&self.folder, SystemClock.now_ms()).unwrap();
+        let joined = self.request_join(token, &pending).await.unwrap();
+        self.write_dir(token, pending, &joined).await;
+        let setup = NodeSetup::load(&self.dir, SystemClock.now_ms()).unwrap();
         let daemon = Daemon::start(setup, self.acceptor).await.unwrap();
-        Member { folder: self.folder, daemon }
+        JoinedNode { dir: self.dir, daemon }
     }
 }
 
 /// A node that has joined.
-pub struct Member {
-    pub folder: PathBuf,
+pub struct JoinedNode {
+    pub dir: PathBuf,
     pub daemon: Daemon,
 }
 
@@ -162,17 +167,17 @@ pub fn voters(daemon: &Daemon) -> Vec<u64> {
     metrics.membership_config.membership().voter_ids().collect()
 }
 
-pub fn first(cluster: &Cluster) -> &Daemon {
+pub fn first_node(cluster: &Cluster) -> &Daemon {
     cluster.running[0].as_ref().unwrap()
 }
 
-pub async fn three(cluster: &Cluster) -> (Member, Member) {
+pub async fn grow_to_three(cluster: &Cluster) -> (JoinedNode, JoinedNode) {
     let lviv = invite(cluster, 1, "lviv", NodeRole::Voter).await;
     let lviv = Joiner::new(cluster, "lviv").await.join(&lviv).await;
     let dnipro = invite(cluster, 2, "dnipro", NodeRole::Voter).await;
     let dnipro = Joiner::new(cluster, "dnipro").await.join(&dnipro).await;
-    for daemon in [first(cluster), &lviv.daemon, &dnipro.daemon] {
-        until("three vote", || voters(daemon) == [1, 2, 3]).await;
+    for daemon in [first_node(cluster), &lviv.daemon, &dnipro.daemon] {
+        wait_until("three vote", || voters(daemon) == [1, 2, 3]).await;
     }
     (lviv, dnipro)
 }

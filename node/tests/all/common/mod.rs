@@ -22,13 +22,13 @@ use node::TokioRuntime;
 use node::config::Profile;
 use node::daemon::Daemon;
 use node::drill::Fence;
-use node::founding::{CONFIG_FILE, NewCluster, Plan, PlannedNode, Terms};
+use node::environment::{SystemClock, TcpAcceptor, TcpConnector, WallClock};
+use node::founding::{CONFIG_FILE, CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
 use node::identity::{Credentials, Identity, Validity, client_config, node_name};
-use node::peers::{Directory, Patience, Peers};
+use node::peers::{MemberDirectory, PeerTimeouts, Peers};
 use node::raft::Member;
-use node::rpc::{Channel, Dial, Timer};
-use node::seams::{SystemClock, TcpAcceptor, TcpConnector, WallClock};
-use node::setup::Setup;
+use node::rpc::{Channel, DialConfig, Timer};
+use node::setup::NodeSetup;
 use node::storage::DiskIdentity;
 use node::submit::{Answer, outcome_from_wire};
 use proto::api::v1::administration_client::AdministrationClient;
@@ -37,14 +37,14 @@ use proto::api::v1::{SubmitRequest, submit_request};
 use proto::stored::v1 as stored;
 pub use test_support::{label, principal};
 
-pub type Net = Channel<TokioRuntime>;
+pub type TestChannel = Channel<TokioRuntime>;
 
 pub const ADMIN: &str = "olena";
 /// The sites of nodes 1, 2 and 3.
-pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// Timeout for detecting a hung test. No passing test takes this long, even on a loaded machine.
-pub const PATIENCE: Duration = Duration::from_secs(120);
-pub const LOOK_EVERY: Duration = Duration::from_millis(20);
+pub const TEST_TIMEOUT: Duration = Duration::from_secs(120);
+pub const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const YEAR_MS: u64 = 365 * 86_400_000;
 
 pub fn origin() -> hyper::Uri {
@@ -67,48 +67,48 @@ pub fn validity() -> Validity {
 }
 
 /// Polls `ask` until it returns `Some`.
-pub async fn answered<T>(what: &str, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
+pub async fn wait_for<T>(what: &str, mut poll: impl AsyncFnMut() -> Option<T>) -> T {
     let asking = async {
         loop {
-            if let Some(answer) = ask().await {
+            if let Some(answer) = poll().await {
                 return answer;
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     };
-    tokio::time::timeout(PATIENCE, asking).await.unwrap_or_else(|_| panic!("timed out: {what}"))
+    tokio::time::timeout(TEST_TIMEOUT, asking).await.unwrap_or_else(|_| panic!("timed out: {what}"))
 }
 
 /// Waits until a condition is true.
-pub async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
-    answered(what, async || is_so().then_some(())).await;
+pub async fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
+    wait_for(what, async || condition().then_some(())).await;
 }
 
 /// Returns a unique loopback address, so that no other process takes a node's ports while it is
 /// down.
 pub fn host() -> Ipv4Addr {
-    static FOUNDED: AtomicU8 = AtomicU8::new(0);
+    static CLUSTERS_CREATED: AtomicU8 = AtomicU8::new(0);
     if !cfg!(target_os = "linux") {
         return Ipv4Addr::LOCALHOST;
     }
     let [_, _, high, low] = std::process::id().to_be_bytes();
     // 127.128 to 127.191; processes of other tests use lower addresses.
-    Ipv4Addr::new(127, 128 | FOUNDED.fetch_add(1, Ordering::Relaxed) & 63, high, low)
+    Ipv4Addr::new(127, 128 | CLUSTERS_CREATED.fetch_add(1, Ordering::Relaxed) & 63, high, low)
 }
 
 pub struct Cluster {
-    pub folder: tempfile::TempDir,
-    pub founded: NewCluster,
+    pub dir: tempfile::TempDir,
+    pub bootstrapped: NewCluster,
     pub running: Vec<Option<Daemon>>,
 }
 
 /// Binds the address of a stopped node, retrying until the port is free.
 pub async fn bind(listen: &str) -> TcpAcceptor {
-    answered("the port is free", async || TcpAcceptor::bind(listen).await.ok()).await
+    wait_for("the port is free", async || TcpAcceptor::bind(listen).await.ok()).await
 }
 
 /// Options for bootstrapping a cluster.
-pub struct How<'a> {
+pub struct ClusterOptions<'a> {
     /// The sites of nodes 1, 2, 3 …
     pub sites: &'a [&'a str],
     /// The timing profile. Profiles for distant sites have longer timeouts, so a brief stall on a
@@ -117,21 +117,21 @@ pub struct How<'a> {
     /// Extra text for each `node.toml`.
     pub settings: &'a str,
     /// The validity of the nodes' certificates.
-    pub valid: Validity,
+    pub validity: Validity,
     /// The highest feature level that the nodes support.
-    pub rules: u32,
+    pub feature_level: u32,
     /// Hook that prepares each node's directory before it starts.
     pub prepare: &'a dyn Fn(&NewCluster, &Path),
 }
 
-impl Default for How<'_> {
+impl Default for ClusterOptions<'_> {
     fn default() -> Self {
         Self {
-            sites: &CITIES,
+            sites: &SITES,
             profile: Profile::Wan,
             settings: "",
-            valid: validity(),
-            rules: CLUSTER_VERSION_MAX,
+            validity: validity(),
+            feature_level: CLUSTER_VERSION_MAX,
             prepare: &|_, _| {},
         }
     }
@@ -139,12 +139,13 @@ impl Default for How<'_> {
 
 impl Cluster {
     /// Bootstraps a three-node cluster.
-    pub async fn found(settings: &str) -> Self {
-        Self::found_as(How { settings, ..How::default() }).await
+    pub async fn bootstrap(settings: &str) -> Self {
+        Self::bootstrap_with_options(ClusterOptions { settings, ..ClusterOptions::default() }).await
     }
 
-    pub async fn found_as(how: How<'_>) -> Self {
-        let How { sites, profile, settings, valid, rules, prepare } = how;
+    pub async fn bootstrap_with_options(how: ClusterOptions<'_>) -> Self {
+        let ClusterOptions { sites, profile, settings, validity: valid, feature_level, prepare } =
+            how;
         let host = host();
         let mut acceptors = Vec::new();
         let mut nodes = Vec::new();
@@ -158,35 +159,41 @@ impl Cluster {
             });
             acceptors.push(acceptor);
         }
-        let plan =
-            Plan { cluster: label("Test"), admin: principal(ADMIN), profile, replay: false, nodes };
-        let terms = Terms { nodes: valid, others: validity() };
-        let founded = NewCluster::from_plan(&plan, terms, &mut rand::rng()).unwrap();
-        let folder = tempfile::tempdir().unwrap();
-        let mut cluster = Self { folder, founded, running: Vec::new() };
-        cluster.founded.write(&cluster.folder.path().join("all")).unwrap();
+        let plan = ClusterPlan {
+            cluster: label("Test"),
+            admin: principal(ADMIN),
+            profile,
+            replay: false,
+            nodes,
+        };
+        let terms = CertificateValidities { nodes: valid, long_lived: validity() };
+        let bootstrapped = NewCluster::from_plan(&plan, terms, &mut rand::rng()).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        let mut cluster = Self { dir, bootstrapped, running: Vec::new() };
+        cluster.bootstrapped.write(&cluster.dir.path().join("all")).unwrap();
         for (number, acceptor) in (1..).zip(acceptors) {
             let path = cluster.data(number).join(CONFIG_FILE);
             let text = fs::read_to_string(&path).unwrap();
             fs::write(&path, format!("{text}{settings}")).unwrap();
-            prepare(&cluster.founded, &cluster.data(number));
+            prepare(&cluster.bootstrapped, &cluster.data(number));
             let setup = cluster.setup(number);
-            let daemon = Daemon::start_knowing(setup, acceptor, rules).await.unwrap();
+            let daemon =
+                Daemon::start_at_feature_level(setup, acceptor, feature_level).await.unwrap();
             cluster.running.push(Some(daemon));
         }
         for number in 1..=sites.len() as u64 {
             let done = cluster.data(number).join("founding.done.toml");
-            until("founded", || done.exists()).await;
+            wait_until("founded", || done.exists()).await;
         }
         cluster
     }
 
     pub fn data(&self, number: u64) -> std::path::PathBuf {
-        self.folder.path().join(format!("all/node-{number}"))
+        self.dir.path().join(format!("all/node-{number}"))
     }
 
-    pub fn setup(&self, number: u64) -> Setup {
-        Setup::load(&self.data(number), SystemClock.now_ms()).unwrap()
+    pub fn setup(&self, number: u64) -> NodeSetup {
+        NodeSetup::load(&self.data(number), SystemClock.now_ms()).unwrap()
     }
 
     pub fn node(&self, number: u64) -> &node::Node<TokioRuntime> {
@@ -194,23 +201,23 @@ impl Cluster {
     }
 
     pub async fn start(&mut self, number: u64) {
-        self.start_knowing(number, CLUSTER_VERSION_MAX).await.unwrap();
+        self.start_at_level(number, CLUSTER_VERSION_MAX).await.unwrap();
     }
 
     /// Like `start`, but the node supports feature levels only up to `rules`.
-    pub async fn start_knowing(
+    pub async fn start_at_level(
         &mut self,
         number: u64,
-        rules: u32,
+        feature_level: u32,
     ) -> Result<(), node::daemon::DaemonError> {
         let setup = self.setup(number);
         let acceptor = bind(&setup.config.listen).await;
-        let daemon = Daemon::start_knowing(setup, acceptor, rules).await?;
+        let daemon = Daemon::start_at_feature_level(setup, acceptor, feature_level).await?;
         self.running[number as usize - 1] = Some(daemon);
         Ok(())
     }
 
-    pub async fn stop(&mut self, number: u64) -> node::daemon::Last {
+    pub async fn stop(&mut self, number: u64) -> node::daemon::FinalState {
         let daemon = self.running[number as usize - 1].take().unwrap();
         stop_for_restart(daemon, &self.data(number)).await
     }
@@ -218,40 +225,49 @@ impl Cluster {
     /// Returns a certificate and key for a principal.
     pub fn identity(&self, who: &str) -> Identity {
         if who == ADMIN {
-            return self.founded.operator.clone();
+            return self.bootstrapped.operator.clone();
         }
-        self.founded.authority.issue_to(&principal(who), validity(), &mut rand::rng()).unwrap()
+        self.bootstrapped.ca.issue_to(&principal(who), validity(), &mut rand::rng()).unwrap()
     }
 
     /// Returns the settings for connecting to a node as `identity`.
-    pub fn dial(&self, number: u64, identity: &Identity) -> Dial {
-        Dial {
+    pub fn dial(&self, number: u64, identity: &Identity) -> DialConfig {
+        DialConfig {
             connector: Arc::new(TcpConnector),
             address: self.setup(number).config.address,
-            server_name: node_name(self.founded.founding.cluster, NodeId(number)),
+            server_name: node_name(self.bootstrapped.bootstrap.cluster, NodeId(number)),
             tls: client_config(identity, Arc::new(SystemClock)).unwrap().into(),
             headers: Vec::new(),
-            connect_timeout: PATIENCE,
-            keep_alive: PATIENCE,
+            connect_timeout: TEST_TIMEOUT,
+            keep_alive: TEST_TIMEOUT,
         }
     }
 
     /// Opens a separate connection to a node as `identity`.
-    pub fn channel(&self, number: u64, identity: &Identity) -> Net {
+    pub fn channel(&self, number: u64, identity: &Identity) -> TestChannel {
         Channel::new(self.dial(number, identity), Timer::start())
     }
 
-    pub fn administration(&self, number: u64, identity: &Identity) -> AdministrationClient<Net> {
+    pub fn administration(
+        &self,
+        number: u64,
+        identity: &Identity,
+    ) -> AdministrationClient<TestChannel> {
         AdministrationClient::with_origin(self.channel(number, identity), origin())
     }
 
     /// Submits a command to a node over the network as `identity`.
-    pub async fn ask(&self, number: u64, identity: &Identity, submission: &Submission) -> Answer {
-        self.ask_encoded(number, identity, encode_submission(submission)).await
+    pub async fn submit(
+        &self,
+        number: u64,
+        identity: &Identity,
+        submission: &Submission,
+    ) -> Answer {
+        self.submit_encoded(number, identity, encode_submission(submission)).await
     }
 
-    /// Like [`ask`](Self::ask), but takes raw bytes, which need not be a valid command.
-    pub async fn ask_encoded(
+    /// Like [`submit`](Self::submit), but takes raw bytes, which need not be a valid command.
+    pub async fn submit_encoded(
         &self,
         number: u64,
         identity: &Identity,
@@ -274,18 +290,19 @@ impl Cluster {
 
     /// Returns a foreign identity's certificate and key, combined with this cluster's CA for
     /// verifying nodes.
-    pub fn believing(&self, stranger: &Identity) -> Identity {
+    pub fn with_cluster_ca(&self, foreign: &Identity) -> Identity {
         let parts = |name: &str, identity: &Identity| {
-            let path = self.folder.path().join(name);
+            let path = self.dir.path().join(name);
             identity.save(&path).unwrap();
             let text = fs::read_to_string(&path).unwrap();
             fs::remove_file(&path).unwrap();
             let begin = "-----BEGIN";
             text.split(begin).skip(1).map(|part| format!("{begin}{part}")).collect::<Vec<_>>()
         };
-        let (theirs, ours) = (parts("theirs", stranger), parts("ours", &self.founded.operator));
-        let path = self.folder.path().join("mixed");
-        let mixed = [&*theirs[0], &*ours[1], &*theirs[2]].concat();
+        let (foreign_parts, own_parts) =
+            (parts("theirs", foreign), parts("ours", &self.bootstrapped.operator));
+        let path = self.dir.path().join("mixed");
+        let mixed = [&*foreign_parts[0], &*own_parts[1], &*foreign_parts[2]].concat();
         node::identity::write_private(&path, mixed.as_bytes()).unwrap();
         let mixed = Identity::load(&path).unwrap();
         fs::remove_file(&path).unwrap();
@@ -294,8 +311,8 @@ impl Cluster {
 
     /// Waits until a node is serving. On start-up a node ends all of its sessions and streams,
     /// including any that a test opens too early.
-    pub async fn serving(&self, number: u64) {
-        until("the node serves", || self.node(number).serves()).await;
+    pub async fn wait_serving(&self, number: u64) {
+        wait_until("the node serves", || self.node(number).is_serving()).await;
     }
 
     /// Submits a command as `who`, retrying until there is a leader, and returns the reply.
@@ -311,7 +328,7 @@ impl Cluster {
     }
 
     /// Waits until all running nodes have applied the same entries, and compares their states.
-    pub async fn agree(&self) {
+    pub async fn assert_converged(&self) {
         let state = |daemon: &Daemon| {
             let view = daemon.node().state().view();
             (view.applied(), view.centre().state_hash())
@@ -319,7 +336,7 @@ impl Cluster {
         let states = || self.running.iter().flatten().map(state).collect::<Vec<_>>();
         // Sample all nodes together, since the leader may append an entry at any time.
         let mut agreed = Vec::new();
-        until("all have applied the same", || {
+        wait_until("all have applied the same", || {
             agreed = states();
             agreed.windows(2).all(|two| two[0].0 == two[1].0)
         })
@@ -342,17 +359,17 @@ pub fn peers_of(
     let members = BTreeMap::from([(marker.node, own), to.clone()]);
     let credentials = Credentials::new(identity, Arc::new(SystemClock)).unwrap();
     let heartbeat = Duration::from_millis(250);
-    let patience = Patience { connect: PATIENCE, keep_alive: PATIENCE, heartbeat };
-    let directory = Directory::new(marker, members);
+    let timeouts = PeerTimeouts { connect: TEST_TIMEOUT, keep_alive: TEST_TIMEOUT, heartbeat };
+    let directory = MemberDirectory::new(marker, members);
     let connector = Arc::new(TcpConnector);
     let (timer, fence) = (Timer::start(), Fence::new(Arc::new(|| Duration::ZERO)));
-    Peers::new(directory, connector, credentials, timer, patience, fence)
+    Peers::new(directory, connector, credentials, timer, timeouts, fence)
 }
 
 /// Submits a command to a node, retrying until there is a leader, and returns the reply. The node
 /// need not belong to a [`Cluster`].
 pub async fn reply_of(
-    asked: &node::Node<TokioRuntime>,
+    target: &node::Node<TokioRuntime>,
     who: &str,
     command: impl Into<Command>,
 ) -> Reply {
@@ -360,7 +377,7 @@ pub async fn reply_of(
     // The request id makes a retry after a lost reply idempotent.
     let (id, issued_at) = (RequestId(rand::random()), LogTime(SystemClock.now_ms()));
     submission.request = Some(Request { id, issued_at, elevation: None });
-    answered("a reply", async || match asked.call(&submission).await {
+    wait_for("a reply", async || match target.call(&submission).await {
         Answer::Committed { reply, .. } => Some(reply),
         // There is no leader yet.
         Answer::Unavailable { .. } | Answer::Unknown { .. } => None,
@@ -382,7 +399,7 @@ pub fn put_skill(name: &str) -> ConfigCommand {
 pub async fn leader(cluster: &Cluster) -> u64 {
     use openraft_rt::watch::WatchReceiver;
     let found = std::cell::Cell::new(0);
-    until("one leads and knows it", || {
+    wait_until("one leads and knows it", || {
         let mut running = cluster.running.iter().flatten().map(Daemon::node);
         let leads = running.find(|node| node.raft().metrics().borrow_watched().state.is_leader());
         found.set(leads.map_or(0, |node| node.number()));
@@ -393,10 +410,10 @@ pub async fn leader(cluster: &Cluster) -> u64 {
 }
 
 /// Stops a node and waits until its last task has released the log in `data`.
-pub async fn stop_for_restart(daemon: Daemon, data: &Path) -> node::daemon::Last {
+pub async fn stop_for_restart(daemon: Daemon, data: &Path) -> node::daemon::FinalState {
     let stopped = daemon.stop().await;
-    let log = node::seams::RealDisk::new(data);
+    let log = node::environment::RealDisk::new(data);
     let free = || node::storage::FileLog::<TokioRuntime>::verify(&log).is_ok();
-    until("the log is let go", free).await;
+    wait_until("the log is let go", free).await;
     stopped
 }

@@ -8,11 +8,11 @@ use acd::ids::AgentId;
 use acd::time::LogTime;
 use proto::api::v1::ReportSubject;
 
-use super::rows::{QUARTER_MS, Rows, add_not_ready};
+use super::rows::{ExpectedRows, QUARTER_MS, add_not_ready};
 
 /// All agents that have logged in.
 #[derive(Default)]
-pub struct Agents(BTreeMap<AgentId, Agent>);
+pub struct AgentModel(BTreeMap<AgentId, Agent>);
 
 #[derive(Default)]
 struct Agent {
@@ -28,29 +28,31 @@ struct Agent {
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Presence {
     #[default]
-    Out,
+    LoggedOut,
     Ready,
     /// Not ready, with the reason.
-    Away(&'static str),
+    NotReady(&'static str),
 }
 
-impl Agents {
+impl AgentModel {
     /// Accounts for the period that `event` ends.
-    pub fn see(&mut self, at: LogTime, event: &Event, rows: &mut Rows) {
+    pub fn on_event(&mut self, at: LogTime, event: &Event, rows: &mut ExpectedRows) {
         match event {
             Event::Agent { agent, what } => {
                 let presence = match what {
-                    AgentEvent::LoggedIn { .. } => Presence::Away("logged-in"),
+                    AgentEvent::LoggedIn { .. } => Presence::NotReady("logged-in"),
                     AgentEvent::Ready => Presence::Ready,
-                    AgentEvent::NotReady { reason: NotReadyReason::Rona } => Presence::Away("rona"),
-                    AgentEvent::LoggedOut => Presence::Out,
+                    AgentEvent::NotReady { reason: NotReadyReason::Rona } => {
+                        Presence::NotReady("rona")
+                    }
+                    AgentEvent::LoggedOut => Presence::LoggedOut,
                     AgentEvent::WrapUpEnded { .. } => {
                         self.count(at, agent, rows).contacts -= 1;
                         return;
                     }
                     _ => return,
                 };
-                self.enter(at, agent, presence, rows);
+                self.set_presence(at, agent, presence, rows);
             }
             Event::Contact { what, .. } => match what {
                 ContactEvent::Offered { agent, .. } => {
@@ -75,7 +77,7 @@ impl Agents {
     }
 
     /// Adds the time since the agent's last change, attributing all of it to the interval of `at`.
-    fn count(&mut self, at: LogTime, id: &AgentId, rows: &mut Rows) -> &mut Agent {
+    fn count(&mut self, at: LogTime, id: &AgentId, rows: &mut ExpectedRows) -> &mut Agent {
         let agent = self.0.entry(id.clone()).or_default();
         let spent = at.since(agent.counted_to).0;
         if agent.contacts > 0 {
@@ -88,18 +90,24 @@ impl Agents {
     }
 
     /// Changes an agent's presence, splitting the previous presence across its 15-minute intervals.
-    fn enter(&mut self, at: LogTime, id: &AgentId, presence: Presence, rows: &mut Rows) {
+    fn set_presence(
+        &mut self,
+        at: LogTime,
+        id: &AgentId,
+        presence: Presence,
+        rows: &mut ExpectedRows,
+    ) {
         let agent = self.count(at, id, rows);
         let before = mem::replace(&mut agent.presence, presence);
         let mut from = mem::replace(&mut agent.since, at);
-        while before != Presence::Out && from < at {
+        while before != Presence::LoggedOut && from < at {
             let until = LogTime((from.0 / QUARTER_MS + 1) * QUARTER_MS).min(at);
             let spent = until.since(from).0;
             let row = rows.at(ReportSubject::Agents, from, id.as_str());
             match before {
-                Presence::Out => {}
+                Presence::LoggedOut => {}
                 Presence::Ready => row.ready_ms += spent,
-                Presence::Away(reason) => add_not_ready(row, reason, spent),
+                Presence::NotReady(reason) => add_not_ready(row, reason, spent),
             }
             from = until;
         }

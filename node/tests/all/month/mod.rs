@@ -7,14 +7,14 @@
 //!   └─────────────events────────────────┴──▶ sums, agents ──▶ rows ═══════ equal? ═══════════╝
 //! ```
 
+mod actors;
 mod agents;
-mod chance;
-mod people;
-mod play;
+mod contact_stats;
 mod repeats;
 pub mod replica;
+mod rng;
 mod rows;
-mod sums;
+mod simulation;
 
-pub use play::{Plan, play};
 pub use rows::requests;
+pub use simulation::{SimulationPlan, simulate};

@@ -6,13 +6,13 @@ use acd::time::{LogTime, Millis};
 use proto::api::v1::RepeatCounters;
 
 /// End times of contacts in order, each with whether the contact was answered.
-type Ends = Vec<(LogTime, bool)>;
+type ContactEnds = Vec<(LogTime, bool)>;
 
 /// Contacts by queue and customer. The customer is `None` if unidentified.
 #[derive(Default)]
-pub struct Came(BTreeMap<String, BTreeMap<Option<String>, Ends>>);
+pub struct RepeatModel(BTreeMap<String, BTreeMap<Option<String>, ContactEnds>>);
 
-impl Came {
+impl RepeatModel {
     /// Records the end of a contact that was in `queue`.
     pub fn add(&mut self, queue: &str, customer: Option<String>, at: LogTime, is_answered: bool) {
         let queue = self.0.entry(queue.to_owned()).or_default();

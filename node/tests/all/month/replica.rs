@@ -14,9 +14,11 @@ use acd::rejection::Rejection;
 use acd::time::LogTime;
 use futures::stream;
 use node::TokioRuntime;
+use node::environment::RealDisk;
 use node::raft::{Entry, EntryBytes, LogId, Payload, Types};
-use node::replica::{Applied, Machine, Observer, Parts, SegmentWriter, State};
-use node::seams::RealDisk;
+use node::replica::{
+    ObservedEntry, Observer, ReplicaState, SegmentWriter, StateMachine, StateMachineParts,
+};
 use node::storage::events::{EventRetention, EventStore};
 use node::storage::{FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
@@ -28,33 +30,33 @@ const WATCH_EVENTS: usize = 100;
 #[derive(Default)]
 struct Outcome {
     events: Vec<Event>,
-    refusals: Vec<Rejection>,
+    rejections: Vec<Rejection>,
 }
 
 #[derive(Default)]
-struct Seen(Mutex<Outcome>);
+struct OutcomeObserver(Mutex<Outcome>);
 
-impl Seen {
+impl OutcomeObserver {
     fn take(&self) -> Outcome {
         mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
 
-impl Observer for Seen {
-    fn applied(&self, entry: Applied<'_>) {
+impl Observer for OutcomeObserver {
+    fn applied(&self, entry: ObservedEntry<'_>) {
         let mut seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         seen.events.extend_from_slice(entry.events);
-        let refused = entry.answers.0.iter().filter_map(|answer| answer.as_ref().err());
-        seen.refusals.extend(refused.cloned());
+        let refused = entry.results.0.iter().filter_map(|answer| answer.as_ref().err());
+        seen.rejections.extend(refused.cloned());
     }
 
-    fn restored(&self, _: Option<LogId>, _: u128) {}
+    fn on_restored(&self, _: Option<LogId>, _: u128) {}
 }
 
 pub struct Replica {
-    machine: Machine,
-    state: State,
-    seen: Arc<Seen>,
+    machine: StateMachine,
+    state: ReplicaState,
+    observer: Arc<OutcomeObserver>,
     records: Arc<RecordStore>,
     log: FileLog<TokioRuntime>,
     /// The last entry that was applied.
@@ -71,18 +73,18 @@ impl Replica {
         let disk = Arc::new(disk);
         let records = RecordStore::open(disk.clone(), Box::new(index)).expect("records");
         let records = Arc::new(records);
-        let seen = Arc::new(Seen::default());
-        let mut machine = Machine::open(Parts {
+        let observer = Arc::new(OutcomeObserver::default());
+        let mut machine = StateMachine::open(StateMachineParts {
             snapshots: Arc::new(SnapshotStore::open(disk.clone()).expect("snapshots")),
             segments: SegmentWriter::start::<TokioRuntime>(records.clone()),
             events: Arc::new(EventStore::open(disk, keep)),
             watch_events_max: WATCH_EVENTS,
-            rules: acd::limits::CLUSTER_VERSION_MAX,
+            feature_level: acd::limits::CLUSTER_VERSION_MAX,
             snapshot_after_bytes: u64::MAX,
             snapshot_due: Arc::default(),
-            time_news: Box::new(|_| {}),
-            drill_news: Box::new(|_| {}),
-            observer: Some(seen.clone()),
+            on_time_event: Box::new(|_| {}),
+            on_drill_transition: Box::new(|_| {}),
+            observer: Some(observer.clone()),
         })
         .expect("a state");
         let state = machine.state();
@@ -94,9 +96,9 @@ impl Replica {
         for entry in log.try_get_log_entries(from..end).await.expect("entries") {
             apply(&mut machine, entry).await;
         }
-        seen.take();
+        observer.take();
         let last = state.view().applied().expect("the cluster is bootstrapped");
-        Self { machine, state, seen, records, log, last }
+        Self { machine, state, observer, records, log, last }
     }
 
     /// Returns the current log time.
@@ -115,8 +117,8 @@ impl Replica {
         let bytes = encode_entry(at, [encode_submission(submission)]);
         let payload = Payload::Normal(EntryBytes(bytes.into()));
         apply(&mut self.machine, Entry { log_id: self.last, payload }).await;
-        let Outcome { events, refusals } = self.seen.take();
-        assert!(refusals.is_empty(), "{submission:?}: {refusals:?}");
+        let Outcome { events, rejections } = self.observer.take();
+        assert!(rejections.is_empty(), "{submission:?}: {rejections:?}");
         events
     }
 
@@ -126,7 +128,7 @@ impl Replica {
             RaftStateMachine::<Types<TokioRuntime>>::get_snapshot_builder(&mut self.machine);
         builder.await.build_snapshot().await.expect("the disk has free space");
         let records = self.records.clone();
-        let tend = move || while records.tend().expect("the disk has free space") {};
+        let tend = move || while records.maintain_index().expect("the disk has free space") {};
         tokio::task::spawn_blocking(tend).await.expect("an index");
     }
 
@@ -143,7 +145,7 @@ impl Replica {
     }
 }
 
-async fn apply(machine: &mut Machine, entry: Entry) {
+async fn apply(machine: &mut StateMachine, entry: Entry) {
     let entries = stream::iter([Ok((entry, None))]);
     let applied = RaftStateMachine::<Types<TokioRuntime>>::apply(machine, entries).await;
     applied.expect("the replica keeps applying entries");

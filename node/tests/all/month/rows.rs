@@ -6,21 +6,21 @@ use acd::time::{LogTime, Millis};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use super::repeats::Came;
+use super::repeats::RepeatModel;
 
 pub const QUARTER_MS: u64 = 15 * 60_000;
 /// Number of buckets in the node's wait time histogram.
-const WAIT_CLASSES: usize = 12;
+const WAIT_BUCKETS: usize = 12;
 
 /// The expected statistics.
 #[derive(Default)]
-pub struct Rows {
+pub struct ExpectedRows {
     /// Rows by subject, interval start and id.
     rows: BTreeMap<(api::ReportSubject, u64, String), api::ReportRow>,
-    pub came: Came,
+    pub repeats: RepeatModel,
 }
 
-impl Rows {
+impl ExpectedRows {
     /// Returns the row for `id` in the 15-minute interval that contains `time`.
     pub fn at(
         &mut self,
@@ -54,23 +54,24 @@ impl Rows {
 
     /// Returns the expected rows for a request, summed per requested interval and ordered by
     /// interval and id.
-    fn answer(&self, request: &api::GetReportRequest, now: LogTime) -> Vec<api::ReportRow> {
+    fn expected_for(&self, request: &api::GetReportRequest, now: LogTime) -> Vec<api::ReportRow> {
         let mut rows: BTreeMap<(u64, &str), api::ReportRow> = BTreeMap::new();
-        let asked = self.rows.iter().filter(|((subject, ..), _)| *subject == request.subject());
+        let selected = self.rows.iter().filter(|((subject, ..), _)| *subject == request.subject());
         // Reporting days start at midnight UTC by default.
         let from =
             |at: u64| request.interval_ms.map_or(request.from_ms, |every| at / every * every);
-        for ((_, quarter, id), row) in asked {
+        for ((_, quarter, id), row) in selected {
             merge(rows.entry((from(*quarter), id.as_str())).or_default(), row);
         }
         if let Some(days) = request.repeat_days {
-            self.came.count(Millis::days(days.into()), now, |queue, at, add| {
+            self.repeats.count(Millis::days(days.into()), now, |queue, at, add| {
                 let row = rows.entry((from(at.0), queue)).or_default();
                 add(row.repeats.get_or_insert_default());
             });
         }
-        let told = rows.into_iter().filter(|(_, row)| *row != api::ReportRow::default());
-        told.map(|((from_ms, id), row)| api::ReportRow { from_ms, id: id.to_owned(), ..row })
+        let reported = rows.into_iter().filter(|(_, row)| *row != api::ReportRow::default());
+        reported
+            .map(|((from_ms, id), row)| api::ReportRow { from_ms, id: id.to_owned(), ..row })
             .collect()
     }
 
@@ -88,17 +89,19 @@ impl Rows {
             return Err("the node lacks records".into());
         }
         let now = answer.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
-        let counted = self.answer(request, LogTime(now));
+        let counted = self.expected_for(request, LogTime(now));
         // A zero-length wrap-up or call may leave an all-zero row.
-        let told: Vec<_> = answer.rows.iter().filter(|row| !is_empty(row)).collect();
-        for (told, counted) in told.iter().zip(&counted) {
-            if *told != counted {
-                return Err(format!("the node tells\n{told:?}\nbut its events say\n{counted:?}"));
+        let reported: Vec<_> = answer.rows.iter().filter(|row| !is_empty(row)).collect();
+        for (reported, counted) in reported.iter().zip(&counted) {
+            if *reported != counted {
+                return Err(format!(
+                    "the node tells\n{reported:?}\nbut its events say\n{counted:?}"
+                ));
             }
         }
-        if told.len() != counted.len() {
-            let (told, counted) = (told.len(), counted.len());
-            return Err(format!("the node tells {told} rows, but its events say {counted}"));
+        if reported.len() != counted.len() {
+            let (reported, counted) = (reported.len(), counted.len());
+            return Err(format!("the node tells {reported} rows, but its events say {counted}"));
         }
         Ok(())
     }
@@ -131,7 +134,7 @@ pub fn add_not_ready(row: &mut api::ReportRow, reason: &str, ms: u64) {
 
 fn no_contacts() -> stored::QueueCounters {
     stored::QueueCounters {
-        wait_histogram: vec![0; WAIT_CLASSES],
+        wait_histogram: vec![0; WAIT_BUCKETS],
         ..stored::QueueCounters::default()
     }
 }

@@ -12,7 +12,7 @@ use acd::ids::{DrillId, OfferToken};
 use acd::reply::Verdict;
 use acd::text::Attributes;
 use futures::future::select;
-use node::seams::{SystemClock, WallClock};
+use node::environment::{SystemClock, WallClock};
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 use proto::api::v1::islands_client::IslandsClient;
@@ -29,27 +29,27 @@ fn on(island: u64) -> Uri {
     format!("https://{}", proto::island_authority(island)).parse().unwrap()
 }
 
-fn islands(cluster: &Cluster, node: u64, who: &str) -> IslandsClient<Net> {
+fn islands(cluster: &Cluster, node: u64, who: &str) -> IslandsClient<TestChannel> {
     IslandsClient::with_origin(cluster.channel(node, &cluster.identity(who)), origin())
 }
 
 /// Enables island mode for Kyiv.
-async fn may_serve_alone(cluster: &Cluster) {
+async fn enable_island_mode(cluster: &Cluster) {
     let mut config = SiteConfig::new(site("kyiv"), label("Kyiv"));
     config.return_mode = ReturnMode::After(Millis(300));
     let options = SiteOptions { island: Some(Millis(10_000)), ..SiteOptions::default() };
     cluster.reply(1, ADMIN, Put::new(WholeSite { config, options })).await;
     cluster.grant(EDGE, &[Role::Ingress, Role::Gateway], Some("kyiv")).await;
-    cluster.agree().await;
+    cluster.assert_converged().await;
 }
 
 /// Returns a node's island status.
-async fn told(cluster: &Cluster, node: u64) -> api::GetIslandResponse {
-    let ask = async || {
-        let told = islands(cluster, node, ADMIN).get_island(api::GetIslandRequest {}).await;
-        Some(told.ok()?.into_inner())
+async fn get_island_status(cluster: &Cluster, node: u64) -> api::GetIslandResponse {
+    let request = async || {
+        let response = islands(cluster, node, ADMIN).get_island(api::GetIslandRequest {}).await;
+        Some(response.ok()?.into_inner())
     };
-    answered("the node tells of islands", ask).await
+    wait_for("the node tells of islands", request).await
 }
 
 fn epoch_of(status: &api::IslandStatus) -> u64 {
@@ -57,7 +57,9 @@ fn epoch_of(status: &api::IslandStatus) -> u64 {
 }
 
 /// Returns the island status, or `None` if the request came too early.
-fn is_due(answer: Result<tonic::Response<api::IslandStatus>, Status>) -> Option<api::IslandStatus> {
+fn status_if_due(
+    answer: Result<tonic::Response<api::IslandStatus>, Status>,
+) -> Option<api::IslandStatus> {
     match answer {
         Ok(status) => Some(status.into_inner()),
         Err(status) if [Code::FailedPrecondition, Code::Unavailable].contains(&status.code()) => {
@@ -68,16 +70,16 @@ fn is_due(answer: Result<tonic::Response<api::IslandStatus>, Status>) -> Option<
 }
 
 /// Starts an island on a node as soon as that is allowed.
-async fn begun(cluster: &Cluster, node: u64) -> u64 {
-    begun_for(cluster, node, EDGE).await
+async fn start_island(cluster: &Cluster, node: u64) -> u64 {
+    start_island_for(cluster, node, EDGE).await
 }
 
-async fn begun_for(cluster: &Cluster, node: u64, front_end: &str) -> u64 {
+async fn start_island_for(cluster: &Cluster, node: u64, ingress: &str) -> u64 {
     let begin = async || {
-        let ask = api::BeginIslandRequest::default();
-        is_due(islands(cluster, node, front_end).begin(ask).await)
+        let request = api::BeginIslandRequest::default();
+        status_if_due(islands(cluster, node, ingress).begin(request).await)
     };
-    epoch_of(&answered("an island begins", begin).await)
+    epoch_of(&wait_for("an island begins", begin).await)
 }
 
 /// Returns the reason why a node rejects the request of an ingress to start an island.
@@ -89,102 +91,102 @@ async fn refusal(cluster: &Cluster, node: u64) -> String {
 }
 
 /// Ends a node's island as soon as that is allowed, and waits until the merge is complete.
-async fn given_back(cluster: &Cluster, node: u64, epoch: u64) {
+async fn merge_island(cluster: &Cluster, node: u64, epoch: u64) {
     let end = async || {
-        let ask = api::EndIslandRequest { epoch, ..Default::default() };
-        is_due(islands(cluster, node, EDGE).end(ask).await)
+        let request = api::EndIslandRequest { epoch, ..Default::default() };
+        status_if_due(islands(cluster, node, EDGE).end(request).await)
     };
-    assert_eq!(answered("the island ends", end).await.state(), State::GivenBack);
+    assert_eq!(wait_for("the island ends", end).await.state(), State::GivenBack);
 }
 
 /// Attaches the ingress to node 1's cluster or island side, claiming the calls in `held`.
-async fn edge_comes(
+async fn attach_edge(
     cluster: &Cluster,
     side: Uri,
     held: &[(&str, Option<u64>)],
-) -> (FrontEnd, Vec<Verdict>) {
-    comes_to(cluster, (EDGE, 1), side, held).await
+) -> (TestIngress, Vec<Verdict>) {
+    attach_to(cluster, (EDGE, 1), side, held).await
 }
 
-async fn comes_to(
+async fn attach_to(
     cluster: &Cluster,
     (front_end, node): (&str, u64),
     side: Uri,
     held: &[(&str, Option<u64>)],
-) -> (FrontEnd, Vec<Verdict>) {
+) -> (TestIngress, Vec<Verdict>) {
     let held = held.iter().map(|&(contact, token)| {
         let contact = contact.to_owned();
         stored::HeldContact { contact, token }
     });
     let first = Report::Attach(Attach { ingress: front_end.to_owned(), held: held.collect() });
     let channel = cluster.channel(node, &cluster.identity(front_end));
-    let mut edge = report_to(side, channel, first).await.unwrap();
+    let mut edge = open_ingress_at(side, channel, first).await.unwrap();
     let verdicts = edge.attached().await;
     (edge, verdicts)
 }
 
 /// Logs Anna in to node 1's cluster or island side and makes her ready.
-async fn anna_comes(cluster: &Cluster, side: Uri) -> (Desktop, Vec<(String, Stage)>) {
+async fn log_in_anna(cluster: &Cluster, side: Uri) -> (Desktop, Vec<(String, Stage)>) {
     let channel = cluster.channel(1, &cluster.identity("anna"));
-    let mut anna = talk_to(side, channel, open("anna")).await.unwrap();
+    let mut anna = open_desktop_at(side, channel, open("anna")).await.unwrap();
     let (_, items) = anna.opened().await;
-    anna.must(Ask::Ready(Ready {})).await;
+    anna.request_ok(Ask::Ready(Ready {})).await;
     (anna, items)
 }
 
 /// Returns an enqueue command for a call from a fixed customer number.
 fn from_olha(contact: &str) -> OfContact {
-    let attributes = Attributes::default().behind("from", "+380441234567").unwrap();
+    let attributes = Attributes::default().with_prepended("from", "+380441234567").unwrap();
     let OfContact::Enqueue(call) = enqueue(contact) else { unreachable!() };
     let attributes = attributes.as_bytes().to_vec().into();
     OfContact::Enqueue(stored::Enqueue { attributes, ..call })
 }
 
 /// Has Anna answer a call.
-async fn connect(edge: &mut FrontEnd, anna: &mut Desktop, contact: &str) -> u64 {
-    let token = anna.item(contact, Stage::Offered).await;
-    anna.must(accept(contact, token)).await;
+async fn connect(edge: &mut TestIngress, anna: &mut Desktop, contact: &str) -> u64 {
+    let token = anna.wait_item(contact, Stage::Offered).await;
+    anna.request_ok(accept(contact, token)).await;
     edge.bridge(contact).await;
-    anna.item(contact, Stage::Connected).await
+    anna.wait_item(contact, Stage::Connected).await
 }
 
 async fn complete(anna: &mut Desktop, contact: &str, token: u64) {
     let id = || contact.to_owned();
-    anna.must(work(OfWork::End(work_command::End { contact: id(), token }))).await;
-    anna.item(contact, Stage::WrapUp).await;
+    anna.request_ok(work(OfWork::End(work_command::End { contact: id(), token }))).await;
+    anna.wait_item(contact, Stage::WrapUp).await;
     let notes = format!("about {contact}");
     let note = work_command::SetNotes { contact: id(), token, notes };
-    anna.must(work(OfWork::SetNotes(note))).await;
+    anna.request_ok(work(OfWork::SetNotes(note))).await;
     let (disposition, resolved) = (Some("solved".to_owned()), None);
     let complete = work_command::Complete { contact: id(), token, disposition, resolved };
-    anna.must(work(OfWork::Complete(complete))).await;
-    anna.gone(contact).await;
+    anna.request_ok(work(OfWork::Complete(complete))).await;
+    anna.wait_gone(contact).await;
 }
 
 /// Partitions Kyiv from the other sites with a drill.
-async fn cut_off(cluster: &Cluster) {
+async fn partition_kyiv(cluster: &Cluster) {
     let is_well = |node: u64| {
         read(cluster, node, |centre| {
-            CITIES.iter().all(|id| {
+            SITES.iter().all(|id| {
                 let site = centre.site(&site(id));
                 site.is_some_and(|site| site.state == SiteState::Active && !site.silent)
             })
         })
     };
-    until("all cities are well", || (1..=3).all(is_well)).await;
+    wait_until("all cities are well", || (1..=3).all(is_well)).await;
     let scenario = Scenario::SiteLoss { site: site("kyiv") };
     let (duration, objective, stop) = (Millis::minutes(30), None, StopRule::default());
     let plan = DrillPlan { scenario, duration, objective, stop, overload: true };
     // The leader may be partitioned before it can reply.
-    let asked = pin!(async {
+    let request = pin!(async {
         cluster.reply(2, ADMIN, DrillCommand::Isolate { plan, expected: None }).await;
         pending::<()>().await;
     });
     let is_cut_off = || {
-        cluster.node(1).fence().standing().is_some()
+        cluster.node(1).fence().active().is_some()
             && read(cluster, 2, |centre| centre.running_drill().is_some())
     };
-    select(asked, pin!(until("it is cut off", is_cut_off))).await;
+    select(request, pin!(wait_until("it is cut off", is_cut_off))).await;
 }
 
 /// Returns the `incomplete` flags of the contact list, the queue report, an agent's states and the
@@ -209,13 +211,13 @@ async fn incomplete_flags(cluster: &Cluster, node: u64, to_ms: Option<u64>) -> [
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn backdated_hang_up_is_listed_in_the_period_of_its_end() {
-    let cluster = centre(&[]).await;
-    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    let cluster = setup_centre(&[]).await;
+    let (mut edge, _) = attach_edge(&cluster, origin(), &[]).await;
     let hang_up = OfContact::HangUp(contact_command::HangUp { contact: "c-1".to_owned() });
     for (tag, command, age_ms) in [(100, enqueue("c-1"), 600_000), (101, hang_up, 500_000)] {
         let request = Some(Report::Command(stored::ContactCommand { command: Some(command) }));
         edge.send(IngressRequest { tag, request, age_ms }).await;
-        assert!(is_done(&edge.answer(tag).await).is_some());
+        assert!(committed_or_retry(&edge.wait_outcome(tag).await).is_some());
     }
     let channel = cluster.channel(1, &cluster.identity(ADMIN));
     let to_ms = Some(cluster.node(1).now().0 - 60_000);
@@ -227,24 +229,27 @@ async fn backdated_hang_up_is_listed_in_the_period_of_its_end() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_a_gateway_backdates_work_on_the_command_stream() {
     const TALK_MS: u64 = 300;
-    let cluster = centre(&["anna"]).await;
-    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    let cluster = setup_centre(&["anna"]).await;
+    let (mut edge, _) = attach_edge(&cluster, origin(), &[]).await;
     let mut anna = log_in(cluster.channel(1, &cluster.identity("anna")), "anna").await;
     let (epoch, _) = anna.opened().await;
-    anna.must(Ask::Ready(Ready {})).await;
+    anna.submit_ok(Ask::Ready(Ready {})).await;
     for (id, sender, session) in [("c-1", "anna", Some(epoch)), ("c-2", DESK, None)] {
         edge.call(id).await;
         let token = connect(&mut edge, &mut anna, id).await;
         let connected = SystemClock.now_ms();
-        until("they have talked", || SystemClock.now_ms() > connected + 2 * TALK_MS).await;
+        wait_until("they have talked", || SystemClock.now_ms() > connected + 2 * TALK_MS).await;
         let contact = ContactId::new(id).unwrap();
         let end = WorkCommand::End { contact, token: OfferToken(token) };
         let end = Submission { session, age: Some(Millis::minutes(1)), ..submission(sender, end) };
         let sender = cluster.identity(sender);
-        answered("the call ends", async || is_done(&cluster.ask(1, &sender, &end).await)).await;
+        wait_for("the call ends", async || {
+            committed_or_retry(&cluster.submit(1, &sender, &end).await)
+        })
+        .await;
         let (contact, disposition, resolved) = (id.to_owned(), None, None);
         let complete = work_command::Complete { contact, token, disposition, resolved };
-        anna.must(work(OfWork::Complete(complete))).await;
+        anna.submit_ok(work(OfWork::Complete(complete))).await;
     }
     let channel = cluster.channel(1, &cluster.identity(ADMIN));
     let request = api::ListRecordsRequest { linearizable: true, ..Default::default() };
@@ -255,25 +260,26 @@ async fn only_a_gateway_backdates_work_on_the_command_stream() {
 }
 
 /// Reports a call that was abandoned just now, after a wait of `age_ms`.
-async fn abandon_after(edge: &mut FrontEnd, contact: &str, age_ms: u64) {
+async fn abandon_after(edge: &mut TestIngress, contact: &str, age_ms: u64) {
     let request = Some(Report::Command(stored::ContactCommand { command: Some(enqueue(contact)) }));
     edge.send(IngressRequest { tag: 100, request, age_ms }).await;
-    assert!(is_done(&edge.answer(100).await).is_some());
-    edge.must(OfContact::HangUp(contact_command::HangUp { contact: contact.to_owned() })).await;
+    assert!(committed_or_retry(&edge.wait_outcome(100).await).is_some());
+    edge.submit_ok(OfContact::HangUp(contact_command::HangUp { contact: contact.to_owned() }))
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drill_measures_an_island_wait_after_an_earlier_longer_one() {
-    let cluster = centre(&[]).await;
-    may_serve_alone(&cluster).await;
-    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    let cluster = setup_centre(&[]).await;
+    enable_island_mode(&cluster).await;
+    let (mut edge, _) = attach_edge(&cluster, origin(), &[]).await;
     abandon_after(&mut edge, "c-1", 900_000).await;
-    cut_off(&cluster).await;
-    let island = begun(&cluster, 1).await;
-    let (mut edge, _) = edge_comes(&cluster, on(island), &[]).await;
+    partition_kyiv(&cluster).await;
+    let island = start_island(&cluster, 1).await;
+    let (mut edge, _) = attach_edge(&cluster, on(island), &[]).await;
     abandon_after(&mut edge, "c-2", 20_000).await;
 
-    let founding = &cluster.founded.founding;
+    let founding = &cluster.bootstrapped.founding;
     let mut request = tonic::Request::new(DrillServiceRequest { drill: 1 });
     for (name, value) in [
         ("quorumcall-cluster", founding.cluster.to_string()),
@@ -292,8 +298,8 @@ async fn drill_measures_an_island_wait_after_an_earlier_longer_one() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn contact_list_is_incomplete_while_a_hang_up_may_be_unreported() {
-    let cluster = centre(&["anna"]).await;
-    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    let cluster = setup_centre(&["anna"]).await;
+    let (mut edge, _) = attach_edge(&cluster, origin(), &[]).await;
     let command = stored::ContactCommand { command: Some(enqueue("c-1")) };
     edge.send(IngressRequest {
         tag: 100,
@@ -301,36 +307,36 @@ async fn contact_list_is_incomplete_while_a_hang_up_may_be_unreported() {
         age_ms: 600_000,
     })
     .await;
-    assert!(is_done(&edge.answer(100).await).is_some());
+    assert!(committed_or_retry(&edge.wait_outcome(100).await).is_some());
     let ago = |ms: u64| Some(SystemClock.now_ms() - ms);
     assert!(!incomplete_flags(&cluster, 1, ago(60_000)).await[0]);
 
     drop(edge);
     let is_stranded =
         |centre: &acd::Centre| centre.tables().contacts().all(|it| it.stage.word() == "stranded");
-    until("the caller is stranded", || read(&cluster, 1, is_stranded)).await;
+    wait_until("the caller is stranded", || read(&cluster, 1, is_stranded)).await;
     assert!(incomplete_flags(&cluster, 1, ago(60_000)).await[0]);
     assert!(!incomplete_flags(&cluster, 1, ago(900_000)).await[0], "before the call began");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn results_are_incomplete_until_the_island_is_merged() {
-    let cluster = centre(&["anna"]).await;
-    may_serve_alone(&cluster).await;
+    let cluster = setup_centre(&["anna"]).await;
+    enable_island_mode(&cluster).await;
     let becomes = async |node, to_ms, expected: bool| {
-        let is_so =
+        let condition =
             async || (incomplete_flags(&cluster, node, to_ms).await == [expected; 4]).then_some(());
-        answered(&format!("node {node} says incomplete = {expected}"), is_so).await;
+        wait_for(&format!("node {node} says incomplete = {expected}"), condition).await;
     };
     becomes(2, None, false).await;
     let has_reported = || {
-        let status = cluster.node(2).neighbours().merge_status(1);
+        let status = cluster.node(2).peer_probes().merge_status(1);
         status.is_some_and(|(status, ..)| status.until.is_some())
     };
-    until("Kyiv has answered a probe", has_reported).await;
+    wait_until("Kyiv has answered a probe", has_reported).await;
 
-    cut_off(&cluster).await;
-    let island = begun(&cluster, 1).await;
+    partition_kyiv(&cluster).await;
+    let island = start_island(&cluster, 1).await;
     becomes(2, None, true).await;
     becomes(2, Some(SystemClock.now_ms() - 3_600_000), false).await;
 
@@ -339,12 +345,13 @@ async fn results_are_incomplete_until_the_island_is_merged() {
     cluster.reply(2, ADMIN, DrillCommand::Abort { drill, why }).await;
     let is_active =
         |centre: &Centre| centre.site(&site("kyiv")).unwrap().state == SiteState::Active;
-    until("Kyiv is back", || cluster.node(1).serves() && read(&cluster, 2, is_active)).await;
+    wait_until("Kyiv is back", || cluster.node(1).is_serving() && read(&cluster, 2, is_active))
+        .await;
     for node in [1, 2] {
         assert_eq!(incomplete_flags(&cluster, node, None).await, [true; 4], "node {node}");
     }
 
-    given_back(&cluster, 1, island).await;
+    merge_island(&cluster, 1, island).await;
     for node in [1, 2] {
         becomes(node, None, false).await;
     }
@@ -352,87 +359,91 @@ async fn results_are_incomplete_until_the_island_is_merged() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn partitioned_site_serves_callers_and_merges() {
-    let cluster = centre(&["anna"]).await;
-    may_serve_alone(&cluster).await;
-    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
-    edge.must(from_olha("c-0")).await;
+    let cluster = setup_centre(&["anna"]).await;
+    enable_island_mode(&cluster).await;
+    let (mut edge, _) = attach_edge(&cluster, origin(), &[]).await;
+    edge.submit_ok(from_olha("c-0")).await;
     let contact = "c-0".to_owned();
-    edge.must(OfContact::HangUp(contact_command::HangUp { contact })).await;
-    let (mut anna, _) = anna_comes(&cluster, origin()).await;
-    edge.must(from_olha("c-1")).await;
+    edge.submit_ok(OfContact::HangUp(contact_command::HangUp { contact })).await;
+    let (mut anna, _) = log_in_anna(&cluster, origin()).await;
+    edge.submit_ok(from_olha("c-1")).await;
     let first = connect(&mut edge, &mut anna, "c-1").await;
     assert_eq!(refusal(&cluster, 1).await, "this node can still reach a quorum");
 
-    cut_off(&cluster).await;
-    let elsewhere = islands(&cluster, 2, EDGE).get_island(api::GetIslandRequest {}).await;
-    let elsewhere = elsewhere.expect_err("the ingress cannot reach the other nodes either");
-    assert_eq!(elsewhere.code(), Code::Unavailable, "{elsewhere}");
-    let island = begun(&cluster, 1).await;
-    assert_eq!(begun(&cluster, 1).await, island, "the island already exists");
-    let (mut edge, verdicts) = edge_comes(&cluster, on(island), &[("c-1", Some(first))]).await;
+    partition_kyiv(&cluster).await;
+    let other_node = islands(&cluster, 2, EDGE).get_island(api::GetIslandRequest {}).await;
+    let other_node = other_node.expect_err("the ingress cannot reach the other nodes either");
+    assert_eq!(other_node.code(), Code::Unavailable, "{other_node}");
+    let island = start_island(&cluster, 1).await;
+    assert_eq!(start_island(&cluster, 1).await, island, "the island already exists");
+    let (mut edge, verdicts) = attach_edge(&cluster, on(island), &[("c-1", Some(first))]).await;
     assert_eq!(verdicts, [Verdict::WithAgent(OfferToken(first))]);
-    let (mut anna, items) = anna_comes(&cluster, on(island)).await;
+    let (mut anna, items) = log_in_anna(&cluster, on(island)).await;
     assert_eq!(items, [("c-1".to_owned(), Stage::Connected)]);
     complete(&mut anna, "c-1", first).await;
     let over = SystemClock.now_ms() + 500;
-    edge.must(from_olha("c-2")).await;
+    edge.submit_ok(from_olha("c-2")).await;
     let second = connect(&mut edge, &mut anna, "c-2").await;
     let channel = cluster.channel(1, &cluster.identity("anna"));
-    let mut seat = SeatClient::with_origin(channel, on(island));
-    let card = api::GetCardRequest { contact: "c-2".to_owned(), token: second };
-    let card = seat.get_card(card).await.unwrap().into_inner();
-    assert_eq!(card.past.len(), 2, "one earlier contact and one from the island: {card:?}");
-    let status = told(&cluster, 1).await.island.expect("the state is in island mode");
+    let mut workspace = SeatClient::with_origin(channel, on(island));
+    let screen_pop = api::GetCardRequest { contact: "c-2".to_owned(), token: second };
+    let screen_pop = workspace.get_card(screen_pop).await.unwrap().into_inner();
+    assert_eq!(
+        screen_pop.past.len(),
+        2,
+        "one earlier contact and one from the island: {screen_pop:?}"
+    );
+    let status = get_island_status(&cluster, 1).await.island.expect("the state is in island mode");
     assert_eq!((status.state(), status.contacts, status.agents), (State::Serves, 1, 1));
 
     let (drill, why) = (DrillId(1), label("enough seen"));
     cluster.reply(2, ADMIN, DrillCommand::Abort { drill, why }).await;
-    given_back(&cluster, 1, island).await;
+    merge_island(&cluster, 1, island).await;
     edge.end().await;
-    let (mut edge, verdicts) = edge_comes(&cluster, origin(), &[("c-2", Some(second))]).await;
+    let (mut edge, verdicts) = attach_edge(&cluster, origin(), &[("c-2", Some(second))]).await;
     assert_eq!(verdicts, [Verdict::WithAgent(OfferToken(second))]);
-    let (mut anna, items) = anna_comes(&cluster, origin()).await;
+    let (mut anna, items) = log_in_anna(&cluster, origin()).await;
     assert_eq!(items, [("c-2".to_owned(), Stage::Connected)]);
     complete(&mut anna, "c-2", second).await;
-    edge.happened("c-2", |event| matches!(event, Happened::Closed(_)).then_some(())).await;
+    edge.wait_event("c-2", |event| matches!(event, Happened::Closed(_)).then_some(())).await;
 
     let channel = cluster.channel(3, &cluster.identity(ADMIN));
     let mut reads = ReadsClient::with_origin(channel, origin());
     for (to_ms, expected) in [(Some(over), &["c-0", "c-1"][..]), (None, &["c-0", "c-1", "c-2"])] {
-        let ask = api::ListRecordsRequest { linearizable: true, to_ms, ..Default::default() };
-        let found = reads.list_records(ask).await.unwrap().into_inner().contacts;
+        let request = api::ListRecordsRequest { linearizable: true, to_ms, ..Default::default() };
+        let found = reads.list_records(request).await.unwrap().into_inner().contacts;
         let found: Vec<_> = found.into_iter().map(|one| one.record.unwrap()).collect();
         let ids: Vec<_> = found.iter().map(|record| record.contact.as_str()).collect();
         assert_eq!(ids, expected, "each contact is listed in the period in which it ended");
         for record in &found[1..] {
-            let said = (record.disposition.as_deref(), record.notes.as_deref());
-            assert_eq!(said, (Some("solved"), Some(&*format!("about {}", record.contact))));
+            let recorded = (record.disposition.as_deref(), record.notes.as_deref());
+            assert_eq!(recorded, (Some("solved"), Some(&*format!("about {}", record.contact))));
         }
     }
-    let folder = cluster.setup(1).config.data.join("island");
-    until("its folder is gone", || fs::read_dir(&folder).unwrap().count() == 0).await;
-    cluster.agree().await;
+    let dir = cluster.setup(1).config.data.join("island");
+    wait_until("its folder is gone", || fs::read_dir(&dir).unwrap().count() == 0).await;
+    cluster.assert_converged().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn consecutive_islands_survive_restart_without_loss() {
-    let mut cluster = centre(&[]).await;
-    may_serve_alone(&cluster).await;
+    let mut cluster = setup_centre(&[]).await;
+    enable_island_mode(&cluster).await;
     cluster.stop(2).await;
     cluster.stop(3).await;
-    let first = begun(&cluster, 1).await;
-    let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
+    let first = start_island(&cluster, 1).await;
+    let (mut edge, _) = attach_edge(&cluster, on(first), &[]).await;
     edge.call("c-1").await;
 
     // Simulate a crash while another island was being created.
-    let folder = cluster.setup(1).config.data.join("island");
+    let dir = cluster.setup(1).config.data.join("island");
     cluster.stop(1).await;
-    fs::create_dir(folder.join("new")).unwrap();
+    fs::create_dir(dir.join("new")).unwrap();
     cluster.start(1).await;
-    let status = told(&cluster, 1).await.island.expect("the operation continues");
+    let status = get_island_status(&cluster, 1).await.island.expect("the operation continues");
     assert_eq!((epoch_of(&status), status.state(), status.contacts), (first, State::Serves, 1));
-    assert!(!folder.join("new").exists());
-    let (_edge, verdicts) = edge_comes(&cluster, on(first), &[("c-1", None)]).await;
+    assert!(!dir.join("new").exists());
+    let (_edge, verdicts) = attach_edge(&cluster, on(first), &[("c-1", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting]);
 
     let reason = Some("somebody is on the way to the line".to_owned());
@@ -444,7 +455,7 @@ async fn consecutive_islands_survive_restart_without_loss() {
             cluster.stop(1).await;
             cluster.start(1).await;
             assert_eq!(
-                told(&cluster, 1).await.island.expect("the value is retained").state(),
+                get_island_status(&cluster, 1).await.island.expect("the value is retained").state(),
                 State::Ended
             );
         }
@@ -456,35 +467,39 @@ async fn consecutive_islands_survive_restart_without_loss() {
     let second = islands(&cluster, 1, ADMIN).begin(begin).await.unwrap().into_inner();
     let second = epoch_of(&second);
     assert_ne!(second, first);
-    let (mut edge, verdicts) = edge_comes(&cluster, on(second), &[("c-1", None)]).await;
+    let (mut edge, verdicts) = attach_edge(&cluster, on(second), &[("c-1", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting], "the second island resumes where the first ended");
     edge.call("c-2").await;
 
     cluster.start(2).await;
     cluster.start(3).await;
-    given_back(&cluster, 1, second).await;
-    let given = told(&cluster, 1).await.given_back;
+    merge_island(&cluster, 1, second).await;
+    let given = get_island_status(&cluster, 1).await.given_back;
     assert!(given.len() == 2 && given.iter().all(|island| island.whole), "{given:?}");
     let held = [("c-1", None), ("c-2", None)];
-    let (_edge, verdicts) = edge_comes(&cluster, origin(), &held).await;
+    let (_edge, verdicts) = attach_edge(&cluster, origin(), &held).await;
     assert_eq!(verdicts, [Verdict::Waiting, Verdict::Waiting]);
-    until("their folders are gone", || fs::read_dir(&folder).unwrap().count() == 0).await;
+    wait_until("their folders are gone", || fs::read_dir(&dir).unwrap().count() == 0).await;
     // A retry gets the same response.
-    given_back(&cluster, 1, first).await;
-    cluster.agree().await;
+    merge_island(&cluster, 1, first).await;
+    cluster.assert_converged().await;
 }
 
 /// Kyiv's second connector.
 const OTHER: &str = "other-edge";
 
 /// Sets up a cluster with nodes 1 and 2 in Kyiv, and stops the other three.
-async fn two_nodes_alone() -> Cluster {
+async fn two_surviving_nodes() -> Cluster {
     let sites = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
-    let mut cluster = Cluster::found_as(How { sites: &sites, ..How::default() }).await;
+    let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
+        sites: &sites,
+        ..ClusterOptions::default()
+    })
+    .await;
     let config = QueueConfig::new(QueueId::new(QUEUE).unwrap(), label("Sales"));
     cluster.reply(1, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
     cluster.grant(OTHER, &[Role::Ingress, Role::Gateway], Some("kyiv")).await;
-    may_serve_alone(&cluster).await;
+    enable_island_mode(&cluster).await;
     for gone in 3..=5 {
         cluster.stop(gone).await;
     }
@@ -493,41 +508,41 @@ async fn two_nodes_alone() -> Cluster {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn site_with_two_nodes_has_one_island() {
-    let cluster = two_nodes_alone().await;
-    begun(&cluster, 1).await;
-    let hears = "this node can still reach a quorum";
-    let why = async || Some(refusal(&cluster, 2).await).filter(|why| why != hears);
-    let why = answered("it does not hear one any more, either", why).await;
+    let cluster = two_surviving_nodes().await;
+    start_island(&cluster, 1).await;
+    let quorum_message = "this node can still reach a quorum";
+    let why = async || Some(refusal(&cluster, 2).await).filter(|why| why != quorum_message);
+    let why = wait_for("it does not hear one any more, either", why).await;
     assert_eq!(why, "node 1 is already running in island mode");
-    assert_eq!(told(&cluster, 2).await.island, None);
+    assert_eq!(get_island_status(&cluster, 2).await.island, None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn island_ends_automatically_after_its_ingress_moves_on() {
     /// Enough calls that the merge needs more parts than can be in flight at once.
     const CALLS: u32 = 800;
-    let mut cluster = two_nodes_alone().await;
-    let first = begun(&cluster, 1).await;
-    let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
+    let mut cluster = two_surviving_nodes().await;
+    let first = start_island(&cluster, 1).await;
+    let (mut edge, _) = attach_edge(&cluster, on(first), &[]).await;
     edge.call("c-0").await;
     cluster.stop(1).await;
-    let second = begun(&cluster, 2).await;
-    let (mut edge, _) = comes_to(&cluster, (EDGE, 2), on(second), &[]).await;
+    let second = start_island(&cluster, 2).await;
+    let (mut edge, _) = attach_to(&cluster, (EDGE, 2), on(second), &[]).await;
     for number in 0..CALLS {
         edge.call(&format!("c-{number}")).await;
     }
     for back in 3..=5 {
         cluster.start(back).await;
     }
-    given_back(&cluster, 2, second).await;
-    let given = read(&cluster, 2, |centre| centre.given_back_by(second).cloned()).unwrap();
+    merge_island(&cluster, 2, second).await;
+    let given = read(&cluster, 2, |centre| centre.merge_of(second).cloned()).unwrap();
     assert!(given.live == CALLS && given.next > 8, "{given:?}");
 
     // No client ends the first island, but it must end, or the site would return to it at the next
     // partition.
     cluster.start(1).await;
-    let is_whole = |centre: &acd::Centre| centre.given_back_by(first).is_some_and(|it| it.whole);
-    until("it has ended", || read(&cluster, 1, is_whole)).await;
+    let is_whole = |centre: &acd::Centre| centre.merge_of(first).is_some_and(|it| it.whole);
+    wait_until("it has ended", || read(&cluster, 1, is_whole)).await;
     assert_eq!(
         read(&cluster, 1, |centre| centre.counts().0),
         CALLS as usize,
@@ -537,20 +552,20 @@ async fn island_ends_automatically_after_its_ingress_moves_on() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn connectors_keep_calls_if_partition_recurs_between_merges() {
-    let mut cluster = two_nodes_alone().await;
-    let first = begun(&cluster, 1).await;
-    let (mut edge, _) = edge_comes(&cluster, on(first), &[]).await;
+    let mut cluster = two_surviving_nodes().await;
+    let first = start_island(&cluster, 1).await;
+    let (mut edge, _) = attach_edge(&cluster, on(first), &[]).await;
     edge.call("c-1").await;
     let end = api::EndIslandRequest { epoch: first, request: Some(request()), reason: None };
     islands(&cluster, 1, ADMIN).end(end).await.unwrap();
     cluster.stop(1).await;
-    let second = begun_for(&cluster, 2, OTHER).await;
-    let (mut other, _) = comes_to(&cluster, (OTHER, 2), on(second), &[]).await;
+    let second = start_island_for(&cluster, 2, OTHER).await;
+    let (mut other, _) = attach_to(&cluster, (OTHER, 2), on(second), &[]).await;
     other.call("c-2").await;
     for back in 3..=5 {
         cluster.start(back).await;
     }
-    given_back(&cluster, 2, second).await;
+    merge_island(&cluster, 2, second).await;
     for gone in 3..=5 {
         cluster.stop(gone).await;
     }
@@ -558,24 +573,24 @@ async fn connectors_keep_calls_if_partition_recurs_between_merges() {
     // The nodes can now reach each other, and each connector needs an island that has its call.
     cluster.start(1).await;
     assert_eq!(
-        told(&cluster, 1).await.island.expect("the value is retained").state(),
+        get_island_status(&cluster, 1).await.island.expect("the value is retained").state(),
         State::Ended
     );
-    let fourth = begun_for(&cluster, 2, OTHER).await;
-    let (_other, verdicts) = comes_to(&cluster, (OTHER, 2), on(fourth), &[("c-2", None)]).await;
+    let fourth = start_island_for(&cluster, 2, OTHER).await;
+    let (_other, verdicts) = attach_to(&cluster, (OTHER, 2), on(fourth), &[("c-2", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting]);
     let begin = api::BeginIslandRequest { request: Some(request()), reason: None };
     let third = epoch_of(islands(&cluster, 1, ADMIN).begin(begin).await.unwrap().get_ref());
-    let (_edge, verdicts) = edge_comes(&cluster, on(third), &[("c-1", None)]).await;
+    let (_edge, verdicts) = attach_edge(&cluster, on(third), &[("c-1", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting]);
 
     for back in 3..=5 {
         cluster.start(back).await;
     }
-    given_back(&cluster, 2, fourth).await;
-    given_back(&cluster, 1, third).await;
-    for (front_end, contact) in [(EDGE, "c-1"), (OTHER, "c-2")] {
-        let (_, verdicts) = comes_to(&cluster, (front_end, 1), origin(), &[(contact, None)]).await;
+    merge_island(&cluster, 2, fourth).await;
+    merge_island(&cluster, 1, third).await;
+    for (ingress, contact) in [(EDGE, "c-1"), (OTHER, "c-2")] {
+        let (_, verdicts) = attach_to(&cluster, (ingress, 1), origin(), &[(contact, None)]).await;
         assert_eq!(verdicts, [Verdict::Waiting], "{contact}");
     }
     assert_eq!(read(&cluster, 1, |centre| centre.counts().0), 2, "each contact appears once");

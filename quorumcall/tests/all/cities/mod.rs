@@ -9,20 +9,20 @@ use acd::ids::SiteId;
 use admin_tui::daemon::Daemon;
 use client::Client;
 use lab::local::{LocalCluster, LocalPlan};
-use lab::testbed::serving;
+use lab::testbed::wait_for_nodes;
 use serde_json::Value;
 
 /// Test timeout, generous enough for a loaded machine.
-pub const PATIENCE: Duration = Duration::from_secs(120);
+pub const TEST_TIMEOUT: Duration = Duration::from_secs(120);
 /// Sites of nodes 1, 2 and 3.
-pub const CITIES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
 pub fn text(bytes: &[u8]) -> &str {
     str::from_utf8(bytes).expect("UTF-8")
 }
 
-/// Prepends a `--timeout` that matches `PATIENCE` to `args`.
-pub fn patiently<'a>(args: &[&'a str]) -> Vec<&'a str> {
+/// Prepends a `--timeout` that matches `TEST_TIMEOUT` to `args`.
+pub fn with_long_timeout<'a>(args: &[&'a str]) -> Vec<&'a str> {
     [&["--timeout", "2m"], args].concat()
 }
 
@@ -46,57 +46,61 @@ impl Operator {
     }
 
     /// Runs a command with a long timeout, asserts that it succeeds, and returns its stdout.
-    pub fn must(&self, args: &[&str]) -> String {
-        let output = self.run(&patiently(args));
+    pub fn run_ok(&self, args: &[&str]) -> String {
+        let output = self.run(&with_long_timeout(args));
         assert!(output.status.success(), "{args:?}: {output:?}");
         text(&output.stdout).to_owned()
     }
 
     /// Retries a command until its output satisfies `is_so`.
-    pub fn until_answered(&self, args: &[&str], is_so: impl Fn(&Output) -> bool) -> Output {
-        let begun = Instant::now();
+    pub fn retry_until(&self, args: &[&str], condition: impl Fn(&Output) -> bool) -> Output {
+        let start = Instant::now();
         loop {
             let output = self.run(args);
-            if is_so(&output) {
+            if condition(&output) {
                 return output;
             }
-            assert!(begun.elapsed() < PATIENCE, "{args:?}: {output:?}");
-            test_support::back_off(begun);
+            assert!(start.elapsed() < TEST_TIMEOUT, "{args:?}: {output:?}");
+            test_support::back_off(start);
         }
     }
 
     /// Watches a command until its JSON output satisfies `is_so`.
-    pub fn until(&self, args: &[&str], is_so: impl Fn(&Value) -> bool) -> Value {
+    pub fn watch_until(&self, args: &[&str], condition: impl Fn(&Value) -> bool) -> Value {
         let watched = self.command(&[args, &["-o", "json", "--watch=250ms"]].concat());
-        test_support::watch(&args.join(" "), watched, PATIENCE, |line| {
-            serde_json::from_str(line).ok().filter(&is_so)
+        test_support::watch_output(&args.join(" "), watched, TEST_TIMEOUT, |line| {
+            serde_json::from_str(line).ok().filter(&condition)
         })
     }
 }
 
 /// Bootstraps three sites and waits until all are reachable and their nodes are recorded in the
 /// state, which happens after they join Raft.
-pub fn found(name: &str) -> (LocalCluster, Operator) {
-    found_in(&CITIES, name, "metro")
+pub fn bootstrap_three_sites(name: &str) -> (LocalCluster, Operator) {
+    bootstrap_sites(&SITES, name, "metro")
 }
 
 /// Like `found`, with the given node sites and timing profile.
-pub fn found_in(cities: &[&str], name: &str, profile: &'static str) -> (LocalCluster, Operator) {
-    start(set_up(cities, name, profile))
+pub fn bootstrap_sites(
+    sites: &[&str],
+    name: &str,
+    profile: &'static str,
+) -> (LocalCluster, Operator) {
+    start(set_up(sites, name, profile))
 }
 
-/// Like `found_in`, but does not start the nodes.
-pub fn set_up(cities: &[&str], name: &str, profile: &'static str) -> LocalCluster {
-    let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
+/// Like `bootstrap_sites`, but does not start the nodes.
+pub fn set_up(sites: &[&str], name: &str, profile: &'static str) -> LocalCluster {
+    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
     let plan = LocalPlan {
         name: "Three cities".into(),
-        nodes: cities.iter().map(|id| SiteId::new(id).expect("a slug")).collect(),
+        nodes: sites.iter().map(|id| SiteId::new(id).expect("a slug")).collect(),
         profile,
         replay: false,
         settings: String::new(),
     };
     let daemon = Daemon::at(env!("CARGO_BIN_EXE_quorumcall").into());
-    LocalCluster::found(daemon, &folder, &plan).expect("a folder")
+    LocalCluster::bootstrap(daemon, &dir, &plan).expect("a folder")
 }
 
 /// Starts all nodes and waits until they serve requests.
@@ -104,7 +108,7 @@ pub fn start(mut cluster: LocalCluster) -> (LocalCluster, Operator) {
     let count = cluster.nodes().count();
     cluster.start_all().expect("nodes");
     let operator = Operator(cluster.operator_path());
-    operator.until(&["cluster", "status", "--linearizable"], |json| {
+    operator.watch_until(&["cluster", "status", "--linearizable"], |json| {
         let all = |what: &str, is_well: fn(&Value) -> bool| {
             let all = json[what].as_array();
             all.is_some_and(|all| all.len() == count && all.iter().all(is_well))
@@ -128,8 +132,8 @@ fn wait_until_serving(cluster: &LocalCluster) {
     let waiting = std::thread::spawn(move || {
         let runtime = tokio::runtime::Runtime::new().expect("threads");
         runtime.block_on(async {
-            let client = Client::new(&identity, &endpoints, PATIENCE).expect("a way");
-            serving(&client, true).await.expect("the nodes are serving");
+            let client = Client::new(&identity, &endpoints, TEST_TIMEOUT).expect("a way");
+            wait_for_nodes(&client, true).await.expect("the nodes are serving");
         });
     });
     waiting.join().expect("the nodes are serving");

@@ -15,10 +15,10 @@ use acd::text::Attributes;
 use client::Client;
 use lab::local::LocalCluster;
 use pane::Pane;
-use test_support::Turn;
+use test_support::ClusterPermit;
 use test_support::principal;
 
-use crate::cities::{CITIES, Operator, found, found_in, text};
+use crate::cities::{Operator, SITES, bootstrap_sites, bootstrap_three_sites, text};
 use crate::released::has_columns;
 
 const CENTRE: &str = r#"
@@ -54,7 +54,7 @@ const COLUMNS: &str =
     "QUEUE  WAITING  HANDLED  THERE  AGENTS THERE  LEFT  LEFT FREE  LOAD NOW  LOAD THEN";
 
 /// Executes `commands` as principal `who`, once node 1 knows that principal.
-fn carry_out(cluster: &LocalCluster, who: &str, commands: Vec<Command>) {
+fn execute_as(cluster: &LocalCluster, who: &str, commands: Vec<Command>) {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     runtime.block_on(async {
         let identity = cluster.identity(&principal(who)).expect("an identity");
@@ -68,7 +68,7 @@ fn carry_out(cluster: &LocalCluster, who: &str, commands: Vec<Command>) {
 }
 
 /// Sets up six agents, logged in but not ready, and waiting e-mails.
-fn open_the_centre(cluster: &LocalCluster, operator: &Operator) {
+fn set_up_centre(cluster: &LocalCluster, operator: &Operator) {
     let mut centre = CENTRE.to_owned();
     for number in 0..AGENTS {
         centre += &format!(
@@ -76,20 +76,20 @@ fn open_the_centre(cluster: &LocalCluster, operator: &Operator) {
              queues = {{ post = 1 }}\n"
         );
     }
-    let file = cluster.folder().join("centre.toml");
+    let file = cluster.dir().join("centre.toml");
     std::fs::write(&file, centre).expect("a file");
     let file = file.to_str().expect("UTF-8");
-    operator.must(&["apply", "-f", file, "--yes", "--reason", "a new centre"]);
+    operator.run_ok(&["apply", "-f", file, "--yes", "--reason", "a new centre"]);
     let agents = (0..AGENTS).map(|number| {
         let agent = AgentId::new(&format!("agent-{number}")).expect("a slug");
         AgentCommand::LogIn { agent, node: NodeId(1) }.into()
     });
-    carry_out(cluster, "desk", agents.collect());
-    carry_out(cluster, "desk", (0..3).map(mail).collect());
+    execute_as(cluster, "desk", agents.collect());
+    execute_as(cluster, "desk", (0..3).map(enqueue_email).collect());
 }
 
 /// Returns a command that enqueues an e-mail in the queue `post`.
-fn mail(number: usize) -> Command {
+fn enqueue_email(number: usize) -> Command {
     let enqueue = Enqueue {
         contact: ContactId::new(&format!("mail-{number}")).expect("a valid ID"),
         queue: QueueId::new("post").expect("a slug"),
@@ -108,10 +108,10 @@ fn mail(number: usize) -> Command {
 
 #[test]
 fn console_supports_night_shift_workflow() {
-    let _turn = Turn::quiet();
+    let _turn = ClusterPermit::quiet();
     // A drill is rejected while a site is unresponsive. The WAN profile has the longest timeouts.
-    let (mut cluster, operator) = found_in(&CITIES, "console", "wan");
-    open_the_centre(&cluster, &operator);
+    let (mut cluster, operator) = bootstrap_sites(&SITES, "console", "wan");
+    set_up_centre(&cluster, &operator);
     // Scripts parse the drain plan by the columns of release 32a586f.
     let plan = operator.run(&["site", "drain", "kyiv", "--dry-run"]);
     let plan = text(&plan.stdout);
@@ -126,128 +126,128 @@ fn console_supports_night_shift_workflow() {
     }
     let identity = cluster.operator_path();
     let mut pane = Pane::open(&identity);
-    pane.until(&["Three cities", "read-only", "service level", "New here?"]);
+    pane.wait_for_text(&["Three cities", "read-only", "service level", "New here?"]);
 
     // The console explains error codes without needing a shell.
     pane.press(":explain E-NOT-FOUND\r");
-    pane.until(&["explain E-NOT-FOUND", "What you asked"]);
+    pane.wait_for_text(&["explain E-NOT-FOUND", "What you asked"]);
 
     // Inspect the waiting contacts and why they are waiting.
     pane.press("3");
-    pane.until(&["Рахунки", "post"]);
+    pane.wait_for_text(&["Рахунки", "post"]);
     pane.press("/post\r\r");
-    pane.until(&["queues › post", "mail-0", "6 agents not ready"]);
+    pane.wait_for_text(&["queues › post", "mail-0", "6 agents not ready"]);
     pane.press("\r");
-    pane.until(&["contact explain mail-0", "not ready"]);
+    pane.wait_for_text(&["contact explain mail-0", "not ready"]);
 
     // Changes require write access, then a plan and confirmation.
     pane.press("4");
-    pane.until(&["agent-5", "just logged"]);
+    pane.wait_for_text(&["agent-5", "just logged"]);
     pane.press(" r");
-    pane.until(&["read-only session", "agent ready agent-0 --dry-run"]);
+    pane.wait_for_text(&["read-only session", "agent ready agent-0 --dry-run"]);
     // The same plan is shown again, now with a confirmation prompt.
     pane.press("Enight shift\r");
-    pane.until(&["READ-WRITE 14m", "Set 1 agent to ready?"]);
+    pane.wait_for_text(&["READ-WRITE 14m", "Set 1 agent to ready?"]);
     pane.press("n");
     // One agent is already selected.
     pane.press("    m");
-    pane.until(&["agent move agent-0 agent-1 agent-2 agent-3 agent-4 --to"]);
+    pane.wait_for_text(&["agent move agent-0 agent-1 agent-2 agent-3 agent-4 --to"]);
     pane.press("billing\r1h\r");
-    pane.consent();
+    pane.confirm_plan();
     pane.answer("Reason for the audit log", "a flood of bills\r");
-    pane.until(&["billing 1", "in 59m"]);
+    pane.wait_for_text(&["billing 1", "in 59m"]);
 
     // A drain is cluster state and outlives the terminal.
     pane.press("2/lviv\rd");
     pane.answer("Type lviv to drain the site", "lviv\r");
     pane.answer("Reason for the audit log", "works\r");
-    pane.until(&["▲ drain"]);
+    pane.wait_for_text(&["▲ drain"]);
     pane.hang_up();
     // Write access does not outlive the terminal.
-    operator.until_answered(&["audit", "list"], |listed| {
+    operator.retry_until(&["audit", "list"], |listed| {
         text(&listed.stdout).contains("step down write access grant")
     });
     let mut pane = Pane::open(&identity);
-    pane.until(&["read-only", "service level"]);
+    pane.wait_for_text(&["read-only", "service level"]);
     pane.press("6");
-    pane.until(&["drain", "lviv", "move", "agent-0"]);
+    pane.wait_for_text(&["drain", "lviv", "move", "agent-0"]);
     pane.press("Eback to work\r");
-    pane.until(&["READ-WRITE 14m"]);
+    pane.wait_for_text(&["READ-WRITE 14m"]);
     pane.press(":site return lviv\r");
     pane.answer("Type lviv to", "lviv\r");
     pane.answer("Reason for the audit log", "works are over\r");
     pane.press("2");
-    pane.until(&["lviv", "● active"]);
+    pane.wait_for_text(&["lviv", "● active"]);
 
     // Transfer leadership to a site, then kill that site.
     let kyiv = ["cluster", "transfer-leader", "--to", "1", "--yes", "--reason", "to begin with"];
-    operator.until_answered(&kyiv, |output| output.status.success());
+    operator.retry_until(&kyiv, |output| output.status.success());
     pane.press("/dnipro\rL");
-    pane.consent();
+    pane.confirm_plan();
     pane.answer("Reason for the audit log", "rehearsal\r");
-    pane.until(&["dnipro", "leader"]);
+    pane.wait_for_text(&["dnipro", "leader"]);
     cluster.kill(3);
-    pane.until(&["✖ lost"]);
+    pane.wait_for_text(&["✖ lost"]);
     // On a slow link, a key can arrive in the same read as Escape.
     pane.send("\u{1b}1");
-    pane.until(&["contacts via dnipro: "]);
+    pane.wait_for_text(&["contacts via dnipro: "]);
     // The phases of the site loss, derived from node events.
     pane.press("f");
-    pane.until(&["loss of dnipro"]);
-    pane.until_so("the phases of the loss", |text| {
-        reached(text, "dnipro marked as lost") && reached(text, "no leader for")
+    pane.wait_for_text(&["loss of dnipro"]);
+    pane.wait_until("the phases of the loss", |text| {
+        has_reached(text, "dnipro marked as lost") && has_reached(text, "no leader for")
     });
     pane.press("7");
-    pane.until(&["site-lost:dnipro", "✖ critical"]);
+    pane.wait_for_text(&["site-lost:dnipro", "✖ critical"]);
     pane.press("/site-lost\ra");
     pane.answer("Note for the next shift", "their power is out\r");
-    pane.until(&["site-lost:dnipro", "operator", ": their power is out"]);
+    pane.wait_for_text(&["site-lost:dnipro", "operator", ": their power is out"]);
     // A second loss costs the quorum. Dashboards remain visible and show their age.
     cluster.kill(2);
-    pane.until(&["NO QUORUM"]);
+    pane.wait_for_text(&["NO QUORUM"]);
     cluster.start(2).expect("a process");
     cluster.start(3).expect("a process");
     pane.press("2");
-    let back = pane.until(&["dnipro", "1 of 3"]);
+    let back = pane.wait_for_text(&["dnipro", "1 of 3"]);
     assert!(!back.contains("NO RESPONSE"), "{back}");
-    operator.until(&["cluster", "status", "--linearizable"], |json| {
+    operator.watch_until(&["cluster", "status", "--linearizable"], |json| {
         let well = |site: &serde_json::Value| site["state"] == "active" && site["silent"] == false;
         json["leader"].is_u64() && json["sites"].as_array().is_some_and(|all| all.iter().all(well))
     });
 
     // View the overview screen as it was at that time.
     pane.press("t");
-    pane.until(&["timeline"]);
+    pane.wait_for_text(&["timeline"]);
     pane.press("/dnipro is lost\r");
-    pane.until_so("the event", |text| {
+    pane.wait_until("the event", |text| {
         text.lines().any(|line| line.contains("Z ") && line.contains("dnipro is lost"))
     });
     pane.press(" ");
-    pane.until(&["HISTORY", "2 SITE", "kyiv"]);
+    pane.wait_for_text(&["HISTORY", "2 SITE", "kyiv"]);
     pane.press("n");
-    pane.until_so("the present", |text| text.contains("New here?") && !text.contains("HISTORY"));
+    pane.wait_until("the present", |text| text.contains("New here?") && !text.contains("HISTORY"));
 
     // Run a drill and check its phases and report.
     pane.press(":drill run site-loss --site lviv --duration 10s\r");
     pane.answer("Objective of the drill", "nobody is lost\r");
     pane.answer("Type lviv to take the site down for the drill", "lviv\r");
     pane.answer("Reason for the audit log", "twice a year\r");
-    pane.until(&["DRILL 1: lviv: simulated failure"]);
+    pane.wait_for_text(&["DRILL 1: lviv: simulated failure"]);
     pane.press("f");
-    pane.until_so("the phases of the drill", |text| {
-        reached(text, "lviv is partitioned") && reached(text, "lviv marked as lost")
+    pane.wait_until("the phases of the drill", |text| {
+        has_reached(text, "lviv is partitioned") && has_reached(text, "lviv marked as lost")
     });
     pane.press("7");
-    pane.until(&["DRILL 1: lviv"]);
-    operator.until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");
+    pane.wait_for_text(&["DRILL 1: lviv"]);
+    operator.watch_until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");
     pane.press("6");
-    pane.until(&["operations  1 of ", "lviv", " ago"]);
+    pane.wait_for_text(&["operations  1 of ", "lviv", " ago"]);
     // A finished operation stays in the same list, and its report includes what this console
     // observed.
     pane.press("f");
-    pane.until(&["drill finished"]);
+    pane.wait_for_text(&["drill finished"]);
     pane.press("r");
-    pane.until(&[
+    pane.wait_for_text(&[
         "Drill 1: loss of lviv",
         "Objective: nobody is lost",
         "Observed from this terminal (",
@@ -255,35 +255,35 @@ fn console_supports_night_shift_workflow() {
     assert!(pane.quit());
 
     // `--wall` starts in the wallboard view.
-    let words = ["--identity", identity.to_str().expect("UTF-8"), "console", "--wall"];
-    let wall = Pane::run(&words.map(Path::new));
-    wall.until(&["post", "Esc wallboard"]);
+    let args = ["--identity", identity.to_str().expect("UTF-8"), "console", "--wall"];
+    let wall = Pane::run(&args.map(Path::new));
+    wall.wait_for_text(&["post", "Esc wallboard"]);
     assert!(wall.quit());
 
-    a_viewer_changes_nothing(&cluster, &operator);
+    check_viewer_is_read_only(&cluster, &operator);
 }
 
 /// Returns whether the screen shows `phase` as reached.
-fn reached(text: &str, phase: &str) -> bool {
+fn has_reached(text: &str, phase: &str) -> bool {
     text.lines().any(|line| line.contains(phase) && !line.contains("not yet"))
 }
 
 /// Checks that the cluster rejects a viewer's changes, whether made from the console or by a
 /// hand-crafted request.
-fn a_viewer_changes_nothing(cluster: &LocalCluster, operator: &Operator) {
+fn check_viewer_is_read_only(cluster: &LocalCluster, operator: &Operator) {
     cluster.identity(&principal("vera")).expect("an identity");
-    let path = cluster.folder().join("cluster/vera.identity");
+    let path = cluster.dir().join("cluster/vera.identity");
     let revisions = |operator: &Operator| {
-        let status = operator.until(&["cluster", "status", "--linearizable"], |_| true);
+        let status = operator.watch_until(&["cluster", "status", "--linearizable"], |_| true);
         status["sites"].as_array().expect("sites").iter().map(|s| s["revision"].clone()).collect()
     };
     let before: Vec<_> = revisions(operator);
     let mut pane = Pane::open(&path);
-    pane.until(&["vera viewer", "read-only"]);
+    pane.wait_for_text(&["vera viewer", "read-only"]);
     pane.press("Elet me\r");
-    pane.until(&["vera", "supervisor"]);
+    pane.wait_for_text(&["vera", "supervisor"]);
     pane.press("2d");
-    pane.until(&["read-only session"]);
+    pane.wait_for_text(&["read-only session"]);
     assert!(pane.quit());
     let identity = path.to_str().expect("UTF-8");
     for line in ["site drain lviv", "agent log-out agent-0", "queue close post --for 1h"] {
@@ -302,14 +302,14 @@ fn a_viewer_changes_nothing(cluster: &LocalCluster, operator: &Operator) {
 #[test]
 #[ignore = "it prints numbers"]
 fn how_soon_there_is_something_to_see() {
-    let _turn = Turn::loaded();
-    let (cluster, _operator) = found("console-start");
+    let _turn = ClusterPermit::loaded();
+    let (cluster, _operator) = bootstrap_three_sites("console-start");
     let mut took: Vec<_> = (0..20)
         .map(|_| {
-            let begun = std::time::Instant::now();
+            let start = std::time::Instant::now();
             let pane = Pane::open(&cluster.operator_path());
-            pane.until(&["service level"]);
-            let took = begun.elapsed();
+            pane.wait_for_text(&["service level"]);
+            let took = start.elapsed();
             assert!(pane.quit());
             took
         })

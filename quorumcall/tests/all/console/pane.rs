@@ -9,18 +9,18 @@ use std::time::{Duration, Instant};
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 use rustix::process::{Pid, Signal, kill_process_group};
 
-use crate::world::PATIENCE;
+use crate::world::TEST_TIMEOUT;
 
 const ROWS: u16 = 34;
 const COLUMNS: u16 = 130;
 /// Time within which all writes of a single frame arrive.
-const DRAWN_WITHIN: Duration = Duration::from_millis(10);
+const FRAME_WINDOW: Duration = Duration::from_millis(10);
 
 /// The emulated screen.
 struct Screen {
     parser: vt100::Parser,
     /// Number of output chunks processed.
-    drawn: u64,
+    chunks_processed: u64,
 }
 
 /// A pseudo-terminal running the console.
@@ -46,7 +46,7 @@ impl Pane {
     }
 
     /// Runs another program, with these arguments.
-    pub fn program(program: &str, args: &[String]) -> Self {
+    pub fn run_program(program: &str, args: &[String]) -> Self {
         let mut command = CommandBuilder::new(program);
         command.args(args);
         command.env("TERM", "xterm-256color");
@@ -54,17 +54,17 @@ impl Pane {
     }
 
     /// Runs an interactive shell in `folder`.
-    pub fn shell(folder: &Path, environment: &[(&str, &str)]) -> Self {
+    pub fn shell(dir: &Path, environment: &[(&str, &str)]) -> Self {
         let mut command = CommandBuilder::new("bash");
         command.args(["--norc", "--noprofile", "-i"]);
-        command.cwd(folder);
+        command.cwd(dir);
         command.env("PS1", "$ ");
         command.env("TERM", "xterm-256color");
         for (name, value) in environment {
             command.env(name, value);
         }
         let pane = Self::start(command);
-        pane.until(&["$ "]);
+        pane.wait_for_text(&["$ "]);
         pane
     }
 
@@ -77,7 +77,7 @@ impl Pane {
         let child = pair.slave.spawn_command(command).expect("the process starts");
         let mut out = pair.master.try_clone_reader().expect("a reader");
         let parser = vt100::Parser::new(ROWS, COLUMNS, 0);
-        let screen = Arc::new((Mutex::new(Screen { parser, drawn: 0 }), Condvar::new()));
+        let screen = Arc::new((Mutex::new(Screen { parser, chunks_processed: 0 }), Condvar::new()));
         let shown = screen.clone();
         thread::spawn(move || {
             let (screen, is_drawn) = &*shown;
@@ -86,7 +86,7 @@ impl Pane {
             while let Ok(count @ 1..) = out.read(&mut bytes) {
                 let mut screen = screen.lock().expect("no thread panicked");
                 screen.parser.process(&bytes[..count]);
-                screen.drawn += 1;
+                screen.chunks_processed += 1;
                 is_drawn.notify_all();
             }
         });
@@ -103,7 +103,7 @@ impl Pane {
     }
 
     /// Returns the ID of the child process.
-    pub fn process(&self) -> u32 {
+    pub fn child_pid(&self) -> u32 {
         self.child.process_id().expect("the process is running")
     }
 
@@ -115,7 +115,7 @@ impl Pane {
     }
 
     /// Returns whether the alternate screen is active.
-    pub fn is_taken(&self) -> bool {
+    pub fn is_alternate_screen(&self) -> bool {
         self.screen().parser.screen().alternate_screen()
     }
 
@@ -141,38 +141,38 @@ impl Pane {
     }
 
     /// Waits until the screen contains every string in `all`.
-    pub fn until(&self, all: &[&str]) -> String {
-        self.until_so(&format!("{all:?}"), |text| all.iter().all(|what| text.contains(what)))
+    pub fn wait_for_text(&self, all: &[&str]) -> String {
+        self.wait_until(&format!("{all:?}"), |text| all.iter().all(|what| text.contains(what)))
     }
 
     /// Waits until the screen satisfies `is_so`. `what` describes the condition.
-    pub fn until_so(&self, what: &str, is_so: impl Fn(&str) -> bool) -> String {
-        let begun = Instant::now();
+    pub fn wait_until(&self, what: &str, condition: impl Fn(&str) -> bool) -> String {
+        let start = Instant::now();
         loop {
             let (text, drawn) = {
                 let screen = self.screen();
-                (screen.parser.screen().contents(), screen.drawn)
+                (screen.parser.screen().contents(), screen.chunks_processed)
             };
-            if is_so(&text) {
+            if condition(&text) {
                 return text;
             }
-            let left = PATIENCE.saturating_sub(begun.elapsed());
+            let left = TEST_TIMEOUT.saturating_sub(start.elapsed());
             assert!(!left.is_zero(), "timed out waiting for {what} on:\n{text}");
-            let is_same = |screen: &mut Screen| screen.drawn == drawn;
+            let is_same = |screen: &mut Screen| screen.chunks_processed == drawn;
             drop(self.screen.1.wait_timeout_while(self.screen(), left, is_same));
-            thread::sleep(DRAWN_WITHIN);
+            thread::sleep(FRAME_WINDOW);
         }
     }
 
     /// Waits for a prompt and answers it.
-    pub fn answer(&mut self, question: &str, keys: &str) {
-        self.until(&[question]);
+    pub fn answer(&mut self, prompt: &str, keys: &str) {
+        self.wait_for_text(&[prompt]);
         self.press(keys);
     }
 
     /// Waits for a plan and confirms it.
-    pub fn consent(&mut self) {
-        self.until(&["[y/N]"]);
+    pub fn confirm_plan(&mut self) {
+        self.wait_for_text(&["[y/N]"]);
         thread::sleep(Duration::from_millis(600));
         self.press("y");
     }
@@ -184,7 +184,7 @@ impl Pane {
     }
 
     /// Waits for the program to exit and returns whether it succeeded.
-    pub fn ended(mut self) -> bool {
+    pub fn wait_for_exit(mut self) -> bool {
         self.child.wait().expect("the run ended").success()
     }
 
@@ -193,9 +193,9 @@ impl Pane {
         self.press("q");
         let ended = self.child.wait().expect("the run ended");
         // The final output may not have been read yet.
-        let begun = Instant::now();
-        while self.is_taken() || self.screen().parser.screen().hide_cursor() {
-            assert!(begun.elapsed() < PATIENCE, "the terminal was not restored");
+        let start = Instant::now();
+        while self.is_alternate_screen() || self.screen().parser.screen().hide_cursor() {
+            assert!(start.elapsed() < TEST_TIMEOUT, "the terminal was not restored");
             thread::sleep(Duration::from_millis(10));
         }
         ended.success()

@@ -8,74 +8,74 @@ use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
 use acd::ids::{ContactId, QueueId, SiteId};
 use acd::text::Attributes;
-use test_support::Turn;
+use test_support::ClusterPermit;
 
 use super::pane::Pane;
-use super::{carry_out, open_the_centre};
-use crate::cities::{CITIES, found_in};
+use super::{execute_as, set_up_centre};
+use crate::cities::{SITES, bootstrap_sites};
 
 /// Enables voice: calls count as unserved while no agent is ready, unlike e-mails.
-const CALLS: &str =
+const VOICE_CONFIG: &str =
     "[[queue]]\nid = \"post\"\nname = \"Post\"\nchannels = [\"email\", \"voice\"]\n";
 
 /// Performs a task from the overview screen and returns the number of keystrokes. Each step pairs
 /// keys with the expected screen text.
-fn does(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
+fn count_keystrokes(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
     pane.press("1");
-    pane.until(&["service level"]);
+    pane.wait_for_text(&["service level"]);
     for (keys, then) in steps {
         match *keys {
             "y\r" => {
-                pane.consent();
+                pane.confirm_plan();
                 // Accept the elevation's reason as the default. The prompt ignores an Enter that
                 // arrives too early.
-                pane.until(&["Reason for the audit log"]);
+                pane.wait_for_text(&["Reason for the audit log"]);
                 thread::sleep(Duration::from_millis(600));
                 pane.press("\r");
             }
             keys => pane.press(keys),
         }
-        pane.until(&[then]);
+        pane.wait_for_text(&[then]);
     }
     steps.iter().map(|(keys, _)| keys.chars().count()).sum()
 }
 
 #[test]
 fn five_routine_tasks_take_few_keystrokes() {
-    let _turn = Turn::quiet();
-    let (cluster, operator) = found_in(&CITIES, "tasks", "wan");
-    open_the_centre(&cluster, &operator);
-    let file = cluster.folder().join("calls.toml");
-    std::fs::write(&file, CALLS).expect("a file");
+    let _turn = ClusterPermit::quiet();
+    let (cluster, operator) = bootstrap_sites(&SITES, "tasks", "wan");
+    set_up_centre(&cluster, &operator);
+    let file = cluster.dir().join("calls.toml");
+    std::fs::write(&file, VOICE_CONFIG).expect("a file");
     let file = file.to_str().expect("UTF-8");
-    operator.must(&["apply", "-f", file, "--yes", "--reason", "calls"]);
+    operator.run_ok(&["apply", "-f", file, "--yes", "--reason", "calls"]);
     let (id, post) =
         (ContactId::new("call-7").expect("a valid ID"), QueueId::new("post").expect("a slug"));
     let call = Enqueue {
         site: Some(SiteId::new("kyiv").expect("a slug")),
-        attributes: Attributes::default().behind("from", "+380441230138").expect("room"),
+        attributes: Attributes::default().with_prepended("from", "+380441230138").expect("room"),
         ..Enqueue::new(id, post, Channel::Voice)
     };
-    carry_out(&cluster, "desk", vec![ContactCommand::Enqueue(call).into()]);
+    execute_as(&cluster, "desk", vec![ContactCommand::Enqueue(call).into()]);
     let alarm = "queue-unserved:post";
     let take = ["alarm", "acknowledge", alarm, "--note", "I ring round"];
-    operator.until_answered(&take, |output| output.status.success());
+    operator.retry_until(&take, |output| output.status.success());
     let mut pane = Pane::open(&cluster.operator_path());
-    pane.until(&["New here?"]);
+    pane.wait_for_text(&["New here?"]);
 
     let find = [("/0138\r", "+380441230138"), ("\r", "contact call-7")];
-    assert_eq!(does(&mut pane, &find), 7);
+    assert_eq!(count_keystrokes(&mut pane, &find), 7);
 
     let take_over =
         [("7", ": I ring round"), ("a", "Note for the next shift"), ("mine now\r", ": mine now")];
-    assert_eq!(does(&mut pane, &take_over), 2 + "mine now\r".len());
+    assert_eq!(count_keystrokes(&mut pane, &take_over), 2 + "mine now\r".len());
 
     pane.press("Enight shift\r");
-    pane.until(&["READ-WRITE"]);
+    pane.wait_for_text(&["READ-WRITE"]);
     let mend =
         [("7", "agent ready --queue post"), ("d", "Set 6 agents to ready?"), ("y\r", "v details")];
-    assert_eq!(does(&mut pane, &mend), 4);
-    operator.until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
+    assert_eq!(count_keystrokes(&mut pane, &mend), 4);
+    operator.watch_until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
 
     let move_and_back = [
         // The list loads asynchronously. Wait for a name, since the overview also shows agent IDs.
@@ -85,12 +85,12 @@ fn five_routine_tasks_take_few_keystrokes() {
         ("b", "Move 6 agents back to their usual queues?"),
         ("y\r", "v details"),
     ];
-    assert_eq!(does(&mut pane, &move_and_back), 13);
-    operator.until(&["agent", "list"], |json| !json.to_string().contains("billing"));
+    assert_eq!(count_keystrokes(&mut pane, &move_and_back), 13);
+    operator.watch_until(&["agent", "list"], |json| !json.to_string().contains("billing"));
 
     let close = [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y\r", "v details")];
-    assert_eq!(does(&mut pane, &close), 10);
-    let listed = operator.must(&["queue", "list"]);
+    assert_eq!(count_keystrokes(&mut pane, &close), 10);
+    let listed = operator.run_ok(&["queue", "list"]);
     assert!(listed.contains(" 18:00:00"), "{listed}");
     assert!(pane.quit());
 }

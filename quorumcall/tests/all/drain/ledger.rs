@@ -6,7 +6,7 @@ use acd::event::{ContactEvent, Event, SiteState};
 
 /// Work held by the site's agents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Left {
+pub struct RemainingWork {
     /// Contacts that are offered or connecting.
     pub offered: u64,
     /// Connected contacts.
@@ -15,11 +15,11 @@ pub struct Left {
 
 /// Independent record of a site's state and work.
 pub struct Ledger {
-    city: &'static str,
+    site: &'static str,
     /// Contacts assigned to the site's agents, and whether each is connected.
-    there: BTreeMap<String, bool>,
+    assigned: BTreeMap<String, bool>,
     /// Remaining work, keyed by the log index at which it changed.
-    left: BTreeMap<u64, Left>,
+    remaining: BTreeMap<u64, RemainingWork>,
     /// Site state changes, with their log indexes.
     pub states: Vec<(u64, SiteState)>,
     /// Leader changes, with their log indexes.
@@ -33,31 +33,31 @@ pub struct Ledger {
     /// Closed contacts.
     pub closed: BTreeSet<String>,
     /// Index of the last entry seen.
-    pub last: u64,
+    pub last_index: u64,
 }
 
 impl Ledger {
     /// Creates a ledger for an active site without contacts.
-    pub fn new(city: &'static str) -> Self {
+    pub fn new(site: &'static str) -> Self {
         Self {
-            city,
-            there: BTreeMap::new(),
-            left: BTreeMap::new(),
+            site,
+            assigned: BTreeMap::new(),
+            remaining: BTreeMap::new(),
             states: vec![(0, SiteState::Active)],
             leaders: Vec::new(),
             wrong_offers: Vec::new(),
             offers: 0,
             live: BTreeSet::new(),
             closed: BTreeSet::new(),
-            last: 0,
+            last_index: 0,
         }
     }
 
     /// Records the events of one log entry.
-    pub fn note(&mut self, index: u64, events: &[Event]) {
+    pub fn record_entry(&mut self, index: u64, events: &[Event]) {
         for event in events {
             match event {
-                Event::Site { site, state } if site.as_str() == self.city => {
+                Event::Site { site, state } if site.as_str() == self.site => {
                     self.states.push((index, *state));
                     self.offers = 0;
                 }
@@ -66,10 +66,10 @@ impl Ledger {
                 _ => {}
             }
         }
-        let talking = self.there.values().filter(|talks| **talks).count() as u64;
-        let offered = self.there.len() as u64 - talking;
-        self.left.insert(index, Left { offered, talking });
-        self.last = index;
+        let talking = self.assigned.values().filter(|is_connected| **is_connected).count() as u64;
+        let offered = self.assigned.len() as u64 - talking;
+        self.remaining.insert(index, RemainingWork { offered, talking });
+        self.last_index = index;
     }
 
     fn contact(&mut self, index: u64, contact: &str, what: &ContactEvent) {
@@ -78,23 +78,23 @@ impl Ledger {
             ContactEvent::Enqueued { .. } => {
                 self.live.insert(id);
             }
-            ContactEvent::Offered { site, .. } if site.as_str() == self.city => {
+            ContactEvent::Offered { site, .. } if site.as_str() == self.site => {
                 self.offers += 1;
                 if self.state() != SiteState::Active {
                     self.wrong_offers.push((index, id.clone()));
                 }
-                self.there.insert(id, false);
+                self.assigned.insert(id, false);
             }
             ContactEvent::OfferEnded { .. } => {
-                self.there.remove(contact);
+                self.assigned.remove(contact);
             }
             ContactEvent::Connected { .. } => {
-                if let Some(talks) = self.there.get_mut(contact) {
-                    *talks = true;
+                if let Some(is_connected) = self.assigned.get_mut(contact) {
+                    *is_connected = true;
                 }
             }
             ContactEvent::Closed(_) => {
-                self.there.remove(contact);
+                self.assigned.remove(contact);
                 self.live.remove(contact);
                 self.closed.insert(id);
             }
@@ -108,19 +108,19 @@ impl Ledger {
     }
 
     /// Returns the index at which the site first entered `state` after leaving service.
-    pub fn since(&self, state: SiteState) -> Option<u64> {
+    pub fn first_index_in(&self, state: SiteState) -> Option<u64> {
         self.states.iter().skip(1).find(|(_, other)| *other == state).map(|(index, _)| *index)
     }
 
     /// Returns the remaining work at `index`, or `None` if the ledger has not reached that index.
-    pub fn left_at(&self, index: u64) -> Option<Left> {
-        let known = self.left.range(..=index).next_back().map(|(_, left)| *left);
+    pub fn remaining_at(&self, index: u64) -> Option<RemainingWork> {
+        let remaining = self.remaining.range(..=index).next_back().map(|(_, left)| *left);
         // Entries without events are not delivered, so only a later entry confirms them.
-        known.filter(|_| self.last >= index)
+        remaining.filter(|_| self.last_index >= index)
     }
 
     /// Returns the current remaining work.
-    pub fn left(&self) -> Left {
-        self.left.last_key_value().map(|(_, left)| *left).unwrap_or_default()
+    pub fn left(&self) -> RemainingWork {
+        self.remaining.last_key_value().map(|(_, left)| *left).unwrap_or_default()
     }
 }

@@ -1,8 +1,8 @@
 //! Drains a busy site under continuous load while the operator's terminal dies. Uses real processes
 //! at three sites and checks the outcome against the log.
 
-mod floor;
 mod ledger;
+mod workload;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -15,34 +15,34 @@ use admin_tui::daemon::Daemon;
 use client::commands::CommandStream;
 use client::watch::Watch;
 use client::{Client, reads};
-use floor::{AGENTS, CITIES, DESK, carry_out, come_to_work, configuration, principal, site};
 use lab::local::{LocalCluster, LocalPlan, OPERATOR};
-use lab::testbed::serving;
-use ledger::{Ledger, Left};
+use lab::testbed::wait_for_nodes;
+use ledger::{Ledger, RemainingWork};
 use proto::api::v1 as api;
 use serde_json::Value;
-use test_support::Turn;
+use test_support::ClusterPermit;
 use tokio::sync::watch;
 use tokio::time::sleep;
+use workload::{AGENTS, DESK, SITES, configuration, execute_all, log_in_agents, principal, site};
 
-use crate::cities::{PATIENCE, patiently};
+use crate::cities::{TEST_TIMEOUT, with_long_timeout};
 
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The site to drain, which also hosts the leader.
-const CITY: &str = CITIES[0];
+const SITE: &str = SITES[0];
 
-fn found() -> LocalCluster {
-    let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "drain");
+fn bootstrap() -> LocalCluster {
+    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "drain");
     let plan = LocalPlan {
         name: "Three cities".into(),
-        nodes: CITIES.map(site).to_vec(),
+        nodes: SITES.map(site).to_vec(),
         // This profile avoids spurious elections on a loaded machine.
         profile: "wan",
         replay: false,
         settings: String::new(),
     };
     let daemon = Daemon::at(env!("CARGO_BIN_EXE_quorumcall").into());
-    let mut cluster = LocalCluster::found(daemon, &folder, &plan).expect("a folder");
+    let mut cluster = LocalCluster::bootstrap(daemon, &dir, &plan).expect("a folder");
     cluster.start_all().expect("nodes");
     cluster
 }
@@ -55,11 +55,12 @@ fn quorumcall(identity: &Path, args: &[&str]) -> Command {
 }
 
 async fn json(identity: PathBuf, args: &'static [&'static str]) -> Value {
-    let output =
-        tokio::task::spawn_blocking(move || quorumcall(&identity, &patiently(args)).output());
+    let output = tokio::task::spawn_blocking(move || {
+        quorumcall(&identity, &with_long_timeout(args)).output()
+    });
     let output = output.await.expect("no panic").expect("the process starts");
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(0), "{args:?}: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(0), "{args:?}: {stderr}");
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
@@ -70,76 +71,77 @@ fn client(cluster: &LocalCluster, who: &str) -> Client {
     };
     let identity = identity.expect("an identity");
     let endpoints = cluster.nodes().map(|node| cluster.endpoint(node).expect("one").to_owned());
-    Client::new(&identity, &endpoints.collect::<Vec<_>>(), PATIENCE).expect("a way")
+    Client::new(&identity, &endpoints.collect::<Vec<_>>(), TEST_TIMEOUT).expect("a way")
 }
 
 /// Polls until `is_so` returns `true`.
-async fn until(what: &str, mut is_so: impl AsyncFnMut() -> bool) {
-    let begun = Instant::now();
-    while !is_so().await {
-        assert!(begun.elapsed() < PATIENCE, "timed out: {what}");
-        sleep(LOOK_EVERY).await;
+async fn wait_until(what: &str, mut condition: impl AsyncFnMut() -> bool) {
+    let start = Instant::now();
+    while !condition().await {
+        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {what}");
+        sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Queries another site's node for the impact on the drained site.
 async fn impact(client: &Client) -> api::GetSiteImpactResponse {
     let (_, channel) = client.nodes().nth(1).expect("three nodes");
-    let request = api::GetSiteImpactRequest { linearizable: false, site: CITY.to_owned() };
+    let request = api::GetSiteImpactRequest { linearizable: false, site: SITE.to_owned() };
     reads(channel.clone()).get_site_impact(request).await.expect("the node is up").into_inner()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[allow(clippy::await_holding_lock, reason = "no other task of this test takes a turn")]
 async fn busy_site_drains_after_requesting_terminal_dies() {
-    let _turn = Turn::loaded();
-    let cluster = found();
+    let _turn = ClusterPermit::loaded();
+    let cluster = bootstrap();
     let operator_path = cluster.operator_path();
     let operator = client(&cluster, OPERATOR);
-    until("all three cities are there", async || {
+    wait_until("all three cities are there", async || {
         let request = api::GetClusterRequest { linearizable: true };
-        let told =
+        let reports =
             operator.read(|channel| async move { reads(channel).get_cluster(request).await });
-        let sites = told.await.ok().and_then(|told| told.cluster).map(|cluster| cluster.sites);
+        let sites =
+            reports.await.ok().and_then(|reports| reports.cluster).map(|cluster| cluster.sites);
         sites.is_some_and(|sites| {
             sites.len() == 3 && sites.iter().all(|site| !site.nodes.is_empty())
         })
     })
     .await;
-    carry_out(&operator, OPERATOR, configuration()).await;
+    execute_all(&operator, OPERATOR, configuration()).await;
     let desk = client(&cluster, DESK);
     let (_, first) = desk.nodes().next().expect("three nodes");
     let lets_in = async || CommandStream::open(first.clone()).await.is_ok();
-    until("the first node has heard of the desk", lets_in).await;
-    serving(&operator, true).await.expect("the nodes are serving");
-    come_to_work(&desk).await;
+    wait_until("the first node has heard of the desk", lets_in).await;
+    wait_for_nodes(&operator, true).await.expect("the nodes are serving");
+    log_in_agents(&desk).await;
 
     // Wait until all agents are busy and the site hosts the leader.
-    let (_, elsewhere) = operator.nodes().nth(1).expect("three nodes");
-    let mut seen = Watch::open(elsewhere.clone(), None, &[]).await.expect("a watch");
+    let (_, other_node) = operator.nodes().nth(1).expect("three nodes");
+    let mut seen = Watch::open(other_node.clone(), None, &[]).await.expect("a watch");
     seen.started().await.expect("the command is accepted");
-    let ledger = Arc::new(Mutex::new(Ledger::new(CITY)));
+    let ledger = Arc::new(Mutex::new(Ledger::new(SITE)));
     let account = || ledger.lock().expect("no thread panicked");
     let (doors, open) = watch::channel(true);
     let (lights, lit) = watch::channel(true);
-    let desk = tokio::spawn(floor::desk(desk, seen, ledger.clone(), lit));
-    let front_ends = CITIES.map(|city| {
-        let client = client(&cluster, &floor::edge(city));
-        tokio::spawn(floor::front_end(city, client, open.clone()))
+    let desk = tokio::spawn(workload::run_desktop_server(desk, seen, ledger.clone(), lit));
+    let ingresses = SITES.map(|city| {
+        let client = client(&cluster, &workload::ingress_name(city));
+        tokio::spawn(workload::run_ingress(city, client, open.clone()))
     });
     let all = AGENTS[0] as u64;
-    until("all of its agents talk", async || account().left().talking * 10 >= all * 9).await;
-    let choice = LeaderChoice::Site(site(CITY));
+    wait_until("all of its agents talk", async || account().left().talking * 10 >= all * 9).await;
+    let choice = LeaderChoice::Site(site(SITE));
     let (_, leader) =
         operator.transfer_leader(&choice, None).await.expect("the node can become leader");
     assert_eq!(leader, Some(1));
 
     // Request the drain, and kill the requesting process as soon as the drain is visible.
-    let args = ["site", "drain", CITY, "--reason", "works", "--yes", "--wait"];
+    let args = ["site", "drain", SITE, "--reason", "works", "--yes", "--wait"];
     let mut terminal = quorumcall(&operator_path, &args);
     let mut terminal =
         terminal.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the process starts");
-    until("the cordon", async || account().state() != SiteState::Active).await;
+    wait_until("the cordon", async || account().state() != SiteState::Active).await;
     assert!(
         terminal.try_wait().expect("the test owns the resource").is_none(),
         "the command waits for completion"
@@ -150,37 +152,38 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     assert!(busy.talking > 0, "the kill happens while work remains");
 
     // Reported progress must match the log throughout.
-    let mut told = Vec::new();
-    until("the city is drained", async || {
+    let mut reports = Vec::new();
+    wait_until("the city is drained", async || {
         let answer = impact(&operator).await;
         let (freshness, impact) = (answer.freshness.expect("the field is present"), answer.impact);
         let impact = impact.expect("the site");
-        let says = Left { offered: impact.offered.into(), talking: impact.talking.into() };
-        told.push((freshness.applied, says, impact.wrapping_up));
+        let reported =
+            RemainingWork { offered: impact.offered.into(), talking: impact.talking.into() };
+        reports.push((freshness.applied, reported, impact.wrapping_up));
         account().state() == SiteState::Drained
     })
     .await;
-    until("the watch has come as far", async || {
-        account().last >= told.last().map_or(0, |(applied, ..)| *applied)
+    wait_until("the watch has come as far", async || {
+        account().last_index >= reports.last().map_or(0, |(applied, ..)| *applied)
     })
     .await;
-    for (applied, says, wrapping_up) in &told {
-        assert_eq!(account().left_at(*applied), Some(*says), "at {applied}");
+    for (applied, reported, wrapping_up) in &reports {
+        assert_eq!(account().remaining_at(*applied), Some(*reported), "at {applied}");
         assert_eq!(*wrapping_up, 0);
     }
     let last = impact(&operator).await.impact.expect("the site");
     assert_eq!((last.offered, last.talking, last.wrapping_up), (0, 0, 0));
-    let shown = json(operator_path.clone(), &["site", "show", CITY, "-o", "json"]).await;
+    let shown = json(operator_path.clone(), &["site", "show", SITE, "-o", "json"]).await;
     assert_eq!(shown["site"]["state"], "drained");
     assert_eq!(
         (&shown["progress"]["offered"], &shown["progress"]["talking"]),
         (&0.into(), &0.into())
     );
-    assert_ne!(shown["progress"]["leader_site"], CITY);
+    assert_ne!(shown["progress"]["leader_site"], SITE);
     {
         let account = account();
-        let cordon = account.since(SiteState::Draining).expect("the drain started");
-        let drained = account.since(SiteState::Drained).expect("the site is drained");
+        let cordon = account.first_index_in(SiteState::Draining).expect("the drain started");
+        let drained = account.first_index_in(SiteState::Drained).expect("the site is drained");
         let led = |at: u64| account.leaders.iter().rfind(|(from, _)| *from <= at).map(|(_, n)| *n);
         // If a slow machine caused an election in between, leadership need not move.
         if led(cordon) == Some(1) {
@@ -194,25 +197,27 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     }
 
     // Return the site to service and check that it gets work again.
-    let back = ["site", "return", CITY, "--reason", "works are over", "--yes", "-o", "json"];
+    let back = ["site", "return", SITE, "--reason", "works are over", "--yes", "-o", "json"];
     let back: &'static [&'static str] = Box::leak(Box::new(back));
     assert_eq!(json(operator_path, back).await["state"], "active");
-    until("its agents get contacts again", async || {
+    wait_until("its agents get contacts again", async || {
         account().state() == SiteState::Active && account().offers >= all
     })
     .await;
     doors.send(false).expect("the ingresses are running");
     let mut acknowledged = 0;
-    for front_end in front_ends {
-        for contact in front_end.await.expect("no panic") {
+    for ingress in ingresses {
+        for contact in ingress.await.expect("no panic") {
             acknowledged += 1;
-            until("what was acknowledged is over", async || account().closed.contains(&contact))
-                .await;
+            wait_until("what was acknowledged is over", async || {
+                account().closed.contains(&contact)
+            })
+            .await;
         }
     }
     assert!(2 * acknowledged > 3 * AGENTS.iter().sum::<usize>(), "{acknowledged}");
     assert!(account().live.is_empty(), "{:?}", account().live);
     lights.send(false).expect("the desktop is running");
     desk.await.expect("no panic");
-    println!("{acknowledged} contacts, {} looks at the drain, from {busy:?}", told.len());
+    println!("{acknowledged} contacts, {} looks at the drain, from {busy:?}", reports.len());
 }

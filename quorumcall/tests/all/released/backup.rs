@@ -10,12 +10,12 @@ use std::sync::Arc;
 use acd::Centre;
 use acd::record::Record;
 use acd::snapshot::Restorer;
-use node::seams::RealDisk;
+use node::environment::RealDisk;
 use node::storage::records::{LoggedRecord, MemoryIndex};
 use node::storage::{RecordStore, SnapshotStore, StorageError};
 use serde_json::{Map, Value, json};
 
-use super::{FOLDER, PROGRAM, daemon};
+use super::{DIR, PROGRAM, daemon};
 use crate::cities::text;
 
 /// Backup names, with the number of calls in each cluster. Every closed call has a record.
@@ -24,7 +24,7 @@ const BACKUPS: [(&str, usize); 3] =
 
 /// Loads the state from a node's snapshot and verifies it against the stored hash.
 fn centre(disk: &RealDisk) -> Centre {
-    let snapshots = SnapshotStore::look(Arc::new(disk.clone()));
+    let snapshots = SnapshotStore::open_read_only(Arc::new(disk.clone()));
     let snapshot = snapshots.latest().expect("the data is readable").expect("a snapshot");
     let mut restorer = Some(Restorer::new());
     let read = snapshot.read_payload::<StorageError>(|piece| {
@@ -59,10 +59,10 @@ fn facts(centre: &Centre, records: &[LoggedRecord]) -> Value {
         let id = contact.id.as_str().to_owned();
         (id, json!(contact.seq.0))
     });
-    let acts = records.iter().filter_map(|logged| match &logged.record {
-        Record::Audit(act) => {
-            let reason = act.reason.as_ref().map(|reason| reason.as_str());
-            Some(json!([logged.index, act.principal.as_str(), reason]))
+    let audit_entries = records.iter().filter_map(|logged| match &logged.record {
+        Record::Audit(entry) => {
+            let reason = entry.reason.as_ref().map(|reason| reason.as_str());
+            Some(json!([logged.index, entry.principal.as_str(), reason]))
         }
         _ => None,
     });
@@ -70,14 +70,14 @@ fn facts(centre: &Centre, records: &[LoggedRecord]) -> Value {
         "queues": queues.collect::<Map<String, Value>>(),
         "agents": agents.collect::<Map<String, Value>>(),
         "contacts": contacts.collect::<Map<String, Value>>(),
-        "acts": acts.collect::<Vec<_>>(),
+        "acts": audit_entries.collect::<Vec<_>>(),
     })
 }
 
-fn is_restored_whole(name: &str, calls: usize) {
+fn assert_fully_restored(name: &str, calls: usize) {
     let data = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{name}"));
     let mut restore = daemon(PROGRAM.as_ref(), "restore", &data);
-    restore.arg(format!("{FOLDER}/{name}.qc")).arg("--new-authority");
+    restore.arg(format!("{DIR}/{name}.qc")).arg("--new-authority");
     // The address is unused, since the node is never started.
     restore.args(["--site", "kyiv", "--listen", "127.0.0.1:7800", "--profile", "city"]);
     let restored = restore.output().expect("the binary starts");
@@ -90,20 +90,20 @@ fn is_restored_whole(name: &str, calls: usize) {
     let disk = RealDisk::new(&data);
     let records = records(&disk);
     let mut found = facts(&centre(&disk), &records);
-    let told = std::fs::read_to_string(format!("{FOLDER}/{name}.json")).expect("facts");
-    let told: Value = serde_json::from_str(&told).expect("JSON");
+    let recorded = std::fs::read_to_string(format!("{DIR}/{name}.json")).expect("facts");
+    let recorded: Value = serde_json::from_str(&recorded).expect("JSON");
     // More actions were performed between the query and the backup.
-    let acts = found["acts"].as_array_mut().expect("a list");
-    acts.truncate(told["acts"].as_array().expect("a list").len());
-    assert_eq!(found, told);
+    let audit_entries = found["acts"].as_array_mut().expect("a list");
+    audit_entries.truncate(recorded["acts"].as_array().expect("a list").len());
+    assert_eq!(found, recorded);
     let is_of_a_call = |logged: &&LoggedRecord| matches!(logged.record, Record::Contact(_));
-    let live = told["contacts"].as_object().expect("contacts").len();
+    let live = recorded["contacts"].as_object().expect("contacts").len();
     assert_eq!(records.iter().filter(is_of_a_call).count(), calls - live);
 }
 
 #[test]
 fn released_backups_restore_completely() {
     for (name, calls) in BACKUPS {
-        is_restored_whole(name, calls);
+        assert_fully_restored(name, calls);
     }
 }

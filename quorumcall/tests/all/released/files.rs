@@ -7,13 +7,13 @@ use acd::time::LogTime;
 use admin_tui::centre_file::CentreFile;
 use node::config::NodeConfig;
 
-use super::FOLDER;
+use super::DIR;
 
 /// 2027-02-01T10:00:00Z.
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
 fn file(name: &str) -> String {
-    let file = Path::new(FOLDER).join("files").join(name);
+    let file = Path::new(DIR).join("files").join(name);
     std::fs::read_to_string(&file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
 }
 

@@ -9,14 +9,14 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
-pub use crate::cities::{PATIENCE, patiently};
+pub use crate::cities::{TEST_TIMEOUT, with_long_timeout};
 
 /// Optional file with the external CAs that nodes trust.
-pub const AUTHORITIES: &str = "authorities.pem";
+pub const EXTERNAL_CAS_FILE: &str = "authorities.pem";
 
 /// A test cluster with its own loopback address and one directory for all nodes.
 pub struct World {
-    folder: PathBuf,
+    dir: PathBuf,
     /// Running processes, each with the name of its data directory.
     pub nodes: Vec<(String, Child)>,
     /// The operator's identity file.
@@ -66,10 +66,10 @@ pub fn address() -> String {
 }
 
 /// Waits until `address` accepts connections.
-pub fn until_listens(address: &str) {
-    let begun = Instant::now();
+pub fn wait_for_listener(address: &str) {
+    let start = Instant::now();
     while TcpStream::connect(address).is_err() {
-        assert!(begun.elapsed() < PATIENCE, "nothing is listening at {address}");
+        assert!(start.elapsed() < TEST_TIMEOUT, "nothing is listening at {address}");
         thread::sleep(Duration::from_millis(20));
     }
 }
@@ -84,37 +84,37 @@ pub fn voters(status: &Value) -> Vec<u64> {
 impl World {
     /// Bootstraps a single-node cluster with the WAN profile. A faster profile causes repeated
     /// elections on a busy machine.
-    pub fn found(name: &str) -> Self {
-        Self::found_with(name, "wan")
+    pub fn bootstrap_single(name: &str) -> Self {
+        Self::bootstrap_with_profile(name, "wan")
     }
 
     /// Like `found`, with the given timing profile, for tests that measure failover time.
-    pub fn found_with(name: &str, profile: &str) -> Self {
-        let folder = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
-        let identity = folder.join("kyiv/operator.identity");
-        let mut world = Self { folder, nodes: Vec::new(), identity, endpoint: None };
+    pub fn bootstrap_with_profile(name: &str, profile: &str) -> Self {
+        let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
+        let identity = dir.join("kyiv/operator.identity");
+        let mut world = Self { dir, nodes: Vec::new(), identity, endpoint: None };
         let listen = address();
         // Mimic a freshly formatted dedicated disk.
-        std::fs::create_dir_all(world.data("kyiv/lost+found")).expect("a folder");
+        std::fs::create_dir_all(world.data_path("kyiv/lost+found")).expect("a folder");
         let init = ["init", "--cluster", "Three cities", "--site", "kyiv", "--listen", &listen];
         ok(world.node(&[&init[..], &["--profile", profile]].concat(), "kyiv"));
         world.start(&["run"], "kyiv");
-        world.until("the first one leads", |status| status["leader"] == 1);
+        world.wait_for_status("the first one leads", |status| status["leader"] == 1);
         world
     }
 
-    pub fn data(&self, name: &str) -> PathBuf {
-        self.folder.join(name)
+    pub fn data_path(&self, name: &str) -> PathBuf {
+        self.dir.join(name)
     }
 
     fn command(&self, args: &[&str], data: &str) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-        command.arg("node").args(args).arg("--data").arg(self.data(data));
+        command.arg("node").args(args).arg("--data").arg(self.data_path(data));
         // Provide a runtime directory, as systemd does.
-        let run = self.data(&format!("{data}.run"));
+        let run = self.data_path(&format!("{data}.run"));
         std::fs::create_dir_all(&run).expect("a folder");
         command.env("RUNTIME_DIRECTORY", run);
-        command.env("SSL_CERT_FILE", self.data(AUTHORITIES));
+        command.env("SSL_CERT_FILE", self.data_path(EXTERNAL_CAS_FILE));
         command
     }
 
@@ -126,7 +126,7 @@ impl World {
     /// Starts a node in the background, with its output redirected to files.
     pub fn start(&mut self, args: &[&str], data: &str) {
         let file = |kind: &str| {
-            let path = self.data(&format!("{data}.{kind}"));
+            let path = self.data_path(&format!("{data}.{kind}"));
             Stdio::from(std::fs::File::create(path).expect("a file"))
         };
         let mut command = self.command(args, data);
@@ -150,7 +150,7 @@ impl World {
         node.wait().expect("the run ended");
     }
 
-    fn operators_command(&self, args: &[&str]) -> Command {
+    fn operator_command(&self, args: &[&str]) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
         command.env("QUORUMCALL_IDENTITY", &self.identity).args(args).stdin(Stdio::null());
         if let Some(endpoint) = &self.endpoint {
@@ -160,28 +160,36 @@ impl World {
     }
 
     /// Runs a CLI command non-interactively as the operator.
-    pub fn operator(&self, args: &[&str]) -> Output {
-        self.operators_command(args).output().expect("the binary starts")
+    pub fn run_as_operator(&self, args: &[&str]) -> Output {
+        self.operator_command(args).output().expect("the binary starts")
     }
 
     /// Runs a command with a long timeout, asserts that it succeeds, and returns its stdout.
-    pub fn must(&self, args: &[&str]) -> String {
-        let output = self.operator(&patiently(args));
+    pub fn must_run(&self, args: &[&str]) -> String {
+        let output = self.run_as_operator(&with_long_timeout(args));
         assert_eq!(output.status.code(), Some(0), "{args:?}: {}", text(&output.stderr));
         text(&output.stdout).to_owned()
     }
 
     /// Watches the cluster status until it satisfies `is_so`.
-    pub fn until(&self, what: &str, is_so: impl Fn(&Value) -> bool) -> Value {
+    pub fn wait_for_status(&self, what: &str, condition: impl Fn(&Value) -> bool) -> Value {
         let status = ["cluster", "status", "-o", "json", "--watch=250ms"];
-        test_support::watch(what, self.operators_command(&status), PATIENCE, |line| {
-            serde_json::from_str(line).ok().filter(&is_so)
+        test_support::watch_output(what, self.operator_command(&status), TEST_TIMEOUT, |line| {
+            serde_json::from_str(line).ok().filter(&condition)
         })
     }
 
-    pub fn token(&self, site: &str, role: &str) -> String {
-        let token =
-            self.must(&["cluster", "join-token", "--site", site, "--role", role, "--ttl", "1h"]);
+    pub fn join_token(&self, site: &str, role: &str) -> String {
+        let token = self.must_run(&[
+            "cluster",
+            "join-token",
+            "--site",
+            site,
+            "--role",
+            role,
+            "--ttl",
+            "1h",
+        ]);
         assert_eq!(token.lines().count(), 1, "only the token is on standard output: {token}");
         token.trim().to_owned()
     }
@@ -189,9 +197,11 @@ impl World {
     /// Adds Lviv and Dnipro as voters 2 and 3.
     pub fn grow_to_three(&mut self) {
         self.join("lviv", "lviv");
-        self.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
+        self.wait_for_status("two", |status| {
+            status["nodes"].as_array().is_some_and(|all| all.len() == 2)
+        });
         self.join("dnipro", "dnipro");
-        self.until("three vote", |status| voters(status) == [1, 2, 3]);
+        self.wait_for_status("three vote", |status| voters(status) == [1, 2, 3]);
     }
 
     /// Joins a node to `site` as a voter and returns its join token.
@@ -201,7 +211,7 @@ impl World {
 
     /// Joins a node to `site` as a voter, witness or learner, and returns its join token.
     pub fn join_as(&mut self, role: &str, site: &str, data: &str) -> String {
-        let (token, listen) = (self.token(site, role), address());
+        let (token, listen) = (self.join_token(site, role), address());
         self.start(&["join", "--token", &token, "--listen", &listen], data);
         token
     }

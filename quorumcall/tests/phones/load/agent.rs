@@ -7,150 +7,163 @@ use std::time::{Duration, Instant};
 use phone_lab::{Call, Phone};
 use tokio::time::{sleep, timeout};
 
-use super::LOOK_AGAIN;
-use super::caller::{hangs_up, number_of, talks_for, voice};
-use super::floor::Floor;
+use super::POLL_INTERVAL;
+use super::caller::{caller_hangs_up, caller_index, talk_time, voice};
+use super::floor::LoadTracker;
 
 /// Feature code that logs an agent in and makes them ready.
-const READY: &str = "*45";
+const READY_CODE: &str = "*45";
 /// Timeout for a feature-code call, during which the connector or Asterisk may be down.
-const KEY_MAX: Duration = Duration::from_secs(60);
+const FEATURE_CODE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum time for which an unanswered phone may ring: five offer timeouts.
 const RING_MAX: Duration = Duration::from_secs(15);
 /// Interval at which an idle agent checks for other tasks.
-const LOOK_UP: Duration = Duration::from_millis(500);
+const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Duration of silence after which a party hangs up.
 pub const SILENCE_MAX: Duration = Duration::from_secs(10);
 
 /// An agent's response to a ringing phone.
-enum Mood {
-    PicksUp,
-    Declines,
-    LetsItRing,
+enum RingResponse {
+    Answer,
+    Decline,
+    Miss,
 }
 
 /// Chooses a response from the number of earlier rings.
-fn mood(ring: usize) -> Mood {
+fn ring_response(ring: usize) -> RingResponse {
     match ring % 50 {
-        10 | 35 => Mood::Declines,
-        20 => Mood::LetsItRing,
-        _ => Mood::PicksUp,
+        10 | 35 => RingResponse::Decline,
+        20 => RingResponse::Miss,
+        _ => RingResponse::Answer,
     }
 }
 
 /// An agent at a phone.
 pub struct Agent {
     pub name: String,
-    pub city: usize,
+    pub site: usize,
     pub phone: Phone,
 }
 
 impl Agent {
     /// Takes calls until the floor is closed.
-    pub async fn work(self, floor: Arc<Floor>) -> Self {
+    pub async fn take_calls(self, floor: Arc<LoadTracker>) -> Self {
         while !floor.is_closed() {
-            if floor.takes_key(&self.name) {
-                self.press_ready(&floor).await;
+            if floor.take_ready_request(&self.name) {
+                self.dial_ready(&floor).await;
             }
             if let Some(ring) = self.next_ring(&floor).await {
-                self.take(&floor, &ring).await;
+                self.answer_call(&floor, &ring).await;
             }
         }
         self
     }
 
-    async fn press_ready(&self, floor: &Floor) {
-        let began = Instant::now();
-        let call = self.phone.call(READY);
-        while !call.is_over() {
-            if floor.has_died(self.city, began) || began.elapsed() > KEY_MAX {
+    async fn dial_ready(&self, floor: &LoadTracker) {
+        let start = Instant::now();
+        let call = self.phone.call(READY_CODE);
+        while !call.has_ended() {
+            if floor.has_died(self.site, start) || start.elapsed() > FEATURE_CODE_TIMEOUT {
                 return call.hang_up();
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
     /// Waits for the phone to ring. Returns `None` if the agent has another task.
-    async fn next_ring(&self, floor: &Floor) -> Option<Call> {
-        floor.idle();
+    async fn next_ring(&self, floor: &LoadTracker) -> Option<Call> {
+        floor.record_idle();
         let ring = loop {
-            if let Ok(ring) = timeout(LOOK_UP, self.phone.next_incoming_call()).await {
+            if let Ok(ring) = timeout(IDLE_POLL_INTERVAL, self.phone.next_incoming_call()).await {
                 break Some(ring);
             }
-            if floor.is_closed() || floor.has_key(&self.name) {
+            if floor.is_closed() || floor.has_ready_request(&self.name) {
                 break None;
             }
         };
-        floor.busy();
+        floor.record_busy();
         ring
     }
 
-    async fn take(&self, floor: &Floor, ring: &Call) {
-        let came = ring.began();
-        let Some(caller) = number_of(&ring.header("From")) else {
-            floor.fault(format!("{}'s phone shows {:?}", self.name, ring.header("From")));
+    async fn answer_call(&self, floor: &LoadTracker, ring: &Call) {
+        let rang_at = ring.started_at();
+        let Some(caller) = caller_index(&ring.header("From")) else {
+            floor.record_violation(format!(
+                "{}'s phone shows {:?}",
+                self.name,
+                ring.header("From")
+            ));
             return ring.hang_up();
         };
-        let count = floor.rings(caller, &self.name, self.city, came);
-        let is_lost = || floor.has_died(self.city, came);
-        let mood = mood(count);
+        let count = floor.record_ring(caller, &self.name, self.site, rang_at);
+        let is_lost = || floor.has_died(self.site, rang_at);
+        let mood = ring_response(count);
         let rings_for = match mood {
-            Mood::LetsItRing => RING_MAX,
+            RingResponse::Miss => RING_MAX,
             _ => Duration::from_millis(200 + caller as u64 * 53 % 300),
         };
-        while !ring.is_over() && !is_lost() && came.elapsed() < rings_for {
-            sleep(LOOK_AGAIN).await;
+        while !ring.has_ended() && !is_lost() && rang_at.elapsed() < rings_for {
+            sleep(POLL_INTERVAL).await;
         }
-        floor.stopped(caller, &self.name, came);
+        floor.record_ring_end(caller, &self.name, rang_at);
         if is_lost() {
             return ring.hang_up();
         }
         match mood {
-            _ if ring.is_over() => {}
-            Mood::PicksUp => {
+            _ if ring.has_ended() => {}
+            RingResponse::Answer => {
                 ring.answer();
                 self.talk(floor, ring, caller).await;
             }
-            Mood::Declines => ring.refuse(486),
-            Mood::LetsItRing => {
+            RingResponse::Decline => ring.refuse(486),
+            RingResponse::Miss => {
                 // A killed Asterisk does not cancel its ringing calls.
-                if !floor.was_trouble(came, Instant::now()) {
-                    floor.fault(format!("{}'s phone rings on for caller {caller}", self.name));
+                if !floor.overlaps_failure(rang_at, Instant::now()) {
+                    floor.record_violation(format!(
+                        "{}'s phone rings on for caller {caller}",
+                        self.name
+                    ));
                 }
                 ring.hang_up();
             }
         }
-        if let Mood::LetsItRing = mood {
+        if let RingResponse::Miss = mood {
             // After a RONA the agent must go ready again.
-            floor.wants_calls(&self.name);
+            floor.request_ready(&self.name);
         }
     }
 
-    async fn talk(&self, floor: &Floor, call: &Call, caller: usize) {
-        let (came, customer) = (call.began(), voice(caller));
-        let mut heard = Instant::now();
-        let mut talks: Option<Instant> = None;
-        while !call.is_over() {
-            let voices = call.hears().await;
+    async fn talk(&self, floor: &LoadTracker, call: &Call, caller: usize) {
+        let (rang_at, customer) = (call.started_at(), voice(caller));
+        let mut last_audio = Instant::now();
+        let mut talking_since: Option<Instant> = None;
+        while !call.has_ended() {
+            let voices = call.audible_voices().await;
             if voices == [customer.as_str()] {
-                heard = Instant::now();
-                floor.talk(caller, &self.name);
-                talks.get_or_insert(heard);
+                last_audio = Instant::now();
+                floor.record_audio(caller, &self.name);
+                talking_since.get_or_insert(last_audio);
             } else if !voices.is_empty() {
-                floor.fault(format!("{} hears {voices:?} and not caller {caller}", self.name));
+                floor.record_violation(format!(
+                    "{} hears {voices:?} and not caller {caller}",
+                    self.name
+                ));
                 return call.hang_up();
             }
-            let is_done = talks.is_some_and(|since| since.elapsed() > talks_for(caller));
-            if is_done && !hangs_up(caller) || floor.has_died(self.city, came) {
+            let is_done = talking_since.is_some_and(|since| since.elapsed() > talk_time(caller));
+            if is_done && !caller_hangs_up(caller) || floor.has_died(self.site, rang_at) {
                 return call.hang_up();
             }
-            if heard.elapsed() > SILENCE_MAX {
-                if !floor.was_trouble(came, Instant::now()) {
-                    floor.fault(format!("{} picked up and hears nobody: {caller}", self.name));
+            if last_audio.elapsed() > SILENCE_MAX {
+                if !floor.overlaps_failure(rang_at, Instant::now()) {
+                    floor.record_violation(format!(
+                        "{} picked up and hears nobody: {caller}",
+                        self.name
+                    ));
                 }
                 return call.hang_up();
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 }

@@ -7,8 +7,8 @@ use phone_lab::{Call, Dial, Phone};
 use tokio::time::sleep;
 
 use super::agent::SILENCE_MAX;
-use super::floor::{End, Floor};
-use super::{LOOK_AGAIN, is_agent};
+use super::floor::{CallOutcome, LoadTracker};
+use super::{POLL_INTERVAL, is_agent};
 
 /// The queue's phone number.
 const SUPPORT: &str = "600";
@@ -20,7 +20,7 @@ const DIGITS: usize = 7;
 /// Wait after which a call counts as forgotten.
 const WAIT_MAX: Duration = Duration::from_secs(180);
 /// Delay before redialling a busy number.
-const DIAL_AGAIN: Duration = Duration::from_secs(1);
+const REDIAL_DELAY: Duration = Duration::from_secs(1);
 
 /// Returns a caller's voice.
 pub fn voice(number: usize) -> String {
@@ -28,19 +28,19 @@ pub fn voice(number: usize) -> String {
 }
 
 /// Extracts the caller's index from a caller ID.
-pub fn number_of(from: &str) -> Option<usize> {
+pub fn caller_index(from: &str) -> Option<usize> {
     let numbers = from.split(|c: char| !c.is_ascii_digit());
     let mut numbers = numbers.filter_map(|digits| digits.strip_prefix(AREA));
     numbers.find(|digits| digits.len() == DIGITS)?.parse().ok()
 }
 
 /// Returns whether the caller, rather than the agent, ends the call.
-pub fn hangs_up(number: usize) -> bool {
+pub fn caller_hangs_up(number: usize) -> bool {
     (number / 2).is_multiple_of(2)
 }
 
 /// Returns the talk time of a call.
-pub fn talks_for(number: usize) -> Duration {
+pub fn talk_time(number: usize) -> Duration {
     Duration::from_millis(700 + number as u64 * 131 % 1_300)
 }
 
@@ -50,107 +50,108 @@ fn patience(number: usize) -> Option<Duration> {
 }
 
 /// Dials until the call is accepted, and runs it to completion.
-pub async fn call(floor: Arc<Floor>, phone: Arc<Phone>, city: usize, number: usize) {
+pub async fn call(floor: Arc<LoadTracker>, phone: Arc<Phone>, site: usize, number: usize) {
     let from = format!("{AREA}{number:0DIGITS$}");
     let end = loop {
         let dial = Dial::to(SUPPORT).from(from.as_str()).voice(voice(number));
-        let began = floor.dials(number, city);
+        let started = floor.record_dial(number, site);
         let call = phone.dial(dial);
-        match (Caller { floor: &floor, call, city, number, began }).wait().await {
+        match (Caller { tracker: &floor, call, site, number, started }).wait().await {
             Some(end) => break end,
-            None => sleep(DIAL_AGAIN).await,
+            None => sleep(REDIAL_DELAY).await,
         }
     };
-    floor.ended(number, end);
+    floor.record_outcome(number, end);
 }
 
 struct Caller<'a> {
-    floor: &'a Floor,
+    tracker: &'a LoadTracker,
     call: Call,
-    city: usize,
+    site: usize,
     number: usize,
-    began: Instant,
+    started: Instant,
 }
 
 impl Caller<'_> {
     /// Waits for the call's outcome. Returns `None` if Asterisk was starting up and rejected the
     /// call.
-    async fn wait(&self) -> Option<End> {
-        let Self { floor, call, number, began, .. } = self;
+    async fn wait(&self) -> Option<CallOutcome> {
+        let Self { tracker, call, number, started, .. } = self;
         loop {
             if self.is_lost() {
                 call.hang_up();
-                return Some(End::Lost);
+                return Some(CallOutcome::Lost);
             }
-            if call.is_over() {
+            if call.has_ended() {
                 // The conversation was too short to observe here.
-                if floor.has_talked(*number) {
-                    return Some(End::Served);
+                if tracker.has_talked(*number) {
+                    return Some(CallOutcome::Served);
                 }
                 // The agent answered, but the agent's Asterisk died before any audio flowed.
-                if floor.has_lost_agent(*number) {
-                    return Some(End::Lost);
+                if tracker.has_lost_agent(*number) {
+                    return Some(CallOutcome::Lost);
                 }
-                let ending = call.until_over().await;
-                if ending.code >= 400 && floor.was_away(self.city, *began) {
+                let ending = call.until_ended().await;
+                if ending.code >= 400 && tracker.was_down(self.site, *started) {
                     return None;
                 }
-                floor.fault(format!("caller {number} was not answered: {ending:?}"));
-                return Some(End::Forgotten);
+                tracker.record_violation(format!("caller {number} was not answered: {ending:?}"));
+                return Some(CallOutcome::Forgotten);
             }
-            if patience(*number).is_some_and(|patience| began.elapsed() > patience) {
+            if patience(*number).is_some_and(|patience| started.elapsed() > patience) {
                 call.hang_up();
-                return Some(End::GaveUp);
+                return Some(CallOutcome::Abandoned);
             }
-            if began.elapsed() > WAIT_MAX {
-                floor.fault(format!("caller {number} waits for ever"));
+            if started.elapsed() > WAIT_MAX {
+                tracker.record_violation(format!("caller {number} waits for ever"));
                 call.hang_up();
-                return Some(End::Forgotten);
+                return Some(CallOutcome::Forgotten);
             }
             if self.listen().await.iter().any(|voice| is_agent(voice)) {
                 return Some(self.talk().await);
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
     /// Returns the voices that the caller hears. More than one is a fault.
     async fn listen(&self) -> Vec<String> {
-        let voices = self.call.hears().await;
+        let voices = self.call.audible_voices().await;
         if voices.len() > 1 {
-            self.floor.fault(format!("caller {} hears {voices:?}", self.number));
+            self.tracker.record_violation(format!("caller {} hears {voices:?}", self.number));
         }
         for agent in voices.iter().filter(|voice| is_agent(voice)) {
-            self.floor.talk(self.number, agent);
+            self.tracker.record_audio(self.number, agent);
         }
         voices
     }
 
-    async fn talk(&self) -> End {
+    async fn talk(&self) -> CallOutcome {
         let since = Instant::now();
-        let mut heard = since;
-        while !self.call.is_over() {
-            let is_done = hangs_up(self.number) && since.elapsed() > talks_for(self.number);
+        let mut last_audio = since;
+        while !self.call.has_ended() {
+            let is_done = caller_hangs_up(self.number) && since.elapsed() > talk_time(self.number);
             if is_done || self.is_lost() {
                 self.call.hang_up();
                 break;
             }
             if !self.listen().await.is_empty() {
-                heard = Instant::now();
+                last_audio = Instant::now();
             }
-            if heard.elapsed() > SILENCE_MAX {
-                if !self.floor.was_trouble(self.began, Instant::now()) {
-                    self.floor.fault(format!("caller {} was left in silence", self.number));
+            if last_audio.elapsed() > SILENCE_MAX {
+                if !self.tracker.overlaps_failure(self.started, Instant::now()) {
+                    self.tracker
+                        .record_violation(format!("caller {} was left in silence", self.number));
                 }
                 self.call.hang_up();
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(POLL_INTERVAL).await;
         }
-        End::Served
+        CallOutcome::Served
     }
 
     /// Returns whether the Asterisk that carried the call has died.
     fn is_lost(&self) -> bool {
-        self.floor.has_died(self.city, self.began)
+        self.tracker.has_died(self.site, self.started)
     }
 }

@@ -9,25 +9,25 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use super::CITIES;
+use super::SITES;
 
 /// Margin of idle agents required for a call to count as finding one. The cluster learns of idle
 /// agents with a delay.
-const SPARE: usize = 5;
+const IDLE_MARGIN: usize = 5;
 /// Time after a failure during which calls are not measured, while the backlog is served.
-const SETTLES_IN: Duration = Duration::from_secs(10);
+const SETTLE_TIME: Duration = Duration::from_secs(10);
 /// Time within which a phone must ring for a caller who found an available agent.
-const RINGS_WITHIN: Duration = Duration::from_secs(5);
+const RING_TIMEOUT: Duration = Duration::from_secs(5);
 /// Time within which a phone must stop ringing after another starts ringing for the same caller.
-const RINGS_ON: Duration = Duration::from_secs(5);
+const RING_OVERLAP_MAX: Duration = Duration::from_secs(5);
 
 /// How a call ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum CallOutcome {
     /// An agent talked with the caller.
     Served,
     /// The caller abandoned.
-    GaveUp,
+    Abandoned,
     /// The Asterisk that carried the call died.
     Lost,
     /// The call was never answered.
@@ -37,32 +37,32 @@ pub enum End {
 /// A phone that rang for a caller.
 struct Ring {
     agent: String,
-    city: usize,
-    began: Instant,
+    site: usize,
+    started: Instant,
     ended: Option<Instant>,
 }
 
 /// Observations of one call.
-struct Seen {
-    city: usize,
-    began: Instant,
-    found_free: bool,
+struct ObservedCall {
+    site: usize,
+    started: Instant,
+    found_idle_agent: bool,
     rings: Vec<Ring>,
     /// Agents with audio to or from the caller.
-    talked: BTreeSet<String>,
-    end: Option<End>,
+    connected_agents: BTreeSet<String>,
+    outcome: Option<CallOutcome>,
 }
 
 /// When an Asterisk was killed and when it recovered.
 #[derive(Clone, Copy)]
-struct Death {
+struct PbxOutage {
     at: Instant,
-    back: Option<Instant>,
+    recovered: Option<Instant>,
 }
 
 #[derive(Default)]
 struct State {
-    calls: BTreeMap<usize, Seen>,
+    calls: BTreeMap<usize, ObservedCall>,
     /// Total number of rings.
     rings: usize,
     /// Number of idle agents.
@@ -70,18 +70,18 @@ struct State {
     /// Number of callers for whom no phone has rung yet.
     waiting: usize,
     /// Agents that should dial the ready code.
-    keys: BTreeSet<String>,
-    deaths: [Option<Death>; 2],
-    troubles: Vec<(Instant, Option<Instant>)>,
-    faults: Vec<String>,
+    ready_requests: BTreeSet<String>,
+    outages: [Option<PbxOutage>; 2],
+    failures: Vec<(Instant, Option<Instant>)>,
+    violations: Vec<String>,
     is_closed: bool,
 }
 
 /// Shared state and observations of a run.
 #[derive(Default)]
-pub struct Floor(Mutex<State>);
+pub struct LoadTracker(Mutex<State>);
 
-impl Floor {
+impl LoadTracker {
     fn state(&self) -> MutexGuard<'_, State> {
         // Ignore poisoning: the other panic fails the test anyway.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
@@ -90,55 +90,55 @@ impl Floor {
     // -- Agents -----------------------------------------------------------------------------------------
 
     /// Asks `agent` to dial the ready code.
-    pub fn wants_calls(&self, agent: &str) {
-        self.state().keys.insert(agent.to_owned());
+    pub fn request_ready(&self, agent: &str) {
+        self.state().ready_requests.insert(agent.to_owned());
     }
 
     /// Returns whether `agent` should dial the ready code.
-    pub fn has_key(&self, agent: &str) -> bool {
-        self.state().keys.contains(agent)
+    pub fn has_ready_request(&self, agent: &str) -> bool {
+        self.state().ready_requests.contains(agent)
     }
 
-    /// Like `has_key`, but clears the request.
-    pub fn takes_key(&self, agent: &str) -> bool {
-        self.state().keys.remove(agent)
+    /// Like `has_ready_request`, but clears the request.
+    pub fn take_ready_request(&self, agent: &str) -> bool {
+        self.state().ready_requests.remove(agent)
     }
 
     /// Records that an agent has become idle.
-    pub fn idle(&self) {
+    pub fn record_idle(&self) {
         self.state().idle += 1;
     }
 
     /// Records that an agent is no longer idle.
-    pub fn busy(&self) {
+    pub fn record_busy(&self) {
         self.state().idle -= 1;
     }
 
     /// Records that a phone rings for `caller`, and returns the number of earlier rings.
-    pub fn rings(&self, caller: usize, agent: &str, city: usize, began: Instant) -> usize {
+    pub fn record_ring(&self, caller: usize, agent: &str, site: usize, started: Instant) -> usize {
         let mut guard = self.state();
         let state = &mut *guard;
         state.rings += 1;
         match state.calls.get_mut(&caller) {
             Some(call) => {
-                if call.rings.is_empty() && call.end.is_none() {
+                if call.rings.is_empty() && call.outcome.is_none() {
                     state.waiting -= 1;
                 }
-                call.rings.push(Ring { agent: agent.to_owned(), city, began, ended: None });
+                call.rings.push(Ring { agent: agent.to_owned(), site, started, ended: None });
             }
-            None => {
-                state.faults.push(format!("{agent}'s phone rings for {caller}, who never called"))
-            }
+            None => state
+                .violations
+                .push(format!("{agent}'s phone rings for {caller}, who never called")),
         }
         state.rings - 1
     }
 
     /// Records that a phone has stopped ringing.
-    pub fn stopped(&self, caller: usize, agent: &str, began: Instant) {
+    pub fn record_ring_end(&self, caller: usize, agent: &str, started: Instant) {
         let mut state = self.state();
         let rings = state.calls.get_mut(&caller).map(|call| call.rings.iter_mut());
         let mut rings = rings.into_iter().flatten();
-        if let Some(ring) = rings.find(|ring| ring.agent == agent && ring.began == began) {
+        if let Some(ring) = rings.find(|ring| ring.agent == agent && ring.started == started) {
             ring.ended = Some(Instant::now());
         }
     }
@@ -151,103 +151,110 @@ impl Floor {
     }
 
     /// Records a call attempt, possibly a redial, and returns its start time.
-    pub fn dials(&self, caller: usize, city: usize) -> Instant {
+    pub fn record_dial(&self, caller: usize, site: usize) -> Instant {
         let mut guard = self.state();
         let state = &mut *guard;
-        let found_free = state.idle >= state.waiting + SPARE;
-        let began = Instant::now();
+        let found_idle_agent = state.idle >= state.waiting + IDLE_MARGIN;
+        let started = Instant::now();
         match state.calls.entry(caller) {
             Entry::Vacant(place) => {
                 state.waiting += 1;
-                let (rings, talked) = (Vec::new(), BTreeSet::new());
-                place.insert(Seen { city, began, found_free, rings, talked, end: None });
+                let (rings, connected_agents) = (Vec::new(), BTreeSet::new());
+                place.insert(ObservedCall {
+                    site,
+                    started,
+                    found_idle_agent,
+                    rings,
+                    connected_agents,
+                    outcome: None,
+                });
             }
             Entry::Occupied(mut call) => {
                 let call = call.get_mut();
-                (call.began, call.found_free) = (began, false);
+                (call.started, call.found_idle_agent) = (started, false);
             }
         }
-        began
+        started
     }
 
     /// Records audio between `caller` and `agent`, in either direction.
-    pub fn talk(&self, caller: usize, agent: &str) {
+    pub fn record_audio(&self, caller: usize, agent: &str) {
         if let Some(call) = self.state().calls.get_mut(&caller) {
-            call.talked.insert(agent.to_owned());
+            call.connected_agents.insert(agent.to_owned());
         }
     }
 
     /// Returns whether an agent has talked with `caller`.
     pub fn has_talked(&self, caller: usize) -> bool {
-        self.state().calls.get(&caller).is_some_and(|call| !call.talked.is_empty())
+        self.state().calls.get(&caller).is_some_and(|call| !call.connected_agents.is_empty())
     }
 
     /// Records the end of a call.
-    pub fn ended(&self, caller: usize, end: End) {
+    pub fn record_outcome(&self, caller: usize, end: CallOutcome) {
         let mut guard = self.state();
         let state = &mut *guard;
         if let Some(call) = state.calls.get_mut(&caller) {
             if call.rings.is_empty() {
                 state.waiting -= 1;
             }
-            call.end = Some(end);
+            call.outcome = Some(end);
         }
     }
 
     // -- Failures ---------------------------------------------------------------------------------------
 
     /// Records the start of an injected failure.
-    pub fn trouble_begins(&self) {
-        self.state().troubles.push((Instant::now(), None));
+    pub fn record_failure_start(&self) {
+        self.state().failures.push((Instant::now(), None));
     }
 
     /// Records that the killed component has restarted.
-    pub fn trouble_ends(&self) {
-        if let Some((_, until)) = self.state().troubles.last_mut() {
+    pub fn record_failure_end(&self) {
+        if let Some((_, until)) = self.state().failures.last_mut() {
             *until = Some(Instant::now());
         }
     }
 
     /// Returns whether a failure or its settling time overlaps the interval.
-    pub fn was_trouble(&self, from: Instant, to: Instant) -> bool {
-        self.state().was_trouble(from, to)
+    pub fn overlaps_failure(&self, from: Instant, to: Instant) -> bool {
+        self.state().has_failure_between(from, to)
     }
 
     /// Records that a site's Asterisk was killed.
-    pub fn died(&self, city: usize) {
-        self.state().deaths[city] = Some(Death { at: Instant::now(), back: None });
+    pub fn record_pbx_down(&self, site: usize) {
+        self.state().outages[site] = Some(PbxOutage { at: Instant::now(), recovered: None });
     }
 
     /// Records that a site's Asterisk accepts calls again.
-    pub fn is_back(&self, city: usize) {
-        if let Some(death) = &mut self.state().deaths[city] {
-            death.back = Some(Instant::now());
+    pub fn record_pbx_up(&self, site: usize) {
+        if let Some(death) = &mut self.state().outages[site] {
+            death.recovered = Some(Instant::now());
         }
     }
 
     /// Returns whether a site's Asterisk has died after `since`.
-    pub fn has_died(&self, city: usize, since: Instant) -> bool {
-        self.state().has_died(city, since)
+    pub fn has_died(&self, site: usize, since: Instant) -> bool {
+        self.state().has_died(site, since)
     }
 
     /// Returns whether a phone rang for `caller` on an Asterisk that has since died.
     pub fn has_lost_agent(&self, caller: usize) -> bool {
         let state = self.state();
-        let has_died = |ring: &Ring| state.has_died(ring.city, ring.began);
+        let has_died = |ring: &Ring| state.has_died(ring.site, ring.started);
         state.calls.get(&caller).is_some_and(|call| call.rings.iter().any(has_died))
     }
 
     /// Returns whether a site's Asterisk was down at the time `at`.
-    pub fn was_away(&self, city: usize, at: Instant) -> bool {
-        self.state().deaths[city]
-            .is_some_and(|death| death.at <= at && death.back.is_none_or(|back| at < back))
+    pub fn was_down(&self, site: usize, at: Instant) -> bool {
+        self.state().outages[site]
+            .is_some_and(|death| death.at <= at && death.recovered.is_none_or(|back| at < back))
     }
 
     // -- Results ----------------------------------------------------------------------------------
 
     /// Records a violation.
-    pub fn fault(&self, what: String) {
-        self.state().faults.push(what);
+    pub fn record_violation(&self, what: String) {
+        self.state().violations.push(what);
     }
 
     /// Signals all participants to stop.
@@ -261,24 +268,24 @@ impl Floor {
     }
 
     /// Returns all violations.
-    pub fn faults(&self) -> Vec<String> {
+    pub fn violations(&self) -> Vec<String> {
         let state = self.state();
-        let mut faults = state.faults.clone();
+        let mut faults = state.violations.clone();
         for (caller, call) in &state.calls {
             if state.was_stalled(call) {
                 faults.push(format!("caller {caller} waited although agents were free"));
             }
             // A caller whose agent was on the killed Asterisk may get a second agent.
-            let has_lost = (0..CITIES.len()).any(|city| {
-                let is_there = |agent: &String| agent.starts_with(CITIES[city]);
-                state.has_died(city, call.began) && call.talked.iter().any(is_there)
+            let has_lost = (0..SITES.len()).any(|site| {
+                let is_at_site = |agent: &String| agent.starts_with(SITES[site]);
+                state.has_died(site, call.started) && call.connected_agents.iter().any(is_at_site)
             });
-            if call.talked.len() > 1 && !has_lost {
-                faults.push(format!("caller {caller} was answered by {:?}", call.talked));
+            if call.connected_agents.len() > 1 && !has_lost {
+                faults.push(format!("caller {caller} was answered by {:?}", call.connected_agents));
             }
             // A ringing phone is not notified when the caller's Asterisk dies.
-            let is_known = |ring: &&Ring| !state.has_died(call.city, ring.began);
-            faults.extend(call.rang_on().filter(is_known).map(|ring| {
+            let is_known = |ring: &&Ring| !state.has_died(call.site, ring.started);
+            faults.extend(call.overlapping_rings().filter(is_known).map(|ring| {
                 format!("{}'s phone rang on for caller {caller}, after another one", ring.agent)
             }));
         }
@@ -289,34 +296,35 @@ impl Floor {
     pub fn summary(&self) -> String {
         let state = self.state();
         let calls = || state.calls.values();
-        let took = calls().map(|call| call.began).min().map_or(Duration::ZERO, |at| at.elapsed());
-        let ended = |end: End| calls().filter(|call| call.end == Some(end)).count();
+        let took = calls().map(|call| call.started).min().map_or(Duration::ZERO, |at| at.elapsed());
+        let ended = |end: CallOutcome| calls().filter(|call| call.outcome == Some(end)).count();
         let mut text = format!(
             "{} calls in {:.0} s: {} answered, {} gave up, {} were on the Asterisk that died, {} forgotten\n",
             state.calls.len(),
             took.as_secs_f64(),
-            ended(End::Served),
-            ended(End::GaveUp),
-            ended(End::Lost),
-            ended(End::Forgotten)
+            ended(CallOutcome::Served),
+            ended(CallOutcome::Abandoned),
+            ended(CallOutcome::Lost),
+            ended(CallOutcome::Forgotten)
         );
         let counted = calls().filter_map(|call| {
-            let first = call.rings.iter().min_by_key(|ring| ring.began)?;
-            let counts = call.found_free && !state.was_trouble(call.began, first.began);
-            let is_near = first.city == call.city;
-            counts.then(|| (is_near, first.began.saturating_duration_since(call.began)))
+            let first = call.rings.iter().min_by_key(|ring| ring.started)?;
+            let counts =
+                call.found_idle_agent && !state.has_failure_between(call.started, first.started);
+            let is_near = first.site == call.site;
+            counts.then(|| (is_near, first.started.saturating_duration_since(call.started)))
         });
         let counted: Vec<_> = counted.collect();
         let of = |is_near: bool| {
-            let here = counted.iter().filter(move |(near, _)| *near == is_near);
-            here.map(|(_, took)| *took)
+            let matching = counted.iter().filter(move |(near, _)| *near == is_near);
+            matching.map(|(_, took)| *took)
         };
         let near: Vec<_> = of(true).collect();
-        let far: Vec<_> = of(false).collect();
-        let all = [near.as_slice(), far.as_slice()].concat();
+        let remote: Vec<_> = of(false).collect();
+        let all = [near.as_slice(), remote.as_slice()].concat();
         text += "from arrival to ringing phone, ms    calls     p50     p90     p99     max\n";
         for (which, took) in
-            [("all", all), ("in the caller's city", near), ("in the other city", far)]
+            [("all", all), ("in the caller's city", near), ("in the other city", remote)]
         {
             row(&mut text, which, took);
         }
@@ -325,43 +333,43 @@ impl Floor {
 }
 
 impl State {
-    fn was_trouble(&self, from: Instant, to: Instant) -> bool {
-        let touches = |(begun, ended): &(Instant, Option<Instant>)| {
-            *begun <= to && ended.is_none_or(|ended| from <= ended + SETTLES_IN)
+    fn has_failure_between(&self, from: Instant, to: Instant) -> bool {
+        let touches = |(started, ended): &(Instant, Option<Instant>)| {
+            *started <= to && ended.is_none_or(|ended| from <= ended + SETTLE_TIME)
         };
-        self.troubles.iter().any(touches)
+        self.failures.iter().any(touches)
     }
 
-    fn has_died(&self, city: usize, since: Instant) -> bool {
-        self.deaths[city].is_some_and(|death| since < death.at)
+    fn has_died(&self, site: usize, since: Instant) -> bool {
+        self.outages[site].is_some_and(|death| since < death.at)
     }
 
     /// Returns whether a caller waited too long for a ring, with agents available and before any
     /// failure.
-    fn was_stalled(&self, call: &Seen) -> bool {
+    fn was_stalled(&self, call: &ObservedCall) -> bool {
         // A caller who abandoned did not wait long.
-        if !call.found_free
-            || call.end == Some(End::GaveUp)
-            || self.was_trouble(call.began, call.began)
+        if !call.found_idle_agent
+            || call.outcome == Some(CallOutcome::Abandoned)
+            || self.has_failure_between(call.started, call.started)
         {
             return false;
         }
-        let troubles = self.troubles.iter().map(|(begun, _)| *begun);
-        let rings = call.rings.iter().map(|ring| ring.began);
-        let until = troubles.filter(|begun| *begun > call.began).chain(rings).min();
+        let troubles = self.failures.iter().map(|(started, _)| *started);
+        let rings = call.rings.iter().map(|ring| ring.started);
+        let until = troubles.filter(|started| *started > call.started).chain(rings).min();
         let until = until.unwrap_or_else(Instant::now);
-        until.saturating_duration_since(call.began) > RINGS_WITHIN
+        until.saturating_duration_since(call.started) > RING_TIMEOUT
     }
 }
 
-impl Seen {
+impl ObservedCall {
     /// Returns the rings that continued after a later phone started ringing.
-    fn rang_on(&self) -> impl Iterator<Item = &Ring> {
+    fn overlapping_rings(&self) -> impl Iterator<Item = &Ring> {
         self.rings.iter().filter(move |ring| {
-            let is_later = |other: &&Ring| other.began > ring.began;
-            let next = self.rings.iter().filter(is_later).map(|other| other.began).min();
+            let is_later = |other: &&Ring| other.started > ring.started;
+            let next = self.rings.iter().filter(is_later).map(|other| other.started).min();
             let ended = ring.ended.unwrap_or_else(Instant::now);
-            next.is_some_and(|next| ended.saturating_duration_since(next) > RINGS_ON)
+            next.is_some_and(|next| ended.saturating_duration_since(next) > RING_OVERLAP_MAX)
         })
     }
 }
@@ -383,16 +391,27 @@ fn row(text: &mut String, which: &str, mut took: Vec<Duration>) {
 #[test]
 fn stalled_call_is_fault_even_if_asterisk_dies_later() {
     const SECOND: Duration = Duration::from_secs(1);
-    let began = Instant::now();
+    let started = Instant::now();
     for (killed_after, is_fault) in [(4, false), (6, true)] {
-        let floor = Floor::default();
-        let (rings, talked) = (Vec::new(), BTreeSet::new());
-        let end = Some(End::Lost);
-        let caller = Seen { city: 1, began, found_free: true, rings, talked, end };
-        let killed = began + SECOND * killed_after;
+        let floor = LoadTracker::default();
+        let (rings, connected_agents) = (Vec::new(), BTreeSet::new());
+        let outcome = Some(CallOutcome::Lost);
+        let caller = ObservedCall {
+            site: 1,
+            started,
+            found_idle_agent: true,
+            rings,
+            connected_agents,
+            outcome,
+        };
+        let killed = started + SECOND * killed_after;
         floor.state().calls.insert(0, caller);
-        floor.state().troubles.push((killed, Some(killed + SECOND)));
-        floor.state().deaths[1] = Some(Death { at: killed, back: None });
-        assert_eq!(floor.faults().len(), usize::from(is_fault), "killed after {killed_after} s");
+        floor.state().failures.push((killed, Some(killed + SECOND)));
+        floor.state().outages[1] = Some(PbxOutage { at: killed, recovered: None });
+        assert_eq!(
+            floor.violations().len(),
+            usize::from(is_fault),
+            "killed after {killed_after} s"
+        );
     }
 }

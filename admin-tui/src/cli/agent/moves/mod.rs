@@ -5,7 +5,7 @@
 //!   → plan: new assignments and effect on queues → confirmation → commands, in batches → outcomes
 //! ```
 
-mod found;
+mod inputs;
 mod plan;
 
 use std::io;
@@ -17,20 +17,20 @@ use acd::time::LogTime;
 use clap::{ArgGroup, Args};
 use language::tr;
 
-use super::each::{failure_of, send_each};
-use super::who::AgentSelectionArgs;
-use crate::cli::consent::{Ask, Consent};
-use crate::cli::flow::{Flow, Proposal};
-use crate::cli::forecast::Forecast;
-use crate::cli::length::{Begun, Length};
+use super::batch::{failure_of, send_each};
+use super::selection::AgentSelectionArgs;
+use crate::cli::consent::{Confirmation, Consent};
+use crate::cli::flow::{ChangeFlow, Proposal};
+use crate::cli::length::{PeriodArg, StartedPeriod};
 use crate::cli::outcome::Outcome;
-use crate::conversation::ClusterConnection;
-use crate::failure::{Answer, Failure};
+use crate::cli::preview::Preview;
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
 use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
 use crate::values::{parse_queue, parse_site};
-use found::Found;
+use inputs::MoveInputs;
 use plan::MovePlan;
 
 /// Arguments of `quorumcall agent move`.
@@ -66,7 +66,7 @@ pub struct AgentMoveArgs {
     /// Duration (1s to 400d) or end time (18:00, 'tomorrow 8:00', 2027-02-01T12:00). Default:
     /// permanent.
     #[arg(long = "for", visible_alias = "until", value_name = "TIME", overrides_with = "length")]
-    pub length: Option<Length>,
+    pub length: Option<PeriodArg>,
     /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
@@ -93,62 +93,71 @@ pub(super) fn run(
     options: &Options,
     args: &AgentMoveArgs,
     terminal: &mut dyn Terminal,
-) -> Result<Answer, Failure> {
+) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
     if let Some(length) = args.length {
         length.fetch_time_zone(&conversation)?;
     }
-    let Found { freshness, agents, queues } =
-        conversation.ask(|client| found::find(client, args))?;
+    let MoveInputs { freshness, agents, queues } =
+        conversation.request(|client| inputs::read_inputs(client, args))?;
     let freshness = Freshness::of(freshness)?;
     let now = LogTime(freshness.now_ms);
-    let begun = args.length.map(|length| length.begin(now)).transpose()?;
-    let mut plan = MovePlan::new(args, freshness, agents, begun.map(|begun| begun.length))?;
-    let obstacle = plan.obstacle();
-    if obstacle.is_none() && plan.moves() == 0 {
-        return print(&plan, options.output).map(Answer::from);
+    let period = args.length.map(|length| length.start(now)).transpose()?;
+    let mut plan = MovePlan::new(args, freshness, agents, period.map(|period| period.length))?;
+    let failed_precondition = plan.failed_precondition();
+    if failed_precondition.is_none() && plan.move_count() == 0 {
+        return print(&plan, options.output).map(CommandOutput::from);
     }
-    let to_do = plan.to_do();
+    let to_do = plan.pending();
     let commands = |plan: &MovePlan| -> Vec<Command> {
-        let left = begun.map(|begun| begun.left());
+        let left = period.map(|period| period.left());
         let command =
             |row: &usize| Command::Config(plan.row(*row).to_command(args.to_site.clone(), left));
         to_do.iter().map(command).collect()
     };
     if !to_do.is_empty() {
-        plan.foretell(Forecast::of(&conversation, &commands(&plan)).as_ref(), &queues);
+        plan.apply_preview(Preview::of(&conversation, &commands(&plan)).as_ref(), &queues);
     }
     // A temporary move of one agent needs no confirmation, except in the console, where a stray key
     // could trigger it.
-    let is_small = args.who.agents.len() == 1 && begun.is_some() && !terminal.is_console();
+    let is_small = args.who.agents.len() == 1 && period.is_some() && !terminal.is_console();
     let proposal = Proposal {
         text: plan.table(),
-        obstacle,
-        ask: if is_small { Ask::Nothing } else { Ask::YesOrNo(question(args, &plan, begun)) },
+        failed_precondition,
+        confirmation: if is_small {
+            Confirmation::NotNeeded
+        } else {
+            Confirmation::YesOrNo(confirmation_prompt(args, &plan, period))
+        },
         needs_reason: true,
         report: plan,
     };
-    let flow = Flow { options, consent: &args.consent, terminal, out: &mut io::sink() };
-    flow.carry_out(proposal, |plan, reason, terminal| {
+    let flow = ChangeFlow { options, consent: &args.consent, terminal, out: &mut io::sink() };
+    flow.execute(proposal, |plan, reason, terminal| {
         let commands = commands(plan);
-        let sent = conversation.ask(|client| async move {
+        let sent = conversation.request(|client| async move {
             Ok::<_, Failure>(send_each(&client, &commands, reason.as_ref(), terminal).await)
         })?;
         let agents: Vec<_> = to_do.iter().map(|row| plan.row(*row).agent.as_str()).collect();
         let failure = failure_of(&agents, &sent, tr!("word-moved"));
         for (row, sent) in to_do.iter().zip(sent) {
-            plan.note(*row, sent.map_or_else(Outcome::skipped, |sent| sent.outcome()));
+            plan.set_outcome(*row, sent.map_or_else(Outcome::skipped, |sent| sent.outcome()));
         }
         Ok(failure)
     })
 }
 
-fn question(args: &AgentMoveArgs, plan: &MovePlan, begun: Option<Begun>) -> String {
-    let count = plan.moves();
+fn confirmation_prompt(
+    args: &AgentMoveArgs,
+    plan: &MovePlan,
+    period: Option<StartedPeriod>,
+) -> String {
+    let count = plan.move_count();
     let served = args.to.iter().chain(args.serve.iter().map(|assignment| &assignment.queue));
     let served: Vec<_> = served.map(QueueId::as_str).collect();
     let queues = served.join(", ");
-    let span = begun.map_or_else(|| tr!("duration-permanent").to_owned(), |begun| begun.words());
+    let span =
+        period.map_or_else(|| tr!("duration-permanent").to_owned(), |period| period.describe());
     match &args.to_site {
         None => tr!("agent-move-confirm", count, queues, span),
         Some(site) if queues.is_empty() => tr!("agent-move-confirm-site", count, site, span),

@@ -12,10 +12,10 @@ use proto::api::v1::preview_response::Staffing;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::super::row::{AgentRow, in_words, queues_text};
+use super::super::row::{AgentRow, queues_text, state_label};
 use super::AgentMoveArgs;
-use crate::cli::forecast::{Forecast, offered_words, preview_caveat};
 use crate::cli::outcome::Outcome;
+use crate::cli::preview::{Preview, describe_offered, preview_caveat};
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{
     AgentCounts, Freshness, Printable, Table, ahead, incomplete, left, plain, right,
@@ -34,7 +34,7 @@ pub(super) struct MovePlan {
     /// The duration of the move. `None` if it is permanent.
     for_ms: Option<u64>,
     /// Sorted by agent.
-    moves: Vec<Row>,
+    moves: Vec<MoveRow>,
     /// The queues that the agents leave or join.
     queues: Vec<QueueRow>,
     /// The number of waiting contacts that the move would offer immediately. `None` if no agent
@@ -47,7 +47,7 @@ pub(super) struct MovePlan {
 
 /// An agent to move.
 #[derive(Debug, Serialize)]
-pub(super) struct Row {
+pub(super) struct MoveRow {
     pub agent: String,
     /// `offline`, `ready`, `not-ready` or `unreachable`.
     presence: &'static str,
@@ -100,7 +100,7 @@ impl MovePlan {
         agents: Vec<api::AgentStatus>,
         length: Option<Millis>,
     ) -> Result<Self, Failure> {
-        let moves = agents.into_iter().map(|agent| Row::new(args, agent));
+        let moves = agents.into_iter().map(|agent| MoveRow::new(args, agent));
         let mut moves = moves.collect::<Result<Vec<_>, _>>()?;
         if args.who.agents.is_empty() {
             // With a filter, skip agents who cannot be moved.
@@ -121,7 +121,11 @@ impl MovePlan {
     }
 
     /// Adds the previewed effects of the move. `queues` is the current state of the queues.
-    pub(super) fn foretell(&mut self, forecast: Option<&Forecast>, queues: &[api::QueueStatus]) {
+    pub(super) fn apply_preview(
+        &mut self,
+        forecast: Option<&Preview>,
+        queues: &[api::QueueStatus],
+    ) {
         self.doubt = preview_caveat(forecast);
         let Some(forecast) = forecast else { return };
         self.offered = Some(forecast.offered());
@@ -139,9 +143,9 @@ impl MovePlan {
     }
 
     /// Returns the failed precondition, if any.
-    pub(super) fn obstacle(&self) -> Option<Failure> {
-        let lacking = self.moves.iter().find_map(|row| Some((row, row.lacks.as_ref()?)));
-        let (row, queue) = lacking?;
+    pub(super) fn failed_precondition(&self) -> Option<Failure> {
+        let missing_skill = self.moves.iter().find_map(|row| Some((row, row.lacks.as_ref()?)));
+        let (row, queue) = missing_skill?;
         Some(Failure::new(
             ErrorCode::Precondition,
             tr!("agent-move-failed"),
@@ -151,25 +155,25 @@ impl MovePlan {
     }
 
     /// Returns the number of agents to move.
-    pub(super) fn moves(&self) -> usize {
+    pub(super) fn move_count(&self) -> usize {
         self.moves.iter().filter(|row| row.is_change).count()
     }
 
     /// Returns the row indices of the agents to move.
-    pub(super) fn to_do(&self) -> Vec<usize> {
+    pub(super) fn pending(&self) -> Vec<usize> {
         (0..self.moves.len()).filter(|row| self.moves[*row].is_change).collect()
     }
 
-    pub(super) fn row(&self, row: usize) -> &Row {
+    pub(super) fn row(&self, row: usize) -> &MoveRow {
         &self.moves[row]
     }
 
-    pub(super) fn note(&mut self, row: usize, outcome: Outcome) {
+    pub(super) fn set_outcome(&mut self, row: usize, outcome: Outcome) {
         self.moves[row].outcome = outcome;
     }
 }
 
-impl Row {
+impl MoveRow {
     fn new(args: &AgentMoveArgs, stored: api::AgentStatus) -> Result<Self, Failure> {
         let usual = stored.config.as_ref().map(|config| by_queue(&config.queues));
         let agent = AgentRow::of(stored)?;
@@ -180,7 +184,7 @@ impl Row {
             Some(_) => serves_now.clone(),
             None => usual.unwrap_or_default(),
         };
-        let mut lacks = None;
+        let mut missing_skill = None;
         let serves_then = match &args.to {
             None if !args.serve.is_empty() => args
                 .serve
@@ -195,7 +199,7 @@ impl Row {
                     None => then.clear(),
                     Some(from) => match then.remove(from.as_str()) {
                         Some(replaced) => grade = grade.or(Some(replaced)),
-                        None => lacks = Some(from.clone()),
+                        None => missing_skill = Some(from.clone()),
                     },
                 }
                 then.insert(to.as_str().to_owned(), args.grade.or(grade).unwrap_or(1));
@@ -226,8 +230,8 @@ impl Row {
             outcome: if is_change { Outcome::planned() } else { Outcome::unchanged() },
             id,
             then,
-            is_change: is_change && lacks.is_none(),
-            lacks,
+            is_change: is_change && missing_skill.is_none(),
+            lacks: missing_skill,
         })
     }
 
@@ -257,8 +261,8 @@ impl Printable for MovePlan {
             left("AGENT"),
             left("SITE"),
             left("STATE").human_only(),
-            left("PRESENCE").for_programs(),
-            right("CONTACTS").for_programs(),
+            left("PRESENCE").machine_only(),
+            right("CONTACTS").machine_only(),
             left("QUEUES").wrappable(),
             left("AFTER").wrappable(),
             left("OUTCOME"),
@@ -268,12 +272,12 @@ impl Printable for MovePlan {
             agents.row([
                 row.agent.clone(),
                 row.site.clone().unwrap_or_default(),
-                in_words(&row.doing).into_owned(),
+                state_label(&row.doing).into_owned(),
                 fixed(row.presence).into(),
                 row.contacts.to_string(),
                 queues_text(&row.serves_now),
                 queues_text(&row.serves_then),
-                row.outcome.words(),
+                row.outcome.describe(),
             ]);
             if let Some(until) = row.moved_until_ms {
                 let (agent, until) = (plain(&row.agent), ahead(until, now_ms));
@@ -291,14 +295,14 @@ impl Printable for MovePlan {
             let (now, then) = (agents_now.to_string(), agents_then.to_string());
             queues.row([queue.clone(), waiting.to_string(), now, then]);
         }
-        let offered = self.offered.and_then(offered_words);
+        let offered = self.offered.and_then(describe_offered);
         let queues = match &self.doubt {
             Some(_) if self.queues.is_empty() => String::new(),
             _ => queues.text("no queues affected"),
         };
         let more = offered.iter().chain(&self.doubt).map(|text| format!("{}\n", plain(text)));
         let more: String = more.collect();
-        let count = self.moves();
+        let count = self.move_count();
         let mut all = vec![tr!("agent-move-summary", count)];
         if let Some(site) = &self.to_site {
             all.push(tr!("agent-move-summary-site", site = plain(site)));
@@ -314,7 +318,7 @@ impl Printable for MovePlan {
             "{}{notes}\n{queues}{more}\n{}\n\n{}",
             agents.text("no matching agents"),
             all.join(", "),
-            self.freshness.line()
+            self.freshness.footer()
         )
     }
 }

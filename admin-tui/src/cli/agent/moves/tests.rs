@@ -10,8 +10,8 @@ use acd::time::Millis;
 use proto::api::v1 as api;
 use serde_json::json;
 
-use crate::cli::tests::is_documented;
-use crate::testing::{Fault, Node, Ran};
+use crate::cli::tests::assert_documented;
+use crate::testing::{CliRun, Fault, TestNode};
 
 fn agent(id: &str) -> AgentId {
     AgentId::new(id).expect("a slug")
@@ -23,10 +23,10 @@ fn queue(id: &str) -> QueueId {
 
 /// Starts a node with the queues `billing`, `general` and `sales`. `count` agents serve `general`
 /// at grade 2 and `sales` at grade 1; olha serves `sales`.
-fn node(count: usize) -> Node {
-    let node = Node::start();
+fn node(count: usize) -> TestNode {
+    let node = TestNode::start();
     {
-        let mut inside = node.inside();
+        let mut inside = node.state();
         let label = |text: &str| Label::new(text).expect("a label");
         for id in ["billing", "general", "sales"] {
             let config = QueueConfig::new(queue(id), label(id));
@@ -52,13 +52,13 @@ fn node(count: usize) -> Node {
         }
         put("olha", vec![assignment("sales", 1)]);
     }
-    show(&node);
+    refresh_snapshots(&node);
     node
 }
 
 /// Refreshes the dashboard snapshots from the current state.
-fn show(node: &Node) {
-    let mut inside = node.inside();
+fn refresh_snapshots(node: &TestNode) {
+    let mut inside = node.state();
     let tables = inside.centre.tables();
     let mut agents: Vec<_> = tables
         .agents()
@@ -75,17 +75,17 @@ fn show(node: &Node) {
     });
     let queues: Vec<_> = queues.collect();
     agents.sort_by_key(|agent| agent.config.as_ref().map(|config| config.id.clone()));
-    inside.boards.agents = agents;
-    inside.boards.queues = queues;
+    inside.canned.agents = agents;
+    inside.canned.queues = queues;
     inside.commands.clear();
 }
 
-fn moved(node: &Node, args: &[&str]) -> Ran {
+fn run_move(node: &TestNode, args: &[&str]) -> CliRun {
     node.run(&[&["agent", "move"], args, &["--reason", "rush", "--yes"]].concat())
 }
 
-fn serves(node: &Node, id: &str) -> Vec<(String, u8)> {
-    let inside = node.inside();
+fn queues_of(node: &TestNode, id: &str) -> Vec<(String, u8)> {
+    let inside = node.state();
     let agent = inside.centre.agent(&agent(id)).expect("there");
     agent.queues().iter().map(|a| (a.queue.to_string(), a.grade.get())).collect()
 }
@@ -97,12 +97,12 @@ fn queues(list: &[(&str, u8)]) -> Vec<(String, u8)> {
 #[test]
 fn temporary_move_expires() {
     let node = node(1);
-    let ran = moved(&node, &["agent-00", "--to", "billing", "--for", "1h"]).ok();
-    assert!(ran.out.contains("general 2, sales 1  billing 1  done"), "{}", ran.out);
-    assert!(ran.out.contains("1 agent to move, reverts automatically"), "{}", ran.out);
-    assert_eq!(serves(&node, "agent-00"), queues(&[("billing", 1)]));
+    let output = run_move(&node, &["agent-00", "--to", "billing", "--for", "1h"]).ok();
+    assert!(output.out.contains("general 2, sales 1  billing 1  done"), "{}", output.out);
+    assert!(output.out.contains("1 agent to move, reverts automatically"), "{}", output.out);
+    assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 1)]));
     let (commands, back) = {
-        let inside = node.inside();
+        let inside = node.state();
         let agent = inside.centre.agent(&agent("agent-00")).expect("there");
         let left = agent.moved.as_ref().expect("for a while").until.since(inside.centre.now());
         (inside.commands.clone(), left <= Millis::hours(1) && left > Millis::minutes(50))
@@ -117,19 +117,19 @@ fn temporary_move_expires() {
     assert_eq!(reason.as_ref().map(Label::as_str), Some("rush"));
 
     // A permanent move starts from the agent's usual queues.
-    show(&node);
-    let ran = moved(&node, &["agent-00", "--from", "sales", "--to", "billing"]).ok();
-    assert!(ran.out.contains("agent-00 already has a temporary move until"), "{}", ran.out);
-    assert_eq!(serves(&node, "agent-00"), queues(&[("billing", 1), ("general", 2)]));
-    assert!(node.inside().centre.agent(&agent("agent-00")).expect("there").moved.is_none());
+    refresh_snapshots(&node);
+    let output = run_move(&node, &["agent-00", "--from", "sales", "--to", "billing"]).ok();
+    assert!(output.out.contains("agent-00 already has a temporary move until"), "{}", output.out);
+    assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 1), ("general", 2)]));
+    assert!(node.state().centre.agent(&agent("agent-00")).expect("there").moved.is_none());
 }
 
 #[test]
 fn temporary_move_of_one_agent_needs_no_confirmation() {
     let node = node(2);
-    let ran = node.run(&["agent", "move", "agent-00", "--to", "billing", "--for", "1h"]).ok();
-    assert!(ran.out.contains("done"), "{}", ran.out);
-    assert_eq!(serves(&node, "agent-00"), queues(&[("billing", 1)]));
+    let output = node.run(&["agent", "move", "agent-00", "--to", "billing", "--for", "1h"]).ok();
+    assert!(output.out.contains("done"), "{}", output.out);
+    assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 1)]));
     for more in [
         &["agent-01", "--to", "billing"][..],
         &["agent-00", "agent-01", "--to", "billing", "--for", "1h"],
@@ -145,16 +145,16 @@ fn temporary_move_of_one_agent_needs_no_confirmation() {
 #[test]
 fn from_replaces_only_the_named_queue() {
     let node = node(1);
-    moved(&node, &["agent-00", "--from", "general", "--to", "billing"]).ok();
-    assert_eq!(serves(&node, "agent-00"), queues(&[("billing", 2), ("sales", 1)]));
-    show(&node);
-    moved(&node, &["agent-00", "--from", "billing", "--to", "general", "--grade", "5"]).ok();
-    assert_eq!(serves(&node, "agent-00"), queues(&[("general", 5), ("sales", 1)]));
-    show(&node);
-    let ran = moved(&node, &["olha", "--from", "general", "--to", "billing"]);
-    assert_eq!(ran.error(), "E-PRECONDITION");
-    assert!(ran.err.contains("olha does not serve general"), "{}", ran.err);
-    assert_eq!(node.inside().commands.len(), 0);
+    run_move(&node, &["agent-00", "--from", "general", "--to", "billing"]).ok();
+    assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 2), ("sales", 1)]));
+    refresh_snapshots(&node);
+    run_move(&node, &["agent-00", "--from", "billing", "--to", "general", "--grade", "5"]).ok();
+    assert_eq!(queues_of(&node, "agent-00"), queues(&[("general", 5), ("sales", 1)]));
+    refresh_snapshots(&node);
+    let output = run_move(&node, &["olha", "--from", "general", "--to", "billing"]);
+    assert_eq!(output.error(), "E-PRECONDITION");
+    assert!(output.err.contains("olha does not serve general"), "{}", output.err);
+    assert_eq!(node.state().commands.len(), 0);
 }
 
 #[test]
@@ -168,18 +168,18 @@ fn filter_moves_and_lists_all_matching_agents() {
         (&rows[0]["outcome"], &rows[0]["serves_then"]["billing"]),
         (&"planned".into(), &2.into())
     );
-    is_documented(&plan);
-    assert_eq!(node.inside().commands.len(), 0);
+    assert_documented(&plan);
+    assert_eq!(node.state().commands.len(), 0);
 
-    let done = moved(&node, &[&filter[2..], &["-o", "json"]].concat()).ok().json();
+    let done = run_move(&node, &[&filter[2..], &["-o", "json"]].concat()).ok().json();
     let all = done["moves"].as_array().expect("moves");
     assert!(all.iter().all(|row| row["outcome"] == "done" && row["new_revision"] == 2), "{done}");
-    is_documented(&done);
-    assert_eq!(serves(&node, "agent-19"), queues(&[("billing", 2), ("sales", 1)]));
-    assert_eq!(serves(&node, "olha"), queues(&[("sales", 1)]));
+    assert_documented(&done);
+    assert_eq!(queues_of(&node, "agent-19"), queues(&[("billing", 2), ("sales", 1)]));
+    assert_eq!(queues_of(&node, "olha"), queues(&[("sales", 1)]));
 
-    show(&node);
-    let none = moved(&node, &["--queue", "general", "--to", "billing"]).ok();
+    refresh_snapshots(&node);
+    let none = run_move(&node, &["--queue", "general", "--to", "billing"]).ok();
     assert!(none.out.starts_with("no matching agents"), "{}", none.out);
 }
 
@@ -187,34 +187,34 @@ fn filter_moves_and_lists_all_matching_agents() {
 fn stale_agent_is_skipped_and_others_are_moved() {
     let node = node(3);
     {
-        let mut inside = node.inside();
+        let mut inside = node.state();
         let config = (*inside.centre.agent(&agent("agent-01")).expect("there").config).clone();
         inside.configure(ConfigCommand::PutAgent { config, expected: None }).expect("put");
     }
-    let ran = moved(&node, &["--queue", "general", "--to", "billing", "-o", "json"]);
-    assert_eq!(ran.error(), "E-STALE-PLAN");
+    let output = run_move(&node, &["--queue", "general", "--to", "billing", "-o", "json"]);
+    assert_eq!(output.error(), "E-STALE-PLAN");
     assert!(
-        ran.err.contains("agent-01 was not moved")
-            && ran.err.contains("review the remaining agents"),
+        output.err.contains("agent-01 was not moved")
+            && output.err.contains("review the remaining agents"),
         "{}",
-        ran.err
+        output.err
     );
-    let json = ran.json();
+    let json = output.json();
     let outcomes: Vec<_> =
         json["moves"].as_array().expect("moves").iter().map(|row| row["outcome"].clone()).collect();
     assert_eq!(outcomes, ["done", "refused", "done"]);
-    is_documented(&json);
+    assert_documented(&json);
 }
 
 #[test]
 fn unknown_outcome_stops_remaining_moves() {
     let node = node(20);
-    node.inside().fault = Fault::Unsure;
+    node.state().fault = Fault::UnknownOutcome;
     let args = ["--queue", "general", "--to", "billing", "--timeout", "300ms", "-o", "json"];
-    let ran = moved(&node, &args);
-    assert_eq!(ran.error(), "E-OUTCOME-UNKNOWN");
-    assert!(ran.err.contains("`quorumcall audit list --request "), "{}", ran.err);
-    let json = ran.json();
+    let output = run_move(&node, &args);
+    assert_eq!(output.error(), "E-OUTCOME-UNKNOWN");
+    assert!(output.err.contains("`quorumcall audit list --request "), "{}", output.err);
+    let json = output.json();
     let count = |word: &str| {
         json["moves"].as_array().expect("moves").iter().filter(|row| row["outcome"] == word).count()
     };
@@ -230,16 +230,16 @@ fn unknown_ids_move_no_agents() {
         &["agent-00", "--from", "nothing", "--to", "billing"],
         &["agent-00", "--to-site", "odesa"],
     ] {
-        assert_eq!(moved(&node, args).error(), "E-NOT-FOUND", "{args:?}");
+        assert_eq!(run_move(&node, args).error(), "E-NOT-FOUND", "{args:?}");
     }
-    let so = moved(&node, &["olha", "--to", "sales"]).ok();
+    let so = run_move(&node, &["olha", "--to", "sales"]).ok();
     assert!(so.out.contains("unchanged") && so.out.contains("0 agents to move"), "{}", so.out);
-    assert_eq!(node.inside().commands.len(), 0);
+    assert_eq!(node.state().commands.len(), 0);
 }
 
 #[test]
 fn plan_reports_contacts_offered_immediately() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let contact = |id: &str| ContactId::new(id).expect("a valid ID");
     let plan = || {
         let petro = ["agent", "move", "petro", "--to", "general", "--for", "1h", "--dry-run"];
@@ -252,35 +252,35 @@ fn plan_reports_contacts_offered_immediately() {
         { "queue": "general", "waiting": 0, "agents_now": 0, "agents_then": 1 },
     ]);
     assert_eq!(now["queues"], changed);
-    let mut inside = node.inside();
+    let mut inside = node.state();
     // Petro becomes idle, and no agent serves the next caller.
     for id in ["c-3", "c-2"] {
-        inside.must("edge", ContactCommand::HangUp { contact: contact(id) });
+        inside.must_apply("edge", ContactCommand::HangUp { contact: contact(id) });
     }
     let call = Enqueue::new(contact("c-4"), queue("general"), Channel::Voice);
-    inside.must("edge", ContactCommand::Enqueue(call));
+    inside.must_apply("edge", ContactCommand::Enqueue(call));
     drop(inside);
-    node.show();
-    let told = plan();
-    is_documented(&told);
-    assert_eq!(told["offered"], 1, "{told}");
+    node.refresh_dashboard();
+    let text = plan();
+    assert_documented(&text);
+    assert_eq!(text["offered"], 1, "{text}");
 }
 
 #[test]
 fn plan_reports_combined_effect_of_moves() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let to_general = ["agent", "move", "anna", "petro", "olha", "--to", "general"];
     let plan = || node.run(&[&to_general[..], &["--dry-run"]].concat()).ok().out;
-    let told = plan();
-    let row = |id: &str| told.lines().find(|line| line.starts_with(id)).map(str::to_owned);
+    let text = plan();
+    let row = |id: &str| text.lines().find(|line| line.starts_with(id)).map(str::to_owned);
     let numbers = |id: &str| {
-        let row = row(id).unwrap_or_else(|| panic!("no {id}: {told}"));
+        let row = row(id).unwrap_or_else(|| panic!("no {id}: {text}"));
         row.split_whitespace().skip(1).map(str::to_owned).collect::<Vec<_>>()
     };
     assert_eq!(numbers("billing"), ["1", "2", "0"]);
     assert_eq!(numbers("general"), ["0", "0", "2"]);
-    node.inside().fault = Fault::KnowsNoPreviews;
-    let told = plan();
-    assert!(told.contains("no node can preview the effect at the moment"), "{told}");
-    assert!(!told.contains("no queues affected"), "{told}");
+    node.state().fault = Fault::NoPreviews;
+    let text = plan();
+    assert!(text.contains("no node can preview the effect at the moment"), "{text}");
+    assert!(!text.contains("no queues affected"), "{text}");
 }

@@ -12,7 +12,7 @@ use proto::files;
 use super::AuditExportArgs;
 use crate::cli::audit::cursor::Cursor;
 use crate::cli::audit::line::json_of;
-use crate::cli::part::Part;
+use crate::cli::output_file::OutputFile;
 use crate::failure::{ErrorCode, Failure};
 
 /// How much of the file's end to read. It covers at least two lines, each with an object's old and
@@ -25,7 +25,7 @@ const LINE_PREFIXES: [&[u8]; 2] = [b"{\"at_ms\":", b"<10"];
 pub(super) enum Target {
     File(PathBuf, File),
     /// A pipe, a device or an open descriptor.
-    Stream(Part),
+    Stream(OutputFile),
     /// The command's standard output, buffered.
     Text(String),
 }
@@ -40,7 +40,7 @@ impl Target {
             return Ok((Self::Text(String::new()), None));
         }
         if files::is_stream(path) {
-            return Ok((Self::Stream(Part::create(path)?), None));
+            return Ok((Self::Stream(OutputFile::create(path)?), None));
         }
         let failed = |error| Failure::unwritable(path, &error);
         // Appending leaves no hole if the file is truncated meanwhile, and works on append-only files.
@@ -58,10 +58,11 @@ impl Target {
         let (lines, rest) = tail.split_at(whole);
         let mut lines = lines.rsplit(|byte| *byte == b'\n');
         let last = lines.find(|line| !line.trim_ascii().is_empty());
-        let last = last.map(|line| read_cursor(line).ok_or_else(|| no_export(path))).transpose()?;
+        let last =
+            last.map(|line| read_cursor(line).ok_or_else(|| not_an_export(path))).transpose()?;
         // Truncate and rewrite a partial last line, but only if it looks like part of an export.
         if !LINE_PREFIXES.iter().any(|ours| ours.starts_with(rest) || rest.starts_with(ours)) {
-            return Err(no_export(path));
+            return Err(not_an_export(path));
         }
         if !rest.is_empty() {
             file.set_len(from + whole as u64).map_err(failed)?;
@@ -99,7 +100,7 @@ pub(super) fn hashes_in(path: &Path) -> Result<BTreeSet<u128>, Failure> {
     Ok(hashes)
 }
 
-fn no_export(path: &Path) -> Failure {
+fn not_an_export(path: &Path) -> Failure {
     let why = tr!("audit-export-foreign-file");
     write_failure(path, why, tr!("remedy-choose-another-name"))
 }

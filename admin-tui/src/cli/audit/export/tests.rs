@@ -14,13 +14,13 @@ use acd::trail::AuditTrail;
 
 use super::target::read_cursor;
 use super::*;
-use crate::cli::tests::is_documented;
-use crate::reconcile::Field;
-use crate::testing::Node;
+use crate::cli::tests::assert_documented;
+use crate::reconcile::FieldChange;
+use crate::testing::TestNode;
 
 /// Returns a hash chain of `count` audit records.
-pub fn acts(count: u64) -> Vec<AuditRecord> {
-    let mut acts: Vec<AuditRecord> = Vec::new();
+pub fn audit_records(count: u64) -> Vec<AuditRecord> {
+    let mut records: Vec<AuditRecord> = Vec::new();
     for n in 1..=count {
         let skill = SkillId::new("language").expect("a skill");
         let name = Label::new(&format!("Language {n}")).expect("a name");
@@ -29,20 +29,20 @@ pub fn acts(count: u64) -> Vec<AuditRecord> {
         let way = Label::new("certificate 07 from 10.0.0.1").ok();
         let at = LogTime(1_797_854_400_000 + n / 2);
         let mut act = AuditRecord { way, ..AuditRecord::new(at, vira, put.into()) };
-        act.link = Some(AuditLink::after(acts.last().and_then(|last| last.link), &act));
-        acts.push(act);
+        act.link = Some(AuditLink::after(records.last().and_then(|last| last.link), &act));
+        records.push(act);
     }
-    acts
+    records
 }
 
-/// Makes the node serve `acts`, with the last of `all` as the head of its audit log.
-pub fn has(node: &Node, acts: &[AuditRecord], all: &[AuditRecord]) {
+/// Makes the node serve `records`, with the last of `all` as the head of its audit log.
+pub fn serve_records(node: &TestNode, records: &[AuditRecord], all: &[AuditRecord]) {
     let mut inside = node.inside();
     let entry = |act: &AuditRecord| {
         let index = act.link.expect("a place").number;
         api::AuditEntry { index, ordinal: 0, record: Some(audit_record_to_stored(act)) }
     };
-    inside.boards.audit = acts.iter().map(entry).collect();
+    inside.boards.audit = records.iter().map(entry).collect();
     let last = all.last().and_then(|act| act.link);
     let trail = AuditTrail { last, shortened: Vec::new() };
     inside.boards.trail = Some(audit_trail_to_stored(&trail));
@@ -50,14 +50,15 @@ pub fn has(node: &Node, acts: &[AuditRecord], all: &[AuditRecord]) {
 
 #[test]
 fn export_resumes_after_truncated_last_line() {
-    let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
-    let path = folder.path().join("trail.jsonl");
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(5), tempfile::tempdir().expect("a dir"));
+    let path = dir.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
-    has(&node, &all[..3], &all[..3]);
+    serve_records(&node, &all[..3], &all[..3]);
     assert!(export().starts_with("appended 3 audit entries"));
     let whole = fs::read(&path).expect("a file");
     fs::write(&path, &whole[..whole.len() - 9]).expect("a file");
-    has(&node, &all, &all);
+    serve_records(&node, &all, &all);
     assert!(export().starts_with("appended 3 audit entries"));
     assert!(export().starts_with("appended 0 audit entries"));
     let text = fs::read_to_string(&path).expect("a file");
@@ -66,7 +67,7 @@ fn export_resumes_after_truncated_last_line() {
     let numbers: Vec<_> = lines.iter().map(|line| line["number"].as_u64()).collect();
     assert_eq!(numbers, [1, 2, 3, 4, 5].map(Some));
     assert_eq!(lines[0]["way"], "certificate 07 from 10.0.0.1");
-    lines.iter().for_each(is_documented);
+    lines.iter().for_each(assert_documented);
 
     for other in ["something else\n", "something else", "{\"name\":\"something else\"}"] {
         fs::write(&path, other).expect("a file");
@@ -78,10 +79,11 @@ fn export_resumes_after_truncated_last_line() {
 
 #[test]
 fn export_resumes_after_restore_from_older_backup() {
-    let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
-    let path = folder.path().join("trail.jsonl");
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(5), tempfile::tempdir().expect("a dir"));
+    let path = dir.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
-    has(&node, &all, &all);
+    serve_records(&node, &all, &all);
     export().ok();
     let mut anew = all[..2].to_vec();
     // The first entry records the recovery, with the backup's timestamp.
@@ -90,7 +92,7 @@ fn export_resumes_after_restore_from_older_backup() {
         act.link = Some(AuditLink::after(anew.last().and_then(|last| last.link), &act));
         anew.push(act);
     }
-    has(&node, &anew, &anew);
+    serve_records(&node, &anew, &anew);
     let ran = export();
     assert_eq!(ran.error(), "E-AUDIT-BROKEN");
     assert!(
@@ -103,10 +105,11 @@ fn export_resumes_after_restore_from_older_backup() {
 
 #[test]
 fn export_resumes_after_island_merge() {
-    let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
-    let path = folder.path().join("trail.jsonl");
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(5), tempfile::tempdir().expect("a dir"));
+    let path = dir.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
-    has(&node, &all[..3], &all[..3]);
+    serve_records(&node, &all[..3], &all[..3]);
     assert!(export().starts_with("appended 3 audit entries"));
     let mut trail = all[..3].to_vec();
     // The island's entry is older than those the cluster wrote in the meantime.
@@ -114,7 +117,7 @@ fn export_resumes_after_island_merge() {
         let mut act = AuditRecord { at, link: None, ..all[3].clone() };
         act.link = Some(AuditLink::after(trail.last().and_then(|last| last.link), &act));
         trail.push(act);
-        has(&node, &trail, &trail);
+        serve_records(&node, &trail, &trail);
         assert!(export().starts_with("appended 1 audit entry"), "{at:?}");
         assert!(export().starts_with("appended 0 audit entries"), "{at:?}");
     }
@@ -134,21 +137,21 @@ fn export_continues_and_detects_gaps_after_rotation() {
         |path| fs::rename(path, path.with_file_name("old")).and_then(|()| fs::write(path, "")),
         |path| fs::write(path, ""),
     ];
-    let (node, all) = (Node::start(), acts(7));
+    let (node, all) = (TestNode::start(), audit_records(7));
     for rotate in rotations {
         let directory = tempfile::tempdir().expect("a directory");
         let path = directory.path().join("audit.log");
         let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
-        has(&node, &all[..2], &all[..2]);
+        serve_records(&node, &all[..2], &all[..2]);
         export().ok();
         rotate(&path).expect("rotated");
         assert!(export().ok().out.starts_with("appended 0 audit entries"));
-        has(&node, &all[..4], &all[..4]);
+        serve_records(&node, &all[..4], &all[..4]);
         export().ok();
         assert_eq!(numbers(&path), [3, 4]);
         node.run(&["audit", "verify", path.to_str().expect("a path")]).ok();
         rotate(&path).expect("rotated");
-        has(&node, &all[5..], &all);
+        serve_records(&node, &all[5..], &all);
         assert!(export().err.contains("audit entry 5 is missing"));
         assert_eq!(numbers(&path), [6, 7]);
     }
@@ -156,31 +159,33 @@ fn export_continues_and_detects_gaps_after_rotation() {
 
 #[test]
 fn deleted_export_is_rewritten_without_resending() {
-    let (node, all, folder) = (Node::start(), acts(6), tempfile::tempdir().expect("a folder"));
-    let [path, log] = ["audit.log", "socket"].map(|name| folder.path().join(name));
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(6), tempfile::tempdir().expect("a dir"));
+    let [path, log] = ["audit.log", "socket"].map(|name| dir.path().join(name));
     let socket = UnixDatagram::bind(&log).expect("a socket");
     socket.set_nonblocking(true).expect("a socket");
     let [file, server] = [&path, &log].map(|path| path.to_str().expect("a path"));
     let export = || node.run(&["audit", "export", file, "--send-to", server]);
     for count in [2, 3] {
-        has(&node, &all[..count], &all[..count]);
+        serve_records(&node, &all[..count], &all[..count]);
         export().ok();
         assert_eq!(numbers(&path).len(), count);
         fs::remove_file(&path).expect("deleted");
     }
     assert_eq!(std::iter::from_fn(|| socket.recv(&mut [0; 8192]).ok()).count(), 3);
-    has(&node, &all[4..], &all);
+    serve_records(&node, &all[4..], &all);
     assert!(export().err.contains("audit entry 4 is missing"));
 }
 
 #[test]
 fn cursor_file_resumes_an_export_to_a_device() {
-    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
-    let cursor = folder.path().join("cursor").display().to_string();
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(3), tempfile::tempdir().expect("a dir"));
+    let cursor = dir.path().join("cursor").display().to_string();
     let export = || node.run(&["audit", "export", "/dev/null", "--cursor-file", &cursor]);
-    has(&node, &all[..2], &all[..2]);
+    serve_records(&node, &all[..2], &all[..2]);
     assert!(export().ok().out.starts_with("appended 2 audit entries"));
-    has(&node, &all, &all);
+    serve_records(&node, &all, &all);
     assert!(export().ok().out.starts_with("appended 1 audit entry"));
     fs::write(&cursor, "something else").expect("a file");
     assert_eq!(export().error(), "E-PRECONDITION");
@@ -188,10 +193,11 @@ fn cursor_file_resumes_an_export_to_a_device() {
 
 #[test]
 fn concurrent_exports_to_one_file_are_rejected() {
-    let (node, all, folder) = (Node::start(), acts(1), tempfile::tempdir().expect("a folder"));
-    let path = folder.path().join("trail.jsonl");
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(1), tempfile::tempdir().expect("a dir"));
+    let path = dir.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
-    has(&node, &all, &all);
+    serve_records(&node, &all, &all);
     let other = File::create(&path).expect("a file");
     other.lock().expect("the lock is acquired");
     let refused = export();
@@ -203,10 +209,11 @@ fn concurrent_exports_to_one_file_are_rejected() {
 
 #[test]
 fn incomplete_log_or_newer_cluster_writes_nothing() {
-    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
-    let path = folder.path().join("trail.jsonl");
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(3), tempfile::tempdir().expect("a dir"));
+    let path = dir.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
-    has(&node, &all, &all);
+    serve_records(&node, &all, &all);
     node.inside().boards.incomplete = true;
     assert_eq!(export().error(), "E-UNAVAILABLE");
     assert_eq!(fs::read_to_string(&path).expect("a file"), "");
@@ -220,24 +227,24 @@ fn incomplete_log_or_newer_cluster_writes_nothing() {
 
 #[test]
 fn missing_entries_are_reported_and_others_written() {
-    let (node, all) = (Node::start(), acts(6));
+    let (node, all) = (TestNode::start(), audit_records(6));
     let export = || node.run(&["audit", "export", "-"]);
-    has(&node, &[&all[..2], &all[3..]].concat(), &all);
+    serve_records(&node, &[&all[..2], &all[3..]].concat(), &all);
     let ran = export();
     assert_eq!((ran.error(), ran.out.lines().count()), ("E-AUDIT-BROKEN", 5));
     assert!(ran.err.contains("audit entry 3 is missing"), "{ran:?}");
-    has(&node, &all[..4], &all);
+    serve_records(&node, &all[..4], &all);
     assert!(export().err.contains("audit entries 5 to 6 are missing"));
     let mut changed = all.clone();
     changed[3].principal = PrincipalId::new("olena").expect("a name");
-    has(&node, &changed, &all);
+    serve_records(&node, &changed, &all);
     assert!(export().err.contains("audit entry 4 was altered after it was written"));
 }
 
 #[test]
 fn syslog_lines_follow_rfc_5424() {
-    let (node, all) = (Node::start(), acts(2));
-    has(&node, &all, &all);
+    let (node, all) = (TestNode::start(), audit_records(2));
+    serve_records(&node, &all, &all);
     let ran = node.run(&["audit", "export", "-", "--syslog"]).ok();
     let line = ran.out.lines().next().expect("a line");
     let head = "<109>1 2026-12-21T12:00:00Z ";
@@ -247,11 +254,12 @@ fn syslog_lines_follow_rfc_5424() {
 
 #[test]
 fn entries_are_sent_by_socket_or_tcp_and_retried() {
-    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
-    let path = |name: &str| folder.path().join(name).display().to_string();
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(3), tempfile::tempdir().expect("a dir"));
+    let path = |name: &str| dir.path().join(name).display().to_string();
     let (file, log) = (path("trail.jsonl"), path("log"));
     let export = |server: &str| node.run(&["audit", "export", &file, "--send-to", server]);
-    has(&node, &all[..2], &all[..2]);
+    serve_records(&node, &all[..2], &all[..2]);
     assert_eq!(export(&log).error(), "E-OUTPUT");
     let socket = UnixDatagram::bind(&log).expect("a socket");
     export(&log).ok();
@@ -263,7 +271,7 @@ fn entries_are_sent_by_socket_or_tcp_and_retried() {
         assert_eq!(read_cursor(line).expect("an audit entry").link(), act.link);
     }
 
-    has(&node, &all, &all);
+    serve_records(&node, &all, &all);
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
     let address = listener.local_addr().expect("bound").to_string();
     let server = thread::spawn(move || {
@@ -283,20 +291,20 @@ fn entries_are_sent_by_socket_or_tcp_and_retried() {
 
 #[test]
 fn oversized_entry_is_truncated_and_later_ones_sent() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let log = folder.path().join("log");
+    let dir = tempfile::tempdir().expect("a dir");
+    let log = dir.path().join("log");
     let socket = UnixDatagram::bind(&log).expect("a socket");
     let long = || Some("ї".repeat(200_000));
-    let change = |field: String| Field { field, before: long(), after: long() };
+    let change = |field: String| FieldChange { field, before: long(), after: long() };
     let told = |(record, changes): (&AuditRecord, usize)| {
         let stored = Some(audit_record_to_stored(record));
         let entry = api::AuditEntry { index: 1, ordinal: 0, record: stored };
-        let mut line = Line::of(entry, None).expect("an audit entry");
+        let mut line = ExportLine::of(entry, None).expect("an audit entry");
         line.act.changes = (0..changes).map(|n| change(format!("queues.{n}"))).collect();
         let json = json(&line).expect("JSON");
         (line.act, json)
     };
-    let all = acts(3);
+    let all = audit_records(3);
     let lines: Vec<_> = all.iter().zip([1, 12, 0]).map(told).collect();
     syslog::send(log.to_str().expect("a path"), &lines, "test").expect("the lines are accepted");
     let mut room = [0; 8192];
@@ -306,7 +314,7 @@ fn oversized_entry_is_truncated_and_later_ones_sent() {
         assert_eq!(read_cursor(line).expect("an audit entry").link(), act.link);
         let begins = line.iter().position(|byte| *byte == b'{').expect("JSON");
         let json: serde_json::Value = serde_json::from_slice(&line[begins..]).expect("JSON");
-        is_documented(&json);
+        assert_documented(&json);
         assert_eq!(json["cut"] == true, is_cut, "{json}");
         let left = json["changes"].as_array().map(Vec::len);
         assert!(left.is_some_and(|left| changes.contains(&left)), "{json}");
@@ -315,13 +323,14 @@ fn oversized_entry_is_truncated_and_later_ones_sent() {
 
 #[test]
 fn export_with_the_longest_file_name_keeps_a_cursor() {
-    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
-    let path = folder.path().join("a".repeat(255));
+    let (node, all, dir) =
+        (TestNode::start(), audit_records(3), tempfile::tempdir().expect("a dir"));
+    let path = dir.path().join("a".repeat(255));
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok();
-    has(&node, &all[..2], &all[..2]);
+    serve_records(&node, &all[..2], &all[..2]);
     export();
     fs::write(&path, "").expect("truncated");
-    has(&node, &all, &all);
+    serve_records(&node, &all, &all);
     export();
     assert_eq!(numbers(&path), [3]);
 }

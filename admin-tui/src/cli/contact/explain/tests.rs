@@ -66,24 +66,24 @@ fn waiting() -> (api::ExplainContactResponse, api::GetContactResponse, stored::Q
     (why, place, queue)
 }
 
-fn story(
+fn explanation(
     (why, place, queue): (
         api::ExplainContactResponse,
         api::GetContactResponse,
         stored::QueueConfig,
     ),
-) -> Story {
-    Story::of(why, place, Some(queue), false).expect("complete")
+) -> ContactExplanation {
+    ContactExplanation::of(why, place, Some(queue), false).expect("complete")
 }
 
 #[test]
 fn waiting_contact_is_explained() {
-    let story = story(waiting());
-    assert_eq!(story.freshness.applied, 9, "freshness is that of the oldest part");
-    let text = story.table();
-    let told: Vec<_> = text.lines().take(20).collect();
+    let explained = explanation(waiting());
+    assert_eq!(explained.freshness.applied, 9, "freshness is that of the oldest part");
+    let text = explained.table();
+    let lines: Vec<_> = text.lines().take(20).collect();
     assert_eq!(
-        told,
+        lines,
         [
             "contact c-1: queued in billing",
             "  voice, priority 2, at kyiv, via edge-kyiv",
@@ -105,7 +105,7 @@ fn waiting_contact_is_explained() {
             "    not offered to this agent for another 58s",
             "",
             "NO LEADER is known to node 1; this data may be out of date",
-            told.last().copied().unwrap_or_default(),
+            lines.last().copied().unwrap_or_default(),
         ]
     );
 }
@@ -115,8 +115,8 @@ fn next_event_is_identified_by_its_time() {
     let next = |change: fn(&mut api::ExplainContactResponse, &mut stored::QueueConfig)| {
         let (mut why, place, mut queue) = waiting();
         change(&mut why, &mut queue);
-        let story = story((why, place, queue));
-        (story.next.kind, story.next.text)
+        let explained = explanation((why, place, queue));
+        (explained.next.kind, explained.next.text)
     };
     let (kind, text) = next(|why, _| why.next_review_ms = Some(NOW + 58_000));
     assert_eq!((kind, &*text), (Some("cool-down"), "the contact can be offered to anna again"));
@@ -168,8 +168,8 @@ fn closed_contact_is_reported_as_closed() {
         closed,
         ..api::GetContactResponse::default()
     };
-    let text = Over::of(&id, place(Some(closed))).expect("known").table();
+    let text = ClosedExplanation::of(&id, place(Some(closed))).expect("known").table();
     assert!(text.starts_with("contact c-1: closed: abandoned before being answered, "), "{text}");
-    let unknown = Over::of(&id, place(None)).expect_err("unknown");
+    let unknown = ClosedExplanation::of(&id, place(None)).expect_err("unknown");
     assert_eq!(unknown.code, ErrorCode::NotFound);
 }

@@ -9,22 +9,22 @@ use acd::time::{LogTime, Millis};
 use language::Language;
 use proto::api::v1 as api;
 
-use crate::cli::tests::is_documented;
-use crate::testing::{ADMIN, Fault, Node, principal, wall_time};
+use crate::cli::tests::assert_documented;
+use crate::testing::{ADMIN, Fault, TestNode, principal, wall_time};
 
 const CLOSE: [&str; 5] = ["queue", "close", "billing", "--for", "2h"];
-const AGREED: [&str; 3] = ["--reason", "fire drill", "--yes"];
+const CONSENT_ARGS: [&str; 3] = ["--reason", "fire drill", "--yes"];
 
-fn closed_until(node: &Node) -> Option<LogTime> {
-    let inside = node.inside();
+fn closed_until(node: &TestNode) -> Option<LogTime> {
+    let inside = node.state();
     let queue = inside.centre.queue(&QueueId::new("billing").expect("a slug")).expect("there");
     queue.closure.map(|closure| closure.until)
 }
 
 #[test]
 fn closure_keeps_positions_of_waiting_contacts() {
-    let node = Node::at_work();
-    let ran = node.run(&[&CLOSE[..], &AGREED].concat()).ok();
+    let node = TestNode::with_live_work();
+    let output = node.run(&[&CLOSE[..], &CONSENT_ARGS].concat()).ok();
     for part in [
         "plan: close billing\n",
         "closed until ",
@@ -33,22 +33,22 @@ fn closure_keeps_positions_of_waiting_contacts() {
         "agents keep their current contacts",
         "close billing: done, revision 2",
     ] {
-        assert!(ran.out.contains(part), "{part}: {}", ran.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
     let until = closed_until(&node).expect("closed");
     let left = until.since(wall_time());
     assert!(left > Millis::minutes(119) && left <= Millis::hours(2), "{left:?}");
-    assert_eq!(node.inside().centre.counts().0, 3, "no contact is rejected");
+    assert_eq!(node.state().centre.counts().0, 3, "no contact is rejected");
 
-    node.show();
+    node.refresh_dashboard();
     let json = node.run(&["queue", "reopen", "billing", "--yes", "-o", "json"]).ok().json();
-    is_documented(&json);
+    assert_documented(&json);
     assert_eq!(
         (&json["plan"]["action"], &json["outcome"]["outcome"]),
         (&"reopen".into(), &"done".into())
     );
     assert_eq!(closed_until(&node), None);
-    node.show();
+    node.refresh_dashboard();
     let again = node.run(&["queue", "reopen", "billing", "--yes"]);
     assert_eq!(again.error(), "E-PRECONDITION");
     assert!(again.out.contains("NO  the queue has not been closed manually"), "{}", again.out);
@@ -56,26 +56,26 @@ fn closure_keeps_positions_of_waiting_contacts() {
 
 #[test]
 fn plan_warns_when_overflow_target_is_closed() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let [billing, sales] = ["billing", "sales"].map(|id| QueueId::new(id).expect("a slug"));
     let mut config = QueueConfig::new(sales, Label::new("Sales").expect("a label"));
     config.closed = Overflow::Queue(billing);
-    node.inside().must(ADMIN, ConfigCommand::PutQueue { config, expected: None });
-    let tells = |args: &[&str], words: &str| {
-        node.show();
+    node.state().must_apply(ADMIN, ConfigCommand::PutQueue { config, expected: None });
+    let tells = |args: &[&str], expected: &str| {
+        node.refresh_dashboard();
         let out = node.run(args).ok().out;
-        assert!(out.contains(words), "{words}: {out}");
+        assert!(out.contains(expected), "{expected}: {out}");
     };
-    let close_sales = [&["queue", "close", "sales", "--for", "1h"][..], &AGREED].concat();
+    let close_sales = [&["queue", "close", "sales", "--for", "1h"][..], &CONSENT_ARGS].concat();
     tells(&close_sales, "new contacts overflow to billing");
-    tells(&[&CLOSE[..], &AGREED].concat(), "sales: new contacts are REJECTED");
+    tells(&[&CLOSE[..], &CONSENT_ARGS].concat(), "sales: new contacts are REJECTED");
     tells(&close_sales, "new contacts are REJECTED");
     tells(&["queue", "reopen", "billing", "--yes"], "sales: new contacts overflow to billing");
 }
 
 #[test]
 fn plan_is_localised() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let plan = || node.run(&[&CLOSE[..], &["--dry-run"]].concat()).ok().out;
     let ukrainian = Language::Ukrainian.within(plan);
     assert!(ukrainian.starts_with("план: закрити billing\n"), "{ukrainian}");
@@ -84,76 +84,76 @@ fn plan_is_localised() {
 
 #[test]
 fn flush_rejects_waiting_contacts() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let flush = [&CLOSE[..], &["--flush"]].concat();
     let plan = node.run(&[&flush[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
-    is_documented(&plan);
+    assert_documented(&plan);
     assert_eq!(
         (&plan["plan"]["flush"], &plan["plan"]["impact"]["waiting"]),
         (&true.into(), &1.into())
     );
-    assert_eq!(node.sent(), []);
-    let ran = node.run(&[&flush[..], &AGREED].concat()).ok();
-    assert!(ran.out.contains("1 contact is REJECTED"), "{}", ran.out);
-    assert_eq!(node.inside().centre.counts().0, 2, "contacts offered to agents remain");
+    assert_eq!(node.sent_commands(), []);
+    let output = node.run(&[&flush[..], &CONSENT_ARGS].concat()).ok();
+    assert!(output.out.contains("1 contact is REJECTED"), "{}", output.out);
+    assert_eq!(node.state().centre.counts().0, 2, "contacts offered to agents remain");
 }
 
 /// The ingress is gone, and with it the other callers' channels.
 #[test]
 fn callbacks_are_not_counted_as_rejected() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let billing = QueueId::new("billing").expect("a slug");
-    let mut inside = node.inside();
+    let mut inside = node.state();
     let mut config = QueueConfig::new(billing.clone(), Label::new("Billing").expect("a label"));
     config.channels = Channels::of(&[Channel::Voice, Channel::Callback]);
-    inside.must(ADMIN, ConfigCommand::PutQueue { config, expected: None });
+    inside.must_apply(ADMIN, ConfigCommand::PutQueue { config, expected: None });
     let callback = ContactId::new("callback").expect("a valid ID");
     let callback = Enqueue::new(callback, billing, Channel::Callback);
-    inside.must("edge", ContactCommand::Enqueue(callback));
+    inside.must_apply("edge", ContactCommand::Enqueue(callback));
     let (ingress, at) = (principal("edge"), NodeId(1));
-    inside.must("node-1", ContactCommand::Attach { ingress: ingress.clone(), node: at });
-    inside.must("node-1", ContactCommand::Detach { ingress, node: at });
+    inside.must_apply("node-1", ContactCommand::Attach { ingress: ingress.clone(), node: at });
+    inside.must_apply("node-1", ContactCommand::Detach { ingress, node: at });
     drop(inside);
-    node.show();
-    let ran = node.run(&[&CLOSE[..], &["--flush"], &AGREED].concat()).ok();
-    assert!(ran.out.contains("3 contacts are REJECTED"), "{}", ran.out);
-    assert_eq!(node.inside().centre.counts().0, 1, "the callback stays");
+    node.refresh_dashboard();
+    let output = node.run(&[&CLOSE[..], &["--flush"], &CONSENT_ARGS].concat()).ok();
+    assert!(output.out.contains("3 contacts are REJECTED"), "{}", output.out);
+    assert_eq!(node.state().centre.counts().0, 1, "the callback stays");
 }
 
 #[test]
 fn closure_ends_at_given_time() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let at = wall_time().0 / 1_000 * 1_000 + 3_600_000;
     let text = jiff::Timestamp::from_millisecond(at as i64).expect("a time").to_string();
     let until = ["queue", "close", "billing", "--until", &text];
-    node.run(&[&until[..], &AGREED].concat()).ok();
+    node.run(&[&until[..], &CONSENT_ARGS].concat()).ok();
     assert_eq!(closed_until(&node), Some(LogTime(at)));
     let passed = ["queue", "close", "billing", "--until", "2001-01-01T00:00:00Z"];
-    assert_eq!(node.run(&[&passed[..], &AGREED].concat()).error(), "E-PRECONDITION");
+    assert_eq!(node.run(&[&passed[..], &CONSENT_ARGS].concat()).error(), "E-PRECONDITION");
 }
 
 #[test]
 fn time_of_day_uses_centre_zone_with_older_nodes() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     // Nodes of the previous release report the time zone only in the cluster status.
     let time_zone = "Europe/Kyiv".to_owned();
-    node.inside().boards.cluster = Some(api::ClusterStatus { time_zone, ..Default::default() });
+    node.state().canned.cluster = Some(api::ClusterStatus { time_zone, ..Default::default() });
     let until = ["queue", "close", "billing", "--until", "12:00"];
-    node.run(&[&until[..], &AGREED].concat()).ok();
+    node.run(&[&until[..], &CONSENT_ARGS].concat()).ok();
     let until = closed_until(&node).expect("closed").0;
     let until = jiff::Timestamp::from_millisecond(until as i64).expect("a time");
-    let there =
+    let local =
         until.to_zoned(jiff::tz::TimeZone::get("Europe/Kyiv").expect("the time zone is built in"));
-    assert_eq!((there.hour(), there.minute()), (12, 0));
+    assert_eq!((local.hour(), local.minute()), (12, 0));
 }
 
 #[test]
 fn stale_plan_closes_nothing() {
-    let node = Node::at_work();
-    let late = node.run(&[&CLOSE[..], &AGREED, &["--expected", "7"]].concat());
+    let node = TestNode::with_live_work();
+    let late = node.run(&[&CLOSE[..], &CONSENT_ARGS, &["--expected", "7"]].concat());
     assert_eq!(late.error(), "E-STALE-PLAN");
     assert!(late.err.contains("current revision is 1, not 7"), "{}", late.err);
-    assert_eq!(node.sent(), []);
+    assert_eq!(node.sent_commands(), []);
     // Another operator changes the queue before the dashboard snapshots show it.
     let reopen = ConfigCommand::CloseQueue {
         queue: QueueId::new("billing").expect("a slug"),
@@ -161,19 +161,19 @@ fn stale_plan_closes_nothing() {
         flush: false,
         expected: None,
     };
-    node.inside().configure(Command::Config(reopen)).expect("closed");
-    let ran = node.run(&[&CLOSE[..], &AGREED].concat());
-    assert_eq!(ran.error(), "E-STALE-PLAN");
-    assert!(ran.err.contains("quorumcall queue show billing"), "{}", ran.err);
+    node.state().configure(Command::Config(reopen)).expect("closed");
+    let output = node.run(&[&CLOSE[..], &CONSENT_ARGS].concat());
+    assert_eq!(output.error(), "E-STALE-PLAN");
+    assert!(output.err.contains("quorumcall queue show billing"), "{}", output.err);
 }
 
 #[test]
 fn missing_queue_and_unknown_outcome_are_reported() {
-    let node = Node::at_work();
+    let node = TestNode::with_live_work();
     let nothing = ["queue", "close", "nothing", "--for", "2h"];
     assert_eq!(node.run(&nothing).error(), "E-NOT-FOUND");
-    node.inside().fault = Fault::Unsure;
-    let ran = node.run(&[&CLOSE[..], &AGREED, &["--timeout", "300ms"]].concat());
-    assert_eq!(ran.error(), "E-OUTCOME-UNKNOWN");
-    assert!(ran.err.contains("`quorumcall audit list --request "), "{}", ran.err);
+    node.state().fault = Fault::UnknownOutcome;
+    let output = node.run(&[&CLOSE[..], &CONSENT_ARGS, &["--timeout", "300ms"]].concat());
+    assert_eq!(output.error(), "E-OUTCOME-UNKNOWN");
+    assert!(output.err.contains("`quorumcall audit list --request "), "{}", output.err);
 }

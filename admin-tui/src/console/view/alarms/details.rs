@@ -3,11 +3,11 @@
 use language::tr;
 use ratatui::layout::Rect;
 
-use crate::cli::holder;
-use crate::console::board::Board;
+use crate::cli::acknowledged_text;
 use crate::console::canvas::Canvas;
+use crate::console::dashboard::Dashboard;
 use crate::console::first_step;
-use crate::console::list::{self, Listing, Place};
+use crate::console::list::{self, ListState, Listing};
 use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::console::view::layout::body;
@@ -28,10 +28,10 @@ fn is_tall(area: Rect) -> bool {
 
 /// Returns the screen area of the list, above the details.
 pub(in crate::console::view) fn list_area(size: (u16, u16)) -> Rect {
-    above(body(size))
+    area_above(body(size))
 }
 
-fn above(area: Rect) -> Rect {
+fn area_above(area: Rect) -> Rect {
     let below = if is_tall(area) { PANE_HEIGHTS[0] } else { PANE_HEIGHTS[1] };
     Rect { height: area.height.saturating_sub(below), ..area }
 }
@@ -39,18 +39,18 @@ fn above(area: Rect) -> Rect {
 pub(in crate::console::view) fn draw(
     canvas: &mut Canvas<'_>,
     model: &Model,
-    board: &Board,
+    dashboard: &Dashboard,
     listing: &Listing<'_>,
-    place: &Place,
+    place: &ListState,
 ) {
     let area = canvas.area;
-    let above = above(area);
-    list::draw(&mut canvas.part(above), listing, place);
+    let above = area_above(area);
+    list::draw(&mut canvas.clipped(above), listing, place);
     let selected = place.selected.as_ref().filter(|_| place.is_selection_loaded(listing));
-    let alarm = board.alarms.iter().find(|alarm| Some(&alarm.id) == selected);
+    let alarm = dashboard.alarms.iter().find(|alarm| Some(&alarm.id) == selected);
     let Some(alarm) = alarm else { return };
     let below = Rect { y: above.bottom(), height: area.height - above.height, ..area };
-    let canvas = &mut canvas.part(below);
+    let canvas = &mut canvas.clipped(below);
     let width = usize::from(area.width);
     let mut y = 0;
     if is_tall(area) {
@@ -70,18 +70,18 @@ pub(in crate::console::view) fn draw(
         canvas.text(COMMAND_COLUMN, y, area.width, &line, Tone::Title);
         y += 1;
     }
-    let now_ms = board.now_ms(model.now);
+    let now_ms = dashboard.now_ms(model.now);
     let who = match &alarm.acknowledged_by {
-        Some(by) => holder(by, alarm.acknowledged_since_ms, now_ms),
+        Some(by) => acknowledged_text(by, alarm.acknowledged_since_ms, now_ms),
         None => tr!("console-alarm-not-acknowledged").into(),
     };
-    let known = match &alarm.note {
+    let ownership = match &alarm.note {
         Some(note) => format!("{who}: {note}"),
         None => who,
     };
     canvas.text(0, y, 1, "a", Tone::Key);
     let room = width.saturating_sub(COMMAND_COLUMN.into());
-    for (line, tone) in wrapped(known.into(), room, Tone::Plain) {
+    for (line, tone) in wrapped(ownership.into(), room, Tone::Plain) {
         canvas.text(COMMAND_COLUMN, y, area.width, &line, tone);
         y += 1;
     }

@@ -5,8 +5,8 @@ use language::{fixed, tr};
 
 use super::Phase;
 use crate::cli::SiteRow;
-use crate::console::board::Board;
-use crate::console::failover::Course;
+use crate::console::dashboard::Dashboard;
+use crate::console::failover::FailoverProgress;
 use crate::console::theme::Tone;
 use crate::output::duration;
 
@@ -14,25 +14,30 @@ use crate::output::duration;
 fn mark_reached(phase: Phase) -> Phase {
     match phase.at_ms {
         Some(_) => phase,
-        None => Phase { after: String::new(), tone: Tone::Plain, ..phase },
+        None => Phase { elapsed: String::new(), tone: Tone::Plain, ..phase },
     }
 }
 
 /// Marks a phase as due in `left_ms`.
 fn mark_due(phase: Phase, left_ms: u64) -> Phase {
     let left = duration(left_ms.next_multiple_of(1_000));
-    Phase { after: tr!("console-time-left", left), ..phase }
+    Phase { elapsed: tr!("console-time-left", left), ..phase }
 }
 
-pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> {
-    let site = &course.site;
-    let Some(row) = board.sites.iter().find(|row| row.id == *site) else { return Vec::new() };
-    let phase = |id, at_ms, what: &str, remark: &str| Phase::new(course, id, at_ms, what, remark);
+pub(super) fn phases(
+    dashboard: &Dashboard,
+    progress: &FailoverProgress,
+    now_ms: u64,
+) -> Vec<Phase> {
+    let site = &progress.site;
+    let Some(row) = dashboard.sites.iter().find(|row| row.id == *site) else { return Vec::new() };
+    let phase = |id, at_ms, what: &str, remark: &str| Phase::new(progress, id, at_ms, what, remark);
     let is_drained = row.state == "drained";
-    let is_elsewhere = board.nodes.iter().any(|node| node.state == "leading" && node.site != *site);
-    let leader = course.leader.as_ref().map(|leader| leader.at_ms);
+    let is_elsewhere =
+        dashboard.nodes.iter().any(|node| node.state == "leading" && node.site != *site);
+    let leader = progress.leader.as_ref().map(|leader| leader.at_ms);
     let leader = phase("leader", leader, tr!("console-drain-phase-leader"), "");
-    let began = Some(course.began_ms).filter(|at| *at > 0);
+    let began = Some(progress.began_ms).filter(|at| *at > 0);
     let cordon = phase("cordon", began, &tr!("console-drain-phase-no-new-calls", site), "");
     let offers = |remark: &str| phase("offers", None, tr!("console-drain-phase-no-offers"), remark);
     let offers = match &row.drain {
@@ -44,7 +49,7 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
     };
     let state = fixed("drained");
     let drained = |remark: &str| {
-        phase("drained", course.drained_ms, &tr!("site-is-in-state", site, state), remark)
+        phase("drained", progress.drained_ms, &tr!("site-is-in-state", site, state), remark)
     };
     let (engaged, waiting) = (row.engaged, row.waiting);
     let drained = match is_drained {
@@ -52,7 +57,7 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
         false => drained(&tr!("console-drain-progress", waiting, engaged)),
     };
     let what = tr!("event-site-in-service", site);
-    let active = phase("active", course.active_ms, &what, tr!("console-phase-manual"));
+    let active = phase("active", progress.active_ms, &what, tr!("console-phase-manual"));
     let active = Phase { hint: tr!("console-phase-return-hint"), ..active };
     let active = match &row.drain {
         Some(drain) if !drain.expired => mark_due(active, drain.expiry_ms.saturating_sub(now_ms)),

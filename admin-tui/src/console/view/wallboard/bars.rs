@@ -3,8 +3,8 @@
 use language::tr;
 use unicode_width::UnicodeWidthStr;
 
-use crate::console::board::Board;
 use crate::console::canvas::Canvas;
+use crate::console::dashboard::Dashboard;
 use crate::console::graph;
 use crate::console::theme::Tone;
 use crate::output::{AgentCounts, BusyCounts};
@@ -16,7 +16,7 @@ const GAP: u16 = 2;
 
 /// The agents in one state.
 struct Bar {
-    words: String,
+    label: String,
     count: u32,
     tone: Tone,
 }
@@ -32,47 +32,47 @@ impl Bar {
 pub(super) struct Bars {
     all: Vec<Bar>,
     /// Whether each bar has a line of its own.
-    are_stacked: bool,
+    stacked: bool,
 }
 
 impl Bars {
-    /// Creates the bars, each on its own line if `are_stacked`.
-    pub(super) fn of(board: &Board, are_stacked: bool) -> Self {
-        Self { all: all(board), are_stacked }
+    /// Creates the bars, each on its own line if `stacked`.
+    pub(super) fn of(dashboard: &Dashboard, stacked: bool) -> Self {
+        Self { all: state_bars(dashboard), stacked }
     }
 
     /// Returns the number of lines used.
-    pub(super) fn lines(&self) -> u16 {
-        if self.are_stacked { self.all.len() as u16 } else { 1 }
+    pub(super) fn height(&self) -> u16 {
+        if self.stacked { self.all.len() as u16 } else { 1 }
     }
 
     /// Collapses the bars onto one line.
     pub(super) fn unstack(&mut self) {
-        self.are_stacked = false;
+        self.stacked = false;
     }
 
     /// Draws the bars to the right of the key hint.
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>) {
-        match self.are_stacked {
+        match self.stacked {
             true => draw_stacked(canvas, &self.all),
             false => draw_line(canvas, &self.all),
         }
     }
 }
 
-fn all(board: &Board) -> Vec<Bar> {
+fn state_bars(dashboard: &Dashboard) -> Vec<Bar> {
     let sum = |count: fn(&AgentCounts) -> u32| -> u32 {
-        board.sites.iter().map(|site| count(&site.agents_by_state)).sum()
+        dashboard.sites.iter().map(|site| count(&site.agents_by_state)).sum()
     };
-    let bar = |words, count, tone| Bar { words, count, tone };
-    let told: Option<Vec<_>> = board.sites.iter().map(|site| site.busy_agents).collect();
-    let mut bars = match told {
+    let bar = |label, count, tone| Bar { label, count, tone };
+    let reported: Option<Vec<_>> = dashboard.sites.iter().map(|site| site.busy_agents).collect();
+    let mut bars = match reported {
         Some(busy) => {
             let sum = |count: fn(&BusyCounts) -> u32| -> u32 { busy.iter().map(count).sum() };
-            let (talk, ring) = (sum(|busy| busy.talking), sum(|busy| busy.ringing));
+            let (talking, ring) = (sum(|busy| busy.talking), sum(|busy| busy.ringing));
             let wrap_up = sum(|busy| busy.wrapping_up);
             vec![
-                bar(tr!("console-agents-talking", count = talk), talk, Tone::Plain),
+                bar(tr!("console-agents-talking", count = talking), talking, Tone::Plain),
                 bar(tr!("console-agents-ringing", count = ring), ring, Tone::Plain),
                 bar(tr!("console-agents-wrap-up", count = wrap_up), wrap_up, Tone::Plain),
             ]
@@ -80,7 +80,7 @@ fn all(board: &Board) -> Vec<Bar> {
         None => {
             // Older nodes report only the total of busy agents and the number of ringing contacts.
             let busy = sum(|agents| agents.busy);
-            let ring = board.queues.iter().map(|queue| queue.offered).sum::<u32>().min(busy);
+            let ring = dashboard.queues.iter().map(|queue| queue.offered).sum::<u32>().min(busy);
             let others = busy - ring;
             vec![
                 bar(tr!("console-agents-talking-or-wrap-up", count = others), others, Tone::Plain),
@@ -113,14 +113,14 @@ fn all(board: &Board) -> Vec<Bar> {
 fn draw_stacked(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let all: u32 = bars.iter().map(|bar| bar.count).sum();
     let x =
-        canvas.parts(KEY_HINT_WIDTH, 0, &[(" ", Tone::Plain), (tr!("column-agents"), Tone::Title)])
+        canvas.spans(KEY_HINT_WIDTH, 0, &[(" ", Tone::Plain), (tr!("column-agents"), Tone::Title)])
             + GAP;
-    let words = bars.iter().map(|bar| bar.words.width() as u16 + 1).max().unwrap_or(0);
+    let words = bars.iter().map(|bar| bar.label.width() as u16 + 1).max().unwrap_or(0);
     let room = canvas.area.width.saturating_sub(x + words);
     for (y, bar) in (0..).zip(bars) {
         let tone = if bar.count > 0 { bar.tone } else { Tone::Dim };
-        canvas.text(x, y, words, &bar.words, tone);
-        let drawn = graph::bar(canvas.look, bar.count.into(), all.into(), room);
+        canvas.text(x, y, words, &bar.label, tone);
+        let drawn = graph::bar(canvas.appearance, bar.count.into(), all.into(), room);
         canvas.text(x + words, y, room, &drawn, bar.bar_tone());
     }
 }
@@ -131,24 +131,24 @@ fn draw_line(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let all: u32 = bars.iter().map(|bar| bar.count).sum();
     let bars: Vec<_> = bars.iter().filter(|bar| bar.count > 0).collect();
     let width = canvas.area.width;
-    let taken: u16 = bars.iter().map(|bar| bar.words.width() as u16 + GAP).sum();
+    let taken: u16 = bars.iter().map(|bar| bar.label.width() as u16 + GAP).sum();
     // No gap follows the last bar.
     let taken = taken.saturating_sub(GAP);
     // Drop the heading if the numbers need the space.
     let heading = format!(" {}  ", tr!("column-agents"));
     let fits = KEY_HINT_WIDTH + heading.width() as u16 + taken <= width;
     let heading = if fits { heading.as_str() } else { ": " };
-    let mut x = canvas.parts(KEY_HINT_WIDTH, 0, &[(heading, Tone::Title)]);
+    let mut x = canvas.spans(KEY_HINT_WIDTH, 0, &[(heading, Tone::Title)]);
     // Each bar needs a leading space and at least one cell. If they do not fit, show only the
     // numbers.
     let room = width.checked_sub(x + taken + 2 * bars.len() as u16);
     let gap = if room.is_some() { "  " } else { ", " };
     for (at, bar) in bars.into_iter().enumerate() {
-        let drawn = |room| graph::bar(canvas.look, bar.count.into(), all.into(), room);
+        let drawn = |room| graph::bar(canvas.appearance, bar.count.into(), all.into(), room);
         let drawn = room.map(|room| format!(" {}", drawn(room))).unwrap_or_default();
         let gap = if at == 0 { "" } else { gap };
         let parts =
-            [(gap, Tone::Dim), (bar.words.as_str(), bar.tone), (drawn.as_str(), bar.bar_tone())];
-        x = canvas.parts(x, 0, &parts);
+            [(gap, Tone::Dim), (bar.label.as_str(), bar.tone), (drawn.as_str(), bar.bar_tone())];
+        x = canvas.spans(x, 0, &parts);
     }
 }

@@ -5,11 +5,11 @@ use std::iter::repeat_n;
 use language::tr;
 use ratatui::layout::Rect;
 
-use crate::console::board::Board;
 use crate::console::canvas::Canvas;
+use crate::console::dashboard::Dashboard;
 use crate::console::graph::chart;
-use crate::console::hours::INTERVAL_COUNT;
 use crate::console::model::Model;
+use crate::console::service_levels::INTERVAL_COUNT;
 use crate::console::theme::Tone;
 use crate::console::view::queues;
 
@@ -21,9 +21,9 @@ const LINES_MAX: u16 = 14;
 /// Left margin of a chart, in cells.
 const GAP: u16 = 2;
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
+pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
     let Rect { width, height, .. } = canvas.area;
-    let worst = queues::worst_first(model, board);
+    let worst = queues::worst_first(model, dashboard);
     let across = worst.len().min(usize::from(width / (GAP + INTERVAL_COUNT))) as u16;
     let lines = height.saturating_sub(HEADER_LINES).min(LINES_MAX);
     if lines < LINES_MIN || across == 0 {
@@ -34,15 +34,17 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let each = width / across;
     // Cells per 15-minute interval.
     let cells = usize::from((each - GAP) / INTERVAL_COUNT);
-    let hours = queues::hours(model, board);
+    let hours = queues::service_level_history(model, dashboard);
     for (at, queue) in (0..across).zip(worst) {
         let x = at * each + GAP;
         let title = format!("{} {}", queue.id, queues::target(queue));
         canvas.text(x, 1, each - GAP, &title, Tone::Plain);
-        let levels = hours.levels(queue, board.freshness.now_ms, INTERVAL_COUNT);
+        let levels = hours.levels(queue, dashboard.freshness.now_ms, INTERVAL_COUNT);
         let levels: Vec<_> = levels.into_iter().flat_map(|level| repeat_n(level, cells)).collect();
         let target = u64::from(queue.target.percent) * 10;
-        for (y, line) in (HEADER_LINES..).zip(chart(canvas.look, &levels, target, lines.into())) {
+        for (y, line) in
+            (HEADER_LINES..).zip(chart(canvas.appearance, &levels, target, lines.into()))
+        {
             canvas.text(x, y, each - GAP, &line, Tone::Good);
         }
     }

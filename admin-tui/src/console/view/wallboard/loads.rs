@@ -3,17 +3,17 @@
 use language::tr;
 
 use crate::cli::SiteRow;
-use crate::console::board::Board;
+use crate::console::dashboard::Dashboard;
 
 /// Returns a line per out-of-service site, such as
 /// `contacts via lviv: 9 handled at kyiv, 5 at dnipro, 6 waiting`.
-pub(super) fn of(board: &Board) -> Vec<String> {
-    let out = board.sites.iter().filter(|site| site.state != "active" || site.silent);
-    out.filter_map(words).collect()
+pub(super) fn of(dashboard: &Dashboard) -> Vec<String> {
+    let out = dashboard.sites.iter().filter(|site| site.state != "active" || site.silent);
+    out.filter_map(describe_site).collect()
 }
 
 /// Returns the line for one site, or `None` if the node is too old to report this.
-fn words(site: &SiteRow) -> Option<String> {
+fn describe_site(site: &SiteRow) -> Option<String> {
     let carriers = site.carried_by.as_ref()?.iter().enumerate();
     let with = carriers.map(|(at, carrier)| match at {
         // Only the first item spells out "handled".

@@ -2,42 +2,42 @@
 
 use std::borrow::Cow;
 
-use crate::console::board::Board;
+use crate::console::dashboard::Dashboard;
 use crate::console::list::{Column, Listing, cell, number, styled_cell, wide};
 use crate::console::model::Model;
 use crate::console::past_event::PastEvent;
-use crate::console::view::shape::{Columns, MORE, fitting, lasting};
+use crate::console::view::local_list::{Columns, EXTRA_WIDTH, elapsed_text, localised_columns};
 
-const COLUMNS: Columns = [&columns(0), &columns(MORE)];
+const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
 const fn columns(more: u16) -> [Column; 2] {
     [number("AGO", 7 + more, 0), wide("EVENT", 20, 0)]
 }
 
-pub(super) fn listing<'a>(model: &'a Model, board: &'a Board) -> Listing<'a> {
+pub(super) fn listing<'a>(model: &'a Model, dashboard: &'a Dashboard) -> Listing<'a> {
     let events = &model.recent_events.events;
-    let now_ms = board.now_ms(model.now);
+    let now_ms = dashboard.now_ms(model.now);
     Listing {
-        columns: fitting(COLUMNS),
+        columns: localised_columns(COLUMNS),
         ids: events.iter().map(|event| event.id.clone()).collect(),
         skipped: 0,
         total: events.len(),
         row: Box::new(move |at| {
-            let PastEvent { at_ms, who, what, tone, .. } = &events[at];
-            let ago = lasting(model, now_ms.saturating_sub(*at_ms));
+            let PastEvent { at_ms, actor, description, tone, .. } = &events[at];
+            let ago = elapsed_text(model, now_ms.saturating_sub(*at_ms));
             // Most events have no actor, so a separate column would be mostly empty.
-            let what: Cow<'_, str> = match who.as_str() {
-                "" => what.into(),
-                who => format!("{who}: {what}").into(),
+            let description: Cow<'_, str> = match actor.as_str() {
+                "" => description.into(),
+                actor => format!("{actor}: {description}").into(),
             };
-            vec![cell(ago), styled_cell(what, *tone)]
+            vec![cell(ago), styled_cell(description, *tone)]
         }),
-        nothing: match (model.recent_events.is_read(), model.recent_events.is_missed) {
+        empty_text: match (model.recent_events.is_loaded(), model.recent_events.last_read_failed) {
             (true, _) => "no events since yesterday",
             (false, true) => "no data from nodes",
             (false, false) => "loading …",
         },
         order: (0, false),
-        orders: &[],
+        sortable_columns: &[],
     }
 }

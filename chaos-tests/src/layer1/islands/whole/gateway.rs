@@ -14,46 +14,46 @@ use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 use proto::api::v1::islands_client::IslandsClient;
 
-use super::super::city::City;
+use super::super::city::SimSite;
 use super::super::setup::{self, NODES};
-use super::super::{LOOKS_EVERY, LOST_AFTER};
-use super::{ANSWERED_WITHIN, Run};
+use super::super::{LOST_TIMEOUT, POLL_INTERVAL};
+use super::{IslandRun, SUBMIT_TIMEOUT};
 use crate::history::Outcome;
 use crate::sim::{NodeRuntime, lock};
 
 /// The pause between two rounds of commands.
 const PAUSE: Duration = Duration::from_millis(400);
 /// Timeout for a node's island status. Reachable nodes respond immediately.
-const SAID_WITHIN: Duration = Duration::from_millis(300);
+const STATUS_TIMEOUT: Duration = Duration::from_millis(300);
 /// Timeout for starting or ending an island.
-const CHANGED_WITHIN: Duration = Duration::from_secs(35);
+const SWITCH_TIMEOUT: Duration = Duration::from_secs(35);
 
 pub(super) struct Gateway<'a> {
-    run: &'a Run,
-    city: City,
+    run: &'a IslandRun,
+    site: SimSite,
     connector: PrincipalId,
     /// A local node that has a quorum.
-    near: Option<u64>,
+    local_node: Option<u64>,
 }
 
 impl<'a> Gateway<'a> {
-    pub(super) fn new(run: &'a Run, seed: u64, site: SiteId) -> Self {
+    pub(super) fn new(run: &'a IslandRun, seed: u64, site: SiteId) -> Self {
         let connector = setup::connector(&site);
-        Self { run, city: City::new(seed, site), connector, near: None }
+        Self { run, site: SimSite::new(seed, site), connector, local_node: None }
     }
 
     /// Runs the gateway until the end of the run. Returns the number of acknowledged commands.
-    pub(super) async fn work(mut self) -> usize {
+    pub(super) async fn run(mut self) -> usize {
         let (mut looks_at, mut acknowledged) = (0, 0);
         while !self.run.is_over.get() {
             if self.run.now() >= looks_at {
-                looks_at = self.run.now() + LOOKS_EVERY;
-                self.look().await;
+                looks_at = self.run.now() + POLL_INTERVAL;
+                self.poll_nodes().await;
             }
             acknowledged += self.serve().await;
             NodeRuntime::sleep(PAUSE).await;
         }
-        self.city.report_waits(self.run.now(), &mut lock(&self.run.seen).liveness);
+        self.site.report_waits(self.run.now(), &mut lock(&self.run.observations).liveness);
         acknowledged
     }
 
@@ -64,46 +64,46 @@ impl<'a> Gateway<'a> {
     }
 
     /// Polls the nodes and acts on the decision.
-    async fn look(&mut self) {
-        let asked = (1..=NODES.len() as u64).map(|node| {
+    async fn poll_nodes(&mut self) {
+        let request = (1..=NODES.len() as u64).map(|node| {
             let mut islands = self.islands(node);
             async move {
                 let says = islands.get_island(api::GetIslandRequest {});
-                let says = NodeRuntime::timeout(SAID_WITHIN, says).await.ok()?.ok()?;
+                let says = NodeRuntime::timeout(STATUS_TIMEOUT, says).await.ok()?.ok()?;
                 Some((node.to_string(), says.into_inner()))
             }
         });
-        let answers: Vec<_> = join_all(asked).await.into_iter().flatten().collect();
+        let answers: Vec<_> = join_all(request).await.into_iter().flatten().collect();
         let is_near = |says: &&api::GetIslandResponse| {
-            let hears = says.heard_ms.is_some_and(|ms| ms <= LOST_AFTER);
-            hears && says.site == self.city.site.as_str()
+            let has_quorum = says.heard_ms.is_some_and(|ms| ms <= LOST_TIMEOUT);
+            has_quorum && says.site == self.site.site.as_str()
         };
         let says = answers.iter().map(|(_, says)| says);
-        self.near = says.filter(is_near).map(|says| says.node).min();
-        match self.city.decide(self.run.now(), answers) {
+        self.local_node = says.filter(is_near).map(|says| says.node).min();
+        match self.site.decide(self.run.now(), answers) {
             Decision::Stay => {}
             Decision::Begin(address) => {
                 let mut islands = self.islands(number(&address));
-                let begun = islands.begin(api::BeginIslandRequest::default());
-                let begun = NodeRuntime::timeout(CHANGED_WITHIN, begun).await;
-                let status = begun.ok().and_then(Result::ok);
+                let response = islands.begin(api::BeginIslandRequest::default());
+                let response = NodeRuntime::timeout(SWITCH_TIMEOUT, response).await;
+                let status = response.ok().and_then(Result::ok);
                 if let Some(island) = status.and_then(|status| status.into_inner().island) {
-                    self.city.go_over(self.city.island(island.epoch, address));
+                    self.site.switch_side(self.site.island(island.epoch, address));
                 }
             }
             Decision::Go(epoch, address) => {
-                self.city.go_over(self.city.island(epoch, address));
+                self.site.switch_side(self.site.island(epoch, address));
             }
             Decision::End(epoch, address) => {
                 let mut islands = self.islands(number(&address));
                 let ended = islands.end(api::EndIslandRequest { epoch, ..Default::default() });
-                let ended = NodeRuntime::timeout(CHANGED_WITHIN, ended).await;
+                let ended = NodeRuntime::timeout(SWITCH_TIMEOUT, ended).await;
                 let status = ended.ok().and_then(Result::ok);
                 if status.is_some_and(|status| status.into_inner().state() == State::GivenBack) {
-                    self.city.go_over(Side::Cluster);
+                    self.site.switch_side(Side::Cluster);
                 }
             }
-            Decision::Leave => self.city.go_over(Side::Cluster),
+            Decision::Leave => self.site.switch_side(Side::Cluster),
         }
     }
 
@@ -112,41 +112,42 @@ impl<'a> Gateway<'a> {
     async fn serve(&mut self) -> usize {
         let run = self.run;
         let is_busy = run.is_busy.get();
-        self.city.probe(run.now(), is_busy);
-        let (node, island) = match &self.city.side {
-            Side::Cluster => (self.city.remote.as_deref().map(number).or(self.near), None),
+        self.site.probe(run.now(), is_busy);
+        let (node, island) = match &self.site.side {
+            Side::Cluster => (self.site.remote.as_deref().map(number).or(self.local_node), None),
             Side::Island { epoch, address, .. } => (Some(number(address)), Some(*epoch)),
         };
         let own = run.transport.host(&self.connector);
         let reaches =
             |site: &SiteId| !run.network.is_cut(own, run.transport.host(&setup::connector(site)));
-        let asked = node.and_then(|node| {
-            let act = |there: &Centre| self.city.act(there, NodeId(node), reaches, is_busy);
+        let request = node.and_then(|node| {
+            let next_commands =
+                |centre: &Centre| self.site.next_commands(centre, NodeId(node), reaches, is_busy);
             match island {
-                Some(epoch) => lock(&run.seen).islands.get(&epoch).map(act),
-                None => run.cluster.read(node, act),
+                Some(epoch) => lock(&run.observations).islands.get(&epoch).map(next_commands),
+                None => run.cluster.read(node, next_commands),
             }
         });
-        let (Some(node), Some(asked)) = (node, asked) else {
-            self.city.be_apart(is_busy);
+        let (Some(node), Some(request)) = (node, request) else {
+            self.site.step_disconnected(is_busy);
             return 0;
         };
-        let outcomes = run.transport.submit_all(node, island, &asked, ANSWERED_WITHIN).await;
-        for (submission, outcome) in asked.into_iter().zip(&outcomes) {
-            for (held, verdict) in self.city.hear(submission, outcome) {
-                lock(&run.seen).sides.parted(&held, verdict, run.log_time());
+        let outcomes = run.transport.submit_all(node, island, &request, SUBMIT_TIMEOUT).await;
+        for (submission, outcome) in request.into_iter().zip(&outcomes) {
+            for (held, verdict) in self.site.on_outcome(submission, outcome) {
+                lock(&run.observations).sides.record_disconnect(&held, verdict, run.log_time());
             }
         }
-        let known = outcomes.iter().filter_map(Outcome::index).max();
-        match known {
+        let last_index = outcomes.iter().filter_map(Outcome::index).max();
+        match last_index {
             None if outcomes.is_empty() => {}
-            None => self.city.be_apart(is_busy),
+            None => self.site.step_disconnected(is_busy),
             Some(index) if island.is_none() => {
-                self.city.carried_out = Some(run.now());
+                self.site.last_executed = Some(run.now());
                 // Provide read-your-writes consistency.
                 if let Some(node) = run.cluster.node(node) {
                     let applied = node.state().wait_applied(index);
-                    let _ = NodeRuntime::timeout(ANSWERED_WITHIN, applied).await;
+                    let _ = NodeRuntime::timeout(SUBMIT_TIMEOUT, applied).await;
                 }
             }
             Some(_) => {}

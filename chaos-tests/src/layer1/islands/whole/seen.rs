@@ -6,29 +6,29 @@ use std::sync::{Arc, Mutex};
 use acd::Centre;
 use acd::codec::decode_submission;
 use node::raft::LogId;
-use node::replica::{Applied, Observer};
+use node::replica::{ObservedEntry, Observer};
 
-use crate::checks::{Liveness, Sides};
+use crate::checks::{Liveness, PartitionSides};
 use crate::history::AppliedEntry;
 use crate::mutation::Mutation;
 use crate::sim::lock;
 
 #[derive(Default)]
-pub(super) struct Seen {
-    pub(super) sides: Sides,
+pub(super) struct Observations {
+    pub(super) sides: PartitionSides,
     pub(super) liveness: Liveness,
     /// The cluster's state after the latest entry that any node has applied.
     pub(super) cluster: Centre,
     /// Index of the latest applied entry.
-    last: u64,
+    last_index: u64,
     /// Island states, by epoch.
     pub(super) islands: BTreeMap<u64, Centre>,
 }
 
-impl Seen {
-    fn applied(&mut self, index: u64, entry: Applied<'_>) {
+impl Observations {
+    fn on_applied(&mut self, index: u64, entry: ObservedEntry<'_>) {
         let own = entry.centre.island();
-        if own.is_none() && index <= self.last {
+        if own.is_none() && index <= self.last_index {
             return; // Already seen from another node.
         }
         let decoded = entry.submissions.iter().map(|bytes| {
@@ -36,22 +36,22 @@ impl Seen {
         });
         let applied = Arc::new(AppliedEntry {
             index,
-            stamp: entry.stamp,
+            stamp: entry.timestamp,
             submissions: decoded.collect(),
-            answers: entry.answers.0.clone(),
+            answers: entry.results.0.clone(),
             events: entry.events.to_vec(),
             hash: None,
         });
         let after = entry.centre;
         match own {
             Some(own) => {
-                self.sides.island(None, &applied, after);
+                self.sides.record_island_entry(None, &applied, after);
                 self.islands.insert(own.island.epoch, after.clone());
             }
             None => {
                 let before = std::mem::replace(&mut self.cluster, after.clone());
-                self.sides.cluster(Some(&before), applied, after);
-                self.last = index;
+                self.sides.record_cluster_entry(Some(&before), applied, after);
+                self.last_index = index;
             }
         }
     }
@@ -63,36 +63,40 @@ impl Seen {
     }
 
     /// Returns whether no contacts remain and every island is fully merged.
-    pub(super) fn is_quiet(&self) -> bool {
-        let is_whole = |epoch| self.cluster.given_back_by(epoch).is_some_and(|known| known.whole);
+    pub(super) fn is_quiescent(&self) -> bool {
+        let is_whole = |epoch| self.cluster.merge_of(epoch).is_some_and(|merge| merge.whole);
         self.cluster.counts().0 == 0 && self.islands.keys().all(|epoch| is_whole(*epoch))
     }
 }
 
 /// Observes a node and its islands.
-pub(super) struct Watcher {
-    seen: Arc<Mutex<Seen>>,
+pub(super) struct IslandObserver {
+    observations: Arc<Mutex<Observations>>,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     mutation: Option<acd::Mutation>,
 }
 
-impl Watcher {
+impl IslandObserver {
     #[allow(unused_variables, reason = "release builds have no bugs to switch on")]
-    pub(super) fn new(seen: Arc<Mutex<Seen>>, mutation: Option<Mutation>, node: u64) -> Self {
+    pub(super) fn new(
+        observations: Arc<Mutex<Observations>>,
+        mutation: Option<Mutation>,
+        node: u64,
+    ) -> Self {
         Self {
-            seen,
+            observations,
             #[cfg(any(debug_assertions, feature = "mutations"))]
-            mutation: mutation.and_then(|mutation| mutation.of_centre(node)),
+            mutation: mutation.and_then(|mutation| mutation.centre_mutation(node)),
         }
     }
 }
 
-impl Observer for Watcher {
-    fn applied(&self, entry: Applied<'_>) {
-        lock(&self.seen).applied(entry.log_id.index, entry);
+impl Observer for IslandObserver {
+    fn applied(&self, entry: ObservedEntry<'_>) {
+        lock(&self.observations).on_applied(entry.log_id.index, entry);
     }
 
-    fn restored(&self, _: Option<LogId>, _: u128) {}
+    fn on_restored(&self, _: Option<LogId>, _: u128) {}
 
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn mutation(&self) -> Option<acd::Mutation> {

@@ -16,21 +16,21 @@ pub(super) const DATA: usize = 6;
 /// The kind of an event. Events within one second sort in this order unless the visit's state
 /// requires another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Kind {
+pub(super) enum EventKind {
     /// The caller entered the queue.
     Entry,
     /// An agent answered.
     Answer,
     /// The caller left the queue unanswered.
-    Leave(Leaving),
+    Leave(ExitReason),
     /// The conversation ended or was transferred.
     End,
 }
 
 /// How a caller left a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Leaving {
-    HungUp,
+pub(super) enum ExitReason {
+    Abandoned,
     TimedOut,
     ByKey,
     Empty,
@@ -43,7 +43,7 @@ pub(super) struct Event {
     pub queue: u32,
     /// Seconds since the Unix epoch.
     pub time: i64,
-    pub kind: Kind,
+    pub kind: EventKind,
     pub agent: Option<u32>,
     /// Wait time in seconds, if the line gives it.
     pub waited: Option<u32>,
@@ -54,17 +54,20 @@ pub(super) struct Event {
 }
 
 /// Parses an event's kind, wait time and talk time.
-pub(super) fn parse(event: &str, data: &[&str; DATA]) -> Option<(Kind, Option<u32>, Option<u32>)> {
+pub(super) fn parse(
+    event: &str,
+    data: &[&str; DATA],
+) -> Option<(EventKind, Option<u32>, Option<u32>)> {
     let (kind, waited, talked) = match event {
-        "ENTERQUEUE" => return Some((Kind::Entry, None, None)),
-        "CONNECT" => return Some((Kind::Answer, seconds(data[0]), None)),
-        "ABANDON" => (Kind::Leave(Leaving::HungUp), 2, None),
-        "EXITWITHTIMEOUT" => (Kind::Leave(Leaving::TimedOut), 2, None),
-        "EXITEMPTY" => (Kind::Leave(Leaving::Empty), 2, None),
-        "EXITWITHKEY" => (Kind::Leave(Leaving::ByKey), 3, None),
-        "COMPLETECALLER" | "COMPLETEAGENT" => (Kind::End, 0, Some(1)),
-        "ATTENDEDTRANSFER" if data[0] == "LINK" => (Kind::End, 3, Some(4)),
-        "BLINDTRANSFER" | "TRANSFER" | "ATTENDEDTRANSFER" => (Kind::End, 2, Some(3)),
+        "ENTERQUEUE" => return Some((EventKind::Entry, None, None)),
+        "CONNECT" => return Some((EventKind::Answer, seconds(data[0]), None)),
+        "ABANDON" => (EventKind::Leave(ExitReason::Abandoned), 2, None),
+        "EXITWITHTIMEOUT" => (EventKind::Leave(ExitReason::TimedOut), 2, None),
+        "EXITEMPTY" => (EventKind::Leave(ExitReason::Empty), 2, None),
+        "EXITWITHKEY" => (EventKind::Leave(ExitReason::ByKey), 3, None),
+        "COMPLETECALLER" | "COMPLETEAGENT" => (EventKind::End, 0, Some(1)),
+        "ATTENDEDTRANSFER" if data[0] == "LINK" => (EventKind::End, 3, Some(4)),
+        "BLINDTRANSFER" | "TRANSFER" | "ATTENDEDTRANSFER" => (EventKind::End, 2, Some(3)),
         _ => return None,
     };
     Some((kind, seconds(data[waited]), talked.and_then(|at: usize| seconds(data[at]))))

@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
-use super::events::{Event, Kind};
+use super::events::{Event, EventKind};
 
 const QUARTER_HOUR_S: i64 = 900;
 const HOUR: i64 = 3_600;
@@ -28,7 +28,7 @@ pub(super) fn arrival(id: &str) -> Option<i64> {
 /// `arrivals` holds each call's arrival time, by call number.
 pub(super) fn to_utc(events: &mut [Event], arrivals: &[Option<i64>]) -> i64 {
     let mut entries: HashMap<u32, i64> = HashMap::new();
-    for event in events.iter().filter(|event| event.is_local && event.kind == Kind::Entry) {
+    for event in events.iter().filter(|event| event.is_local && event.kind == EventKind::Entry) {
         let first = entries.entry(event.call).or_insert(event.time);
         *first = event.time.min(*first);
     }

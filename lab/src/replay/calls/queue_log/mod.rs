@@ -16,15 +16,15 @@
 //! answer and end, and about 100 B per call.
 
 mod events;
-mod form;
 mod local_time;
+mod log_format;
 mod names;
 mod reading;
 mod requests;
 mod summary;
 mod visits;
 
-pub use form::Form;
+pub use log_format::LogFormat;
 pub use reading::QueueLog;
 pub use summary::{AgentSummary, QueueSummary, Summary};
 

@@ -4,11 +4,11 @@ use std::collections::HashMap;
 
 /// Assigns a number to each name.
 #[derive(Debug, Default)]
-pub(super) struct Names {
+pub(super) struct NameInterner {
     numbers: HashMap<Box<str>, u32>,
 }
 
-impl Names {
+impl NameInterner {
     /// Returns a name's number and whether the name is new.
     pub(super) fn number(&mut self, name: &str) -> (u32, bool) {
         if let Some(number) = self.numbers.get(name) {

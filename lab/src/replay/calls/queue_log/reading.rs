@@ -7,12 +7,12 @@ use acd::ids::ContactId;
 use acd::limits::{CONTACT_ID_BYTES_MAX, LABEL_BYTES_MAX};
 use encoding_rs::Encoding;
 
-use super::super::bounded_lines::{Lines, RawLine};
+use super::super::bounded_lines::{BoundedLines, RawLine};
 use super::super::encoding::{candidate_decodings, decode};
 use super::super::{BYTES_MAX, CallLog, CallLogError, SkipReason};
 use super::events::{self, Event};
-use super::form::{Form, Row, Time, parse_time};
-use super::names::Names;
+use super::log_format::{LogFormat, Row, Time, parse_time};
+use super::names::NameInterner;
 use super::summary::Summary;
 use super::visits::visits;
 use super::{LINES_MAX, local_time, requests};
@@ -23,11 +23,11 @@ const SUFFIX_BYTES: usize = 8;
 /// Accumulates the files of a queue log.
 #[derive(Debug)]
 pub struct QueueLog {
-    calls: Names,
+    calls: NameInterner,
     /// Each call's arrival time, taken from its id.
     arrivals: Vec<Option<i64>>,
-    queues: Names,
-    agents: Names,
+    queues: NameInterner,
+    agents: NameInterner,
     events: Vec<Event>,
     /// The times at which Asterisk started.
     starts: Vec<i64>,
@@ -43,10 +43,10 @@ pub struct QueueLog {
 impl Default for QueueLog {
     fn default() -> Self {
         Self {
-            calls: Names::default(),
+            calls: NameInterner::default(),
             arrivals: Vec::new(),
-            queues: Names::default(),
-            agents: Names::default(),
+            queues: NameInterner::default(),
+            agents: NameInterner::default(),
             events: Vec::new(),
             starts: Vec::new(),
             lines: 0,
@@ -64,7 +64,7 @@ struct FileState {
     /// Asterisk start times, in local time.
     local_starts: Vec<i64>,
     /// Whether any name contains non-ASCII characters.
-    has_other_letters: bool,
+    has_non_ascii: bool,
     /// The first line with a non-UTF-8 name.
     unreadable_name: Option<(u64, Vec<u8>)>,
     /// The first unparsable time.
@@ -79,7 +79,7 @@ impl QueueLog {
     pub fn read(
         &mut self,
         input: impl Read,
-        form: Form,
+        form: LogFormat,
         encoding: Option<&'static Encoding>,
     ) -> Result<(), CallLogError> {
         let mut input = input.take(self.bytes_left);
@@ -90,8 +90,8 @@ impl QueueLog {
 
     fn read_lines(
         &mut self,
-        mut lines: Lines<impl BufRead>,
-        mut form: Form,
+        mut lines: BoundedLines<impl BufRead>,
+        mut form: LogFormat,
     ) -> Result<(), CallLogError> {
         let events_before = self.events.len();
         let mut file = FileState::default();
@@ -117,9 +117,12 @@ impl QueueLog {
         }
         // If other names are valid UTF-8, this one is merely damaged.
         if let Some((line, bytes)) = file.unreadable_name
-            && !file.has_other_letters
+            && !file.has_non_ascii
         {
-            return Err(CallLogError::UnknownEncoding { line, readings: names(&mut form, &bytes) });
+            return Err(CallLogError::UnknownEncoding {
+                line,
+                readings: name_decodings(&mut form, &bytes),
+            });
         }
         if let Some((line, text)) = file.unreadable_time
             && self.events.len() == events_before
@@ -135,7 +138,7 @@ impl QueueLog {
         &mut self,
         number: u64,
         line: &[u8],
-        form: &mut Form,
+        form: &mut LogFormat,
         file: &mut FileState,
     ) -> Result<(), SkipReason> {
         let text = String::from_utf8_lossy(line);
@@ -174,7 +177,7 @@ impl QueueLog {
         {
             return Err(SkipReason::BadId);
         }
-        file.has_other_letters |= !row.queue.is_ascii() || !row.agent.is_ascii();
+        file.has_non_ascii |= !row.queue.is_ascii() || !row.agent.is_ascii();
         let (call, is_new) = self.calls.number(row.call);
         if is_new {
             self.arrivals.push(local_time::arrival(row.call));
@@ -211,7 +214,7 @@ impl QueueLog {
             skipped: self.skipped,
             first_skipped: self.first_skipped,
             queue_log: Some(summary),
-            ..requests::log(&visits, &starts, &calls, &queues, &agents)
+            ..requests::build_log(&visits, &starts, &calls, &queues, &agents)
         }
     }
 }
@@ -222,7 +225,7 @@ fn is_placeholder_name(name: &str) -> bool {
 }
 
 /// Returns the possible decodings of the name in a non-UTF-8 line.
-fn names(form: &mut Form, line: &[u8]) -> Vec<String> {
+fn name_decodings(form: &mut LogFormat, line: &[u8]) -> Vec<String> {
     let name = |row: Row<'_>| {
         let name = if row.agent.is_ascii() { row.queue } else { row.agent };
         // The name will be printed to a terminal.

@@ -19,26 +19,26 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use admin_tui::names;
 
-use super::super::{Call, CallLog, Ending, Span};
-use super::events::Leaving;
-use super::visits::{Outcome, Visit};
+use super::super::{Call, CallEnding, CallLog, Span};
+use super::events::ExitReason;
+use super::visits::{Outcome, QueueVisit};
 
 /// Builds the log from the visits that have an entry, sorted by call and time. `starts` holds the
 /// sorted Asterisk start times.
-pub(super) fn log(
-    visits: &[Visit],
+pub(super) fn build_log(
+    visits: &[QueueVisit],
     starts: &[i64],
     call_names: &[Box<str>],
     queue_names: &[Box<str>],
     agent_names: &[Box<str>],
 ) -> CallLog {
-    let queues = named(queue_names, "queue", str::to_owned, |id| QueueId::new(id).ok());
+    let queues = ids_and_labels(queue_names, "queue", str::to_owned, |id| QueueId::new(id).ok());
     // Names with the same phone number are one agent, as in a `centre.toml` imported from the same
     // Asterisk.
     let agent_key = |name: &str| language::fold(names::number(name));
-    let agents = named(agent_names, "agent", agent_key, |id| AgentId::new(id).ok());
+    let agents = ids_and_labels(agent_names, "agent", agent_key, |id| AgentId::new(id).ok());
     let typical = median_talk_times(visits, queues.len());
-    let end_of = |visit: &Visit, talked: Option<u32>| {
+    let end_of = |visit: &QueueVisit, talked: Option<u32>| {
         let answered = visit.left();
         let usual = answered + i64::from(talked.unwrap_or(typical[visit.queue as usize]));
         let start = starts.get(starts.partition_point(|start| *start < answered));
@@ -50,25 +50,25 @@ pub(super) fn log(
     let mut calls = Vec::new();
     for visits in visits.chunk_by(|a, b| a.call == b.call) {
         let mut number = 0;
-        let mut first: Option<&Visit> = None;
+        let mut first: Option<&QueueVisit> = None;
         for (at, visit) in visits.iter().enumerate() {
-            let begun = *first.get_or_insert(visit);
+            let first_visit = *first.get_or_insert(visit);
             let next = visits.get(at + 1);
             let ending = match visit.outcome {
                 Outcome::Answered { agent, talked } => {
                     let end = at_second(end_of(visit, talked));
-                    Ending::Answered {
+                    CallEnding::Answered {
                         server: agent.map(|agent| agents[agent as usize].0.clone()),
                         service: Some(Span { start: at_second(visit.left()), end }),
                     }
                 }
-                Outcome::Left(Leaving::ByKey)
+                Outcome::Left(ExitReason::ByKey)
                     if next.is_some_and(|next| next.queue != visit.queue) =>
                 {
-                    Ending::HungUp
+                    CallEnding::Abandoned
                 }
                 _ if next.is_some() => continue,
-                Outcome::Left(_) => Ending::HungUp,
+                Outcome::Left(_) => CallEnding::Abandoned,
                 Outcome::Unknown => continue,
             };
             first = None;
@@ -77,12 +77,12 @@ pub(super) fn log(
             let id = if number == 1 { name.to_string() } else { format!("{name}-{number}") };
             // Cannot fail: the id was validated when its line was read.
             let Ok(id) = ContactId::new(&id) else { continue };
-            let arrival = at_second(begun.entered);
+            let arrival = at_second(first_visit.entered);
             calls.push(Call {
                 id,
                 priority: Priority::default(),
-                queue: queues[begun.queue as usize].0.clone(),
-                asked: arrival,
+                queue: queues[first_visit.queue as usize].0.clone(),
+                left_ivr: arrival,
                 queued: Some(Span { start: arrival, end: at_second(visit.left()) }),
                 ending,
             });
@@ -92,7 +92,7 @@ pub(super) fn log(
     calls.sort_by_key(Call::arrival);
     let used: HashSet<_> = calls.iter().map(|call| call.queue.clone()).collect();
     CallLog {
-        day_begins: quietest_hour(&calls),
+        day_start: quietest_hour(&calls),
         calls,
         agents: agents.into_iter().collect(),
         queues: queues.into_iter().filter(|(id, _)| used.contains(id)).collect(),
@@ -119,7 +119,7 @@ fn at_second(seconds: i64) -> LogTime {
 
 /// Returns an id and label for each name. `key` maps all names of one agent or queue to the same
 /// string.
-fn named<T>(
+fn ids_and_labels<T>(
     names: &[Box<str>],
     kind: &str,
     key: impl Fn(&str) -> String,
@@ -138,16 +138,16 @@ fn named<T>(
 }
 
 /// Returns each queue's median talk time in seconds, or 0 if none is known.
-fn median_talk_times(visits: &[Visit], queues: usize) -> Vec<u32> {
-    let mut talks = vec![Vec::new(); queues];
+fn median_talk_times(visits: &[QueueVisit], queues: usize) -> Vec<u32> {
+    let mut talk_times = vec![Vec::new(); queues];
     for visit in visits {
         if let Outcome::Answered { talked: Some(talked), .. } = visit.outcome {
-            talks[visit.queue as usize].push(talked);
+            talk_times[visit.queue as usize].push(talked);
         }
     }
-    let median = |mut talks: Vec<u32>| {
-        talks.sort_unstable();
-        talks.get(talks.len() / 2).copied().unwrap_or(0)
+    let median = |mut talk_times: Vec<u32>| {
+        talk_times.sort_unstable();
+        talk_times.get(talk_times.len() / 2).copied().unwrap_or(0)
     };
-    talks.into_iter().map(median).collect()
+    talk_times.into_iter().map(median).collect()
 }

@@ -6,8 +6,8 @@ use std::fmt;
 use language::tr;
 use serde::Serialize;
 
-use super::events::Leaving;
-use super::visits::{Outcome, Visit};
+use super::events::ExitReason;
+use super::visits::{Outcome, QueueVisit};
 
 /// The statistics of a queue log. The JSON fields are stable; zeros are omitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -72,7 +72,7 @@ pub struct AgentSummary {
 
 impl Summary {
     /// Aggregates visits. `queues` and `agents` map interned numbers to names.
-    pub(super) fn of(visits: &[Visit], queues: &[Box<str>], agents: &[Box<str>]) -> Self {
+    pub(super) fn of(visits: &[QueueVisit], queues: &[Box<str>], agents: &[Box<str>]) -> Self {
         let mut all = QueueSummary::default();
         let mut by_queue = vec![QueueSummary::default(); queues.len()];
         let mut by_agent = vec![AgentSummary::default(); agents.len()];
@@ -106,7 +106,7 @@ impl Summary {
 }
 
 impl QueueSummary {
-    fn count(&mut self, visit: &Visit) {
+    fn count(&mut self, visit: &QueueVisit) {
         if !visit.has_entry {
             self.entered_before += 1;
             return;
@@ -115,10 +115,10 @@ impl QueueSummary {
         self.waiting_s += u64::from(visit.waited);
         match visit.outcome {
             Outcome::Unknown => self.no_end += 1,
-            Outcome::Left(Leaving::HungUp) => self.abandoned += 1,
-            Outcome::Left(Leaving::TimedOut) => self.timed_out += 1,
-            Outcome::Left(Leaving::ByKey) => self.left_by_key += 1,
-            Outcome::Left(Leaving::Empty) => self.left_empty += 1,
+            Outcome::Left(ExitReason::Abandoned) => self.abandoned += 1,
+            Outcome::Left(ExitReason::TimedOut) => self.timed_out += 1,
+            Outcome::Left(ExitReason::ByKey) => self.left_by_key += 1,
+            Outcome::Left(ExitReason::Empty) => self.left_empty += 1,
             Outcome::Answered { talked, .. } => {
                 self.answered += 1;
                 self.answered_without_end += u64::from(talked.is_none());

@@ -10,7 +10,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::Value;
 
-use super::super::{Call, CallLog, CallLogError, Ending, SkipReason};
+use super::super::{Call, CallEnding, CallLog, CallLogError, SkipReason};
 use super::*;
 use crate::replay::files::read_log;
 
@@ -25,7 +25,7 @@ const OLD_TRUTH: &str = include_str!("examples/truth-queue_log.old.json");
 fn read_all(files: &[&[u8]]) -> Result<CallLog, CallLogError> {
     let mut log = QueueLog::default();
     for file in files {
-        log.read(*file, Form::of(file, None)?.expect("a queue log"), None)?;
+        log.read(*file, LogFormat::of(file, None)?.expect("a queue log"), None)?;
     }
     Ok(log.finish())
 }
@@ -88,7 +88,7 @@ fn expected_requests(call: &Value) -> Vec<Request> {
     let mut requests = Vec::new();
     let mut first = None;
     for (at, visit) in visits.iter().enumerate() {
-        let begun: &Value = first.get_or_insert(visit);
+        let first_visit: &Value = first.get_or_insert(visit);
         let next = visits.get(at + 1);
         let is_over = match visit["how"].as_str().expect("the call's outcome") {
             "answered" => true,
@@ -98,8 +98,8 @@ fn expected_requests(call: &Value) -> Vec<Request> {
         };
         if is_over {
             requests.push(Request {
-                queue: begun["queue"].as_str().expect("a queue").to_owned(),
-                entered: seconds(&begun["enter"]),
+                queue: first_visit["queue"].as_str().expect("a queue").to_owned(),
+                entered: seconds(&first_visit["enter"]),
                 left: seconds(&visit["enter"]) + seconds(&visit["wait"]),
                 agent: visit["agent"].as_str().map(|agent| names::number(agent).to_owned()),
                 talked: visit["talk"].as_u64(),
@@ -119,7 +119,7 @@ fn requests_of(log: &CallLog, id: &str) -> Vec<Request> {
         entered: call.arrival().0 / 1_000,
         left: call.wait_end().0 / 1_000,
         agent: match &call.ending {
-            Ending::Answered { server: Some(id), .. } => {
+            CallEnding::Answered { server: Some(id), .. } => {
                 Some(names::number(log.agents[id].as_str()).to_owned())
             }
             _ => None,
@@ -138,7 +138,7 @@ fn summary_matches_ground_truth() {
 
 #[test]
 fn real_logs_match_ground_truth() {
-    let Some(folder) = env::var_os("QUORUMCALL_ASTERISK_LOGS") else {
+    let Some(dir) = env::var_os("QUORUMCALL_ASTERISK_LOGS") else {
         // The harness captures `eprintln` output of passing tests.
         let why = "QUORUMCALL_ASTERISK_LOGS names no folder with queue logs and truth-FILE.json";
         let _ = writeln!(std::io::stderr(), "skipped: {why}");
@@ -146,15 +146,15 @@ fn real_logs_match_ground_truth() {
     };
     let mut logs = 0;
     for entry in
-        fs::read_dir(&folder).expect("the directory named by QUORUMCALL_ASTERISK_LOGS is readable")
+        fs::read_dir(&dir).expect("the directory named by QUORUMCALL_ASTERISK_LOGS is readable")
     {
         let name = entry.expect("an entry").file_name().into_string().expect("UTF-8");
         let Some(file) = name.strip_prefix("truth-queue_log").and_then(|f| f.strip_suffix(".json"))
         else {
             continue;
         };
-        let truth = truth(&fs::read_to_string(Path::new(&folder).join(&name)).expect("a truth"));
-        let log = Path::new(&folder).join(format!("queue_log{file}"));
+        let truth = truth(&fs::read_to_string(Path::new(&dir).join(&name)).expect("a truth"));
+        let log = Path::new(&dir).join(format!("queue_log{file}"));
         let log = read_log(&[log], None).expect("a queue log");
         assert_eq!(summary(&log), truth["summary"], "{name}");
         for call in truth["each_call"].as_array().expect("calls") {
@@ -168,7 +168,7 @@ fn real_logs_match_ground_truth() {
         }
         logs += 1;
     }
-    assert!(logs > 0, "{folder:?} has no truth-queue_log….json");
+    assert!(logs > 0, "{dir:?} has no truth-queue_log….json");
 }
 
 #[test]
@@ -181,8 +181,8 @@ fn visits_across_queues_form_one_request() {
         .map(|call| {
             let (_, id) = call.id.as_str().rsplit_once('.').expect("the id of a call");
             let server = match &call.ending {
-                Ending::Answered { server, .. } => server.as_ref().map_or("", |id| id.as_str()),
-                Ending::HungUp => "-",
+                CallEnding::Answered { server, .. } => server.as_ref().map_or("", |id| id.as_str()),
+                CallEnding::Abandoned => "-",
             };
             (id, call.queue.as_str(), seconds(call), server)
         })
@@ -256,7 +256,7 @@ fn encoding_is_detected_or_must_be_specified() {
     let error = read_all(&[&old]).expect_err("ambiguous input is rejected").to_string();
     let expected = "the name on line 16 is not UTF-8; it may be Відділ оплати (windows-1251) or ";
     assert!(error.starts_with(expected), "{error}");
-    let form = Form::of(&old, Some(WINDOWS_1251)).expect("text").expect("a queue log");
+    let form = LogFormat::of(&old, Some(WINDOWS_1251)).expect("text").expect("a queue log");
     let mut log = QueueLog::default();
     log.read(&*old, form, Some(WINDOWS_1251)).expect("a queue log");
     assert_eq!(content(log.finish()), clean);
@@ -324,7 +324,7 @@ proptest! {
         let header = "time,callid,queuename,agent,event,data1,data2,data3,data4,data5";
         let text = if is_table { table(LOG, ",", header) } else { LOG.to_owned() };
         let mut bytes = text.into_bytes();
-        let form = Form::of(&bytes, None).expect("text").expect("a queue log");
+        let form = LogFormat::of(&bytes, None).expect("text").expect("a queue log");
         for (at, byte, kind) in wounds {
             let at = at.index(bytes.len());
             match kind {

@@ -9,11 +9,11 @@
 
 use std::collections::HashMap;
 
-use super::events::{Event, Kind, Leaving};
+use super::events::{Event, EventKind, ExitReason};
 
 /// One entry into one queue. The call, queue and agent are interned names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Visit {
+pub(super) struct QueueVisit {
     pub call: u32,
     /// Seconds since the Unix epoch.
     pub entered: i64,
@@ -29,7 +29,7 @@ pub(super) struct Visit {
 pub(super) enum Outcome {
     /// Not recorded in the log.
     Unknown,
-    Left(Leaving),
+    Left(ExitReason),
     Answered {
         agent: Option<u32>,
         /// Talk time in seconds. `None` if the log has no end event.
@@ -37,7 +37,7 @@ pub(super) enum Outcome {
     },
 }
 
-impl Visit {
+impl QueueVisit {
     /// Returns when the wait ended, in seconds since the Unix epoch.
     pub(super) fn left(&self) -> i64 {
         self.entered + i64::from(self.waited)
@@ -45,10 +45,10 @@ impl Visit {
 }
 
 /// Builds visits from sorted events, ordered by call and time.
-pub(super) fn visits(events: &[Event]) -> Vec<Visit> {
+pub(super) fn visits(events: &[Event]) -> Vec<QueueVisit> {
     let mut visits = Vec::new();
     for events in events.chunk_by(|a, b| (a.call, a.queue) == (b.call, b.queue)) {
-        let mut current: Option<Visit> = None;
+        let mut current: Option<QueueVisit> = None;
         for events in events.chunk_by(|a, b| a.time == b.time) {
             let mut rest = by_kind(events);
             while let Some(kind) = order(current).into_iter().find(|kind| !rest[*kind].is_empty())
@@ -65,16 +65,16 @@ pub(super) fn visits(events: &[Event]) -> Vec<Visit> {
     visits
 }
 
-/// Partitions events by kind, in the order of [`Kind`].
+/// Partitions events by kind, in the order of [`EventKind`].
 fn by_kind(events: &[Event]) -> [&[Event]; 4] {
-    let (entries, rest) = events.split_at(events.partition_point(|e| e.kind < Kind::Answer));
-    let (answers, rest) = rest.split_at(rest.partition_point(|e| e.kind == Kind::Answer));
-    let (leaves, ends) = rest.split_at(rest.partition_point(|e| e.kind < Kind::End));
+    let (entries, rest) = events.split_at(events.partition_point(|e| e.kind < EventKind::Answer));
+    let (answers, rest) = rest.split_at(rest.partition_point(|e| e.kind == EventKind::Answer));
+    let (leaves, ends) = rest.split_at(rest.partition_point(|e| e.kind < EventKind::End));
     [entries, answers, leaves, ends]
 }
 
 /// Returns the order in which to apply event kinds, given the visit's state.
-fn order(current: Option<Visit>) -> [usize; 4] {
+fn order(current: Option<QueueVisit>) -> [usize; 4] {
     let (entry, answer, leave, end) = (0, 1, 2, 3);
     match current.map(|visit| visit.outcome) {
         Some(Outcome::Unknown) => [answer, leave, end, entry],
@@ -85,46 +85,53 @@ fn order(current: Option<Visit>) -> [usize; 4] {
 
 /// Applies an event and returns the current visit. If the event begins a new visit, the previous
 /// one is pushed to `visits`.
-fn apply_event(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -> Option<Visit> {
+fn apply_event(
+    current: Option<QueueVisit>,
+    event: &Event,
+    visits: &mut Vec<QueueVisit>,
+) -> Option<QueueVisit> {
     let passed = |from: i64| u32::try_from(event.time - from).unwrap_or(0);
     // Starts a new visit for an event that does not fit the current one.
     let mut begin = |waited: Option<u32>, talked: Option<u32>| {
         visits.extend(current);
         let before = i64::from(waited.unwrap_or(0)) + i64::from(talked.unwrap_or(0));
-        Visit {
+        QueueVisit {
             call: event.call,
             queue: event.queue,
             entered: event.time - before,
             waited: waited.unwrap_or(0),
             outcome: Outcome::Unknown,
-            has_entry: event.kind == Kind::Entry,
+            has_entry: event.kind == EventKind::Entry,
         }
     };
     let waiting = current.filter(|visit| visit.outcome == Outcome::Unknown);
-    let waited = |visit: &Visit| event.waited.unwrap_or_else(|| passed(visit.entered));
+    let waited = |visit: &QueueVisit| event.waited.unwrap_or_else(|| passed(visit.entered));
     let agent = event.agent;
     Some(match event.kind {
-        Kind::Entry => begin(None, None),
-        Kind::Answer => {
+        EventKind::Entry => begin(None, None),
+        EventKind::Answer => {
             let visit = waiting.unwrap_or_else(|| begin(event.waited, None));
             let outcome = Outcome::Answered { agent, talked: None };
-            Visit { waited: waited(&visit), outcome, ..visit }
+            QueueVisit { waited: waited(&visit), outcome, ..visit }
         }
-        Kind::Leave(how) => {
+        EventKind::Leave(how) => {
             let visit = waiting.unwrap_or_else(|| begin(event.waited, None));
-            Visit { waited: waited(&visit), outcome: Outcome::Left(how), ..visit }
+            QueueVisit { waited: waited(&visit), outcome: Outcome::Left(how), ..visit }
         }
-        Kind::End => match current {
+        EventKind::End => match current {
             Some(visit) => match visit.outcome {
                 Outcome::Answered { agent, talked: None } => {
                     let talked = event.talked.unwrap_or_else(|| passed(visit.left()));
-                    Visit { outcome: Outcome::Answered { agent, talked: Some(talked) }, ..visit }
+                    QueueVisit {
+                        outcome: Outcome::Answered { agent, talked: Some(talked) },
+                        ..visit
+                    }
                 }
                 // The answer event is missing.
                 Outcome::Unknown => {
                     let talked = Some(event.talked.unwrap_or(0));
                     let waited = event.waited.unwrap_or(0);
-                    Visit { waited, outcome: Outcome::Answered { agent, talked }, ..visit }
+                    QueueVisit { waited, outcome: Outcome::Answered { agent, talked }, ..visit }
                 }
                 // Old releases log the end twice after some transfers.
                 _ => visit,
@@ -132,14 +139,14 @@ fn apply_event(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -
             None => {
                 let talked = Some(event.talked.unwrap_or(0));
                 let visit = begin(event.waited, talked);
-                Visit { outcome: Outcome::Answered { agent, talked }, ..visit }
+                QueueVisit { outcome: Outcome::Answered { agent, talked }, ..visit }
             }
         },
     })
 }
 
 /// Merges each visit that lacks an entry into the unfinished visit that began when its wait did.
-fn merge_split_visits(visits: &mut Vec<Visit>) {
+fn merge_split_visits(visits: &mut Vec<QueueVisit>) {
     if visits.iter().all(|visit| visit.has_entry) {
         return;
     }
@@ -158,7 +165,7 @@ fn merge_split_visits(visits: &mut Vec<Visit>) {
         let times = [end.entered, end.entered - 1, end.entered + 1];
         let entry = times.iter().find_map(|time| open.get_mut(&(end.queue, *time))?.pop());
         if let Some(entry) = entry {
-            visits[entry] = Visit { entered: visits[entry].entered, has_entry: true, ..end };
+            visits[entry] = QueueVisit { entered: visits[entry].entered, has_entry: true, ..end };
             visits[at].outcome = Outcome::Unknown;
         }
     }

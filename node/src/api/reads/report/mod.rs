@@ -1,6 +1,6 @@
 //! Historical reports.
 
-mod adding;
+mod aggregation;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -14,22 +14,23 @@ use acd::ids::{AgentId, PrincipalId, QueueId, SiteId};
 use acd::limits::{INTERVAL, REPORT_ROWS_MAX};
 use acd::metrics::{OutgoingCounters, QueueCounters, interval_start};
 use acd::record::Record;
-use acd::report::{AgentTime, RepeatCounters, Row, Scale, Subject};
+use acd::report::{AgentTime, RepeatCounters, ReportSpec, Row, Subject};
 use acd::time::{LogTime, Millis};
 use hours::{TimeOutOfRange, Zone, day_starts, part_starts, week_starts};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use self::adding::{
-    AggregationError, Asked, Earlier, RepeatsQuery, aggregate_with_comparison, days_later,
+use self::aggregation::{
+    AggregationError, ComparisonPeriod, RepeatsQuery, ReportInputs, aggregate_with_comparison,
+    days_later,
 };
-use super::states::current_state_record;
+use super::state_history::current_state_record;
 use super::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
-use crate::api::lacking::unreadable;
-use crate::api::sight::{VisibleScope, has_queue};
+use crate::api::missing_records::unreadable_error;
+use crate::api::visibility::{VisibleScope, has_queue};
 use crate::leader::time_zone;
-use crate::storage::records::{Forgotten, LoggedRecord, RecordStore};
+use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 
 const DAY: Millis = Millis::days(1);
 const HALF_HOUR: Millis = Millis::minutes(30);
@@ -71,13 +72,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let why = format!("the comparison period must be 1 to {DAYS_MAX} days earlier");
             return Err(Status::invalid_argument(why));
         }
-        let within = request.repeat_days.map(repeats_within).transpose()?;
+        let within = request.repeat_days.map(repeat_window).transpose()?;
         if within.is_some() && subject != Subject::Queue {
             return Err(Status::invalid_argument("repeat contacts are reported for queues only"));
         }
         // Run one report at a time, since each occupies a CPU for seconds. Dashboards use separate
         // permits.
-        let turn = RT::timeout(PERMIT_TIMEOUT, self.reports.clone().acquire_owned()).await;
+        let turn = RT::timeout(PERMIT_TIMEOUT, self.report_permits.clone().acquire_owned()).await;
         let busy = || Status::unavailable("this node is busy generating another report; try again");
         let turn = turn.map_err(|_| busy())?.map_err(|_| busy())?;
         let (from, to) = (LogTime(request.from_ms), request.to_ms.map(LogTime));
@@ -85,27 +86,29 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let end = to.filter(|to| within.is_none() && to.0 <= self.node.now().0 + DAY.0);
         let end = end.map_or(LogTime(u64::MAX), |to| expand_to_quarters(&(to..to)).end);
         let is_partial = self.is_incomplete_before(end);
-        let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
-            let now = centre.now().plus(Millis(1));
-            let time = expand_to_quarters(&(from..to.unwrap_or(now).min(now)));
-            if time.end.since(time.start).0 > DAYS_MAX * DAY.0 {
-                let why = format!("a report can cover at most {DAYS_MAX} days");
-                return Err(Status::invalid_argument(why));
-            }
-            let scale = Scale { every, channel, ..Scale::default() };
-            let earlier = earlier_days.map(|days| earlier(centre, subject, &time, &scale, days));
-            let earlier = earlier.transpose()?;
-            let scale = with_days(centre, &time, scale)?;
-            let asked = asked(centre, subject, time, scale);
-            let repeats = within.map(|within| {
-                let first = earlier.as_ref().map_or(asked.time.start, |e| e.asked.time.start);
-                repeats_query(centre, within, first)
+        let taken =
+            self.read_state(Viewer::Caller(caller), request.linearizable, |centre, scope| {
+                let now = centre.now().plus(Millis(1));
+                let time = expand_to_quarters(&(from..to.unwrap_or(now).min(now)));
+                if time.end.since(time.start).0 > DAYS_MAX * DAY.0 {
+                    let why = format!("a report can cover at most {DAYS_MAX} days");
+                    return Err(Status::invalid_argument(why));
+                }
+                let scale = ReportSpec { every, channel, ..ReportSpec::default() };
+                let earlier = earlier_days
+                    .map(|days| comparison_period(centre, subject, &time, &scale, days));
+                let earlier = earlier.transpose()?;
+                let scale = with_days(centre, &time, scale)?;
+                let inputs = report_inputs(centre, subject, time, scale);
+                let repeats = within.map(|within| {
+                    let first = earlier.as_ref().map_or(inputs.time.start, |e| e.asked.time.start);
+                    repeats_query(centre, within, first)
+                });
+                Ok((inputs, earlier, repeats.transpose()?, scope.clone()))
             });
-            Ok((asked, earlier, repeats.transpose()?, scope.clone()))
-        });
-        let (freshness, (asked, earlier, repeats, scope)) = taken.await?;
+        let (freshness, (inputs, earlier, repeats, scope)) = taken.await?;
         let (records, state) = (self.records.clone(), self.node.state().clone());
-        let sight = VisibleScope::new(&scope, &state);
+        let visible_scope = VisibleScope::new(&scope, &state);
         // Dropped with this future, so that the work stops if the client disconnects.
         let call = Arc::new(());
         let is_wanted = Arc::downgrade(&call);
@@ -114,13 +117,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let recent = state.recent_records();
             let is_wanted = || is_wanted.strong_count() > 0;
             let added =
-                aggregate_with_comparison(&records, &recent, asked, earlier, repeats, is_wanted);
+                aggregate_with_comparison(&records, &recent, inputs, earlier, repeats, is_wanted);
             drop(turn);
             added
         });
         let added = added.await.map_err(|error| Status::internal(error.to_string()))?;
         drop(call);
-        let (report, incomplete) = added.map_err(uncounted)?;
+        let (report, incomplete) = added.map_err(aggregation_status)?;
         if report.has_too_many_rows() {
             let why = format!(
                 "the report would have more than {REPORT_ROWS_MAX} rows: use a longer interval"
@@ -128,7 +131,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             return Err(Status::invalid_argument(why));
         }
         let rows = report.into_rows().into_iter();
-        let rows = rows.filter(|((_, id), _)| is_seen(&sight, subject, id));
+        let rows = rows.filter(|((_, id), _)| is_in_scope(&visible_scope, subject, id));
         let rows = rows.map(|((from, id), row)| to_wire(from, id, row));
         let (rows, incomplete) = (rows.collect(), incomplete || is_partial);
         Ok(api::GetReportResponse { freshness: Some(freshness), rows, incomplete })
@@ -137,46 +140,46 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
 /// Returns whether the row for a queue, agent or site is in scope. An agent's row covers all of the
 /// agent's queues.
-fn is_seen(sight: &VisibleScope, subject: Subject, id: &str) -> bool {
+fn is_in_scope(visible_scope: &VisibleScope, subject: Subject, id: &str) -> bool {
     match subject {
-        Subject::Queue => has_queue(sight.scope(), id),
-        Subject::Agent => AgentId::new(id).is_ok_and(|agent| sight.leads(&agent)),
-        Subject::Site => SiteId::new(id).is_ok_and(|site| sight.scope().has_site(&site)),
+        Subject::Queue => has_queue(visible_scope.scope(), id),
+        Subject::Agent => AgentId::new(id).is_ok_and(|agent| visible_scope.has_agent_fully(&agent)),
+        Subject::Site => SiteId::new(id).is_ok_and(|site| visible_scope.scope().has_site(&site)),
     }
 }
 
 /// The inputs for today's agent counters, which are aggregated on a blocking thread.
-pub(in crate::api) struct AgentsToday(Asked);
+pub(in crate::api) struct AgentsToday(ReportInputs);
 
 impl AgentsToday {
     pub(in crate::api) fn of(centre: &Centre) -> Self {
         let now = centre.now();
         let time = expand_to_quarters(&(centre.settings().day_start(now)..now.plus(Millis(1))));
-        Self(asked(centre, Subject::Agent, time, Scale::default()))
+        Self(report_inputs(centre, Subject::Agent, time, ReportSpec::default()))
     }
 
     /// Returns each agent's row by id, and whether records may be missing.
-    pub(in crate::api) fn add_up(
+    pub(in crate::api) fn aggregate(
         self,
         records: &RecordStore,
         recent: &[Arc<LoggedRecord>],
     ) -> Result<(BTreeMap<String, Row>, bool), Status> {
         let added = aggregate_with_comparison(records, recent, self.0, None, None, || true);
-        let (report, incomplete) = added.map_err(uncounted)?;
+        let (report, incomplete) = added.map_err(aggregation_status)?;
         let rows = report.into_rows().into_iter().map(|((_, id), row)| (id, row));
         Ok((rows.collect(), incomplete))
     }
 }
 
-fn uncounted(why: AggregationError) -> Status {
+fn aggregation_status(why: AggregationError) -> Status {
     match why {
-        AggregationError::Unreadable(error) => unreadable(&error),
+        AggregationError::Unreadable(error) => unreadable_error(&error),
         AggregationError::TooManyCustomers => Status::invalid_argument(why.to_string()),
     }
 }
 
 /// Validates a repeat-contact window given in days.
-pub(super) fn repeats_within(days: u32) -> Result<Millis, Status> {
+pub(super) fn repeat_window(days: u32) -> Result<Millis, Status> {
     if days == 0 || days > REPEAT_DAYS_MAX {
         let why = format!("the repeat contact window must be 1 to {REPEAT_DAYS_MAX} days");
         return Err(Status::invalid_argument(why));
@@ -185,34 +188,34 @@ pub(super) fn repeats_within(days: u32) -> Result<Millis, Status> {
 }
 
 /// Builds the inputs for counting repeat contacts in a report that starts at `first`.
-fn repeats_query(centre: &Centre, within: Millis, first: LogTime) -> Result<RepeatsQuery, Status> {
+fn repeats_query(centre: &Centre, window: Millis, first: LogTime) -> Result<RepeatsQuery, Status> {
     let now = centre.now();
-    if let Some(kept) = centre.retention().contacts
-        && now.since(first).0.saturating_add(within.0) > kept.0
+    if let Some(retention) = centre.retention().contacts
+        && now.since(first).0.saturating_add(window.0) > retention.0
     {
-        let days = kept.0 / DAY.0;
+        let days = retention.0 / DAY.0;
         let why = format!(
             "repeat contacts are computed from contact records, which are retained for {days} \
              days: request a more recent period"
         );
         return Err(Status::invalid_argument(why));
     }
-    Ok(RepeatsQuery { within, now, forgotten: Forgotten::by(centre) })
+    Ok(RepeatsQuery { window, now, forgotten: ErasedCustomers::by(centre) })
 }
 
 /// Builds the inputs for the comparison period, `days` earlier.
-fn earlier(
+fn comparison_period(
     centre: &Centre,
     subject: Subject,
     time: &Range<LogTime>,
-    scale: &Scale,
+    scale: &ReportSpec,
     days: u32,
-) -> Result<Earlier, Status> {
+) -> Result<ComparisonPeriod, Status> {
     let (days, zone) = (days as i32, zone_of(centre)?);
     let before = |at| days_later(zone.as_ref(), at, -days);
     let time = expand_to_quarters(&(before(time.start)..before(time.end)));
     let scale = with_days(centre, &time, scale.clone())?;
-    Ok(Earlier { asked: asked(centre, subject, time, scale), days, zone })
+    Ok(ComparisonPeriod { asked: report_inputs(centre, subject, time, scale), days, zone })
 }
 
 /// Returns the time zone of the reporting days, or `None` if none is configured.
@@ -225,14 +228,20 @@ fn zone_of(centre: &Centre) -> Result<Option<Zone>, Status> {
 
 /// Adds the centre's reporting days to `scale`, and the week or part-day boundaries of its
 /// intervals.
-fn with_days(centre: &Centre, time: &Range<LogTime>, scale: Scale) -> Result<Scale, Status> {
-    let scale = Scale { settings: centre.settings().clone(), ..scale };
+fn with_days(
+    centre: &Centre,
+    time: &Range<LogTime>,
+    scale: ReportSpec,
+) -> Result<ReportSpec, Status> {
+    let scale = ReportSpec { settings: centre.settings().clone(), ..scale };
     // 15-minute intervals align in all time zones.
     let Some(every) = scale.every.filter(|every| *every > INTERVAL) else { return Ok(scale) };
     let zone = zone_of(centre)?;
     let dated = match &zone {
         Some(zone) => with_local_boundaries(zone, time, every, scale),
-        None if every == WEEK => weeks(&scale.settings, time).map(|weeks| Scale { weeks, ..scale }),
+        None if every == WEEK => {
+            explicit_week_starts(&scale.settings, time).map(|weeks| ReportSpec { weeks, ..scale })
+        }
         None => Ok(scale),
     };
     dated.map_err(|error| Status::invalid_argument(error.to_string()))
@@ -243,8 +252,8 @@ fn with_local_boundaries(
     zone: &Zone,
     time: &Range<LogTime>,
     every: Millis,
-    mut scale: Scale,
-) -> Result<Scale, TimeOutOfRange> {
+    mut scale: ReportSpec,
+) -> Result<ReportSpec, TimeOutOfRange> {
     // The settings list day starts only from yesterday onwards.
     scale.settings.day_starts = day_starts(zone, time.start)?;
     if every == WEEK {
@@ -258,7 +267,12 @@ fn with_local_boundaries(
 }
 
 /// Builds the inputs of a report. `scale` must already contain its reporting days.
-fn asked(centre: &Centre, subject: Subject, time: Range<LogTime>, scale: Scale) -> Asked {
+fn report_inputs(
+    centre: &Centre,
+    subject: Subject,
+    time: Range<LogTime>,
+    scale: ReportSpec,
+) -> ReportInputs {
     let ended = centre.now();
     let states = centre.tables().agents().filter_map(|agent| current_state_record(agent, ended));
     let states = states.map(|state| Record::Agent(Box::new(state))).collect();
@@ -268,8 +282,16 @@ fn asked(centre: &Centre, subject: Subject, time: Range<LogTime>, scale: Scale) 
         (time != AgentTime::default()).then(|| (agent.id().clone(), time))
     };
     let times = centre.tables().agents().filter_map(spent).collect();
-    let scale = Scale { targets: targets(centre), ..scale };
-    Asked { subject, time, scale, states, times, now: ended, tally: centre.tally().clone() }
+    let scale = ReportSpec { targets: targets(centre), ..scale };
+    ReportInputs {
+        subject,
+        time,
+        scale,
+        states,
+        times,
+        now: ended,
+        pending_stats: centre.interval_stats().clone(),
+    }
 }
 
 /// Returns the current service level target of each queue.
@@ -282,7 +304,10 @@ pub(super) fn targets(centre: &Centre) -> BTreeMap<QueueId, ServiceTarget> {
 ///
 /// Such days have no weekday, so the weekday is taken at noon UTC, which falls on the same day in
 /// nearly all countries.
-fn weeks(settings: &Settings, time: &Range<LogTime>) -> Result<Vec<LogTime>, TimeOutOfRange> {
+fn explicit_week_starts(
+    settings: &Settings,
+    time: &Range<LogTime>,
+) -> Result<Vec<LogTime>, TimeOutOfRange> {
     let around = LogTime(time.start.0.saturating_sub(DAY.0))..time.end.plus(DAY);
     let mondays = week_starts(&Zone::utc(), &around)?.into_iter();
     Ok(mondays.map(|monday| settings.day_start(monday.plus(Millis::hours(12)))).collect())
@@ -359,7 +384,7 @@ mod tests {
     #[test]
     fn invalid_time_zone_fails_reports_that_need_days() {
         let days = |zone, start, every| {
-            let (centre, scale) = (centre_in(zone), Scale { every, ..Scale::default() });
+            let (centre, scale) = (centre_in(zone), ReportSpec { every, ..ReportSpec::default() });
             with_days(&centre, &(LogTime(start)..LogTime(start)), scale)
         };
         for every in [None, Some(INTERVAL)] {
@@ -394,7 +419,7 @@ mod tests {
                 }));
                 for minutes in [15, 30, 45, 60, 90, 120, 180, 240, 360, 480, 720] {
                     let every = Millis::minutes(minutes);
-                    let scale = Scale { every: Some(every), ..Scale::default() };
+                    let scale = ReportSpec { every: Some(every), ..ReportSpec::default() };
                     let scale = with_days(&centre, &time, scale).unwrap();
                     let mut report = Report::new(Subject::Agent, time.clone(), scale);
                     report.add(&ready);

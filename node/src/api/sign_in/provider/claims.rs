@@ -12,7 +12,7 @@ use data_encoding::BASE64URL_NOPAD;
 use hyper::StatusCode;
 use serde_json::Value;
 
-use super::GOOGLE;
+use super::GOOGLE_ISSUER;
 
 /// Tolerated clock skew, in seconds.
 const CLOCK_SKEW_S: f64 = 60.0;
@@ -31,7 +31,7 @@ impl Claims {
     /// Parses and validates an ID token. The error is a human-readable message.
     ///
     /// `nonce` is the browser's nonce, or `None` when renewing an existing session.
-    pub fn read(
+    pub fn parse_id_token(
         id_token: &str,
         provider: &Provider,
         nonce: Option<&str>,
@@ -70,7 +70,8 @@ impl Claims {
         // An unmanaged Google account may use an address that its holder no longer owns. Google
         // sets `hd` for accounts managed by an organisation.
         let is_managed = text("hd").is_some() || text("email").is_some_and(is_gmail);
-        let is_by_address = text("iss") == Some(GOOGLE) && provider.person.as_str() == "email";
+        let is_by_address =
+            text("iss") == Some(GOOGLE_ISSUER) && provider.person.as_str() == "email";
         if nonce.is_some() && is_by_address && !is_managed {
             return Err("this Google account is not managed by an organisation".to_owned());
         }
@@ -200,7 +201,7 @@ pub(super) mod tests {
     }
 
     /// Parses a token in which `other` overrides the default claims.
-    fn read(other: &Value) -> Result<Claims, String> {
+    fn parse_with(other: &Value) -> Result<Claims, String> {
         let mut claims = json!({
             "iss": "https://id.example", "aud": "desk", "exp": NOW_MS / 1_000 + 60, "nonce": "n",
             "preferred_username": "Olena@Example.com", "groups": ["leads", "canteen"],
@@ -209,7 +210,7 @@ pub(super) mod tests {
             claims[name] = value.clone();
         }
         let token = format!("e30.{}.c2ln", BASE64URL_NOPAD.encode(claims.to_string().as_bytes()));
-        Claims::read(&token, &provider(), Some("n"), NOW_MS)
+        Claims::parse_id_token(&token, &provider(), Some("n"), NOW_MS)
     }
 
     #[test]
@@ -219,19 +220,22 @@ pub(super) mod tests {
             Claims { principal, roles, limits }
         };
         let supervisor = Roles::of(&[Role::Supervisor]);
-        assert_eq!(read(&json!({})), Ok(olena(supervisor)));
-        assert_eq!(read(&json!({ "groups": "leads" })), Ok(olena(supervisor)));
-        assert_eq!(read(&json!({ "groups": null })), Ok(olena(Roles::NONE)));
-        assert_eq!(read(&json!({ "aud": ["desk", "wiki"], "azp": "desk" })), Ok(olena(supervisor)));
+        assert_eq!(parse_with(&json!({})), Ok(olena(supervisor)));
+        assert_eq!(parse_with(&json!({ "groups": "leads" })), Ok(olena(supervisor)));
+        assert_eq!(parse_with(&json!({ "groups": null })), Ok(olena(Roles::NONE)));
+        assert_eq!(
+            parse_with(&json!({ "aud": ["desk", "wiki"], "azp": "desk" })),
+            Ok(olena(supervisor))
+        );
         let limits = vec![RoleLimit { roles: supervisor, scope: night() }];
         let limited = Claims { limits, ..olena(supervisor) };
-        assert_eq!(read(&json!({ "groups": ["night", "canteen"] })), Ok(limited));
-        assert_eq!(read(&json!({ "groups": ["night", "leads"] })), Ok(olena(supervisor)));
+        assert_eq!(parse_with(&json!({ "groups": ["night", "canteen"] })), Ok(limited));
+        assert_eq!(parse_with(&json!({ "groups": ["night", "leads"] })), Ok(olena(supervisor)));
     }
 
     #[test]
     fn foreign_expired_and_malformed_tokens_are_rejected() {
-        for (other, words) in [
+        for (other, message) in [
             (json!({ "iss": "https://id.example.net" }), "unexpected issuer"),
             (json!({ "aud": "wiki" }), "unexpected audience: wiki"),
             (json!({ "aud": ["desk", "wiki"] }), "unexpected audience: desk, wiki"),
@@ -243,27 +247,30 @@ pub(super) mod tests {
             (json!({ "preferred_username": "olena@example.net" }), "`domain`"),
             (json!({ "preferred_username": "Олена" }), "not a valid user name"),
         ] {
-            let refused = read(&other).expect_err("refused");
-            assert!(refused.contains(words), "{other}: {refused}");
+            let refused = parse_with(&other).expect_err("refused");
+            assert!(refused.contains(message), "{other}: {refused}");
         }
         for token in ["", "a.b", "a.b.c", "e30.e30.c2ln.x.y"] {
-            let refused = Claims::read(token, &provider(), None, NOW_MS).expect_err("refused");
+            let refused =
+                Claims::parse_id_token(token, &provider(), None, NOW_MS).expect_err("refused");
             assert!(refused.contains("cannot be parsed"), "{refused}");
         }
     }
 
     #[test]
     fn google_account_must_be_managed() {
-        let by_google = Provider { issuer: label(GOOGLE), person: label("email"), ..provider() };
+        let by_google =
+            Provider { issuer: label(GOOGLE_ISSUER), person: label("email"), ..provider() };
         for (email, company, is_let_in) in
             [("olena@example.com", Some("example.com"), true), ("olena@example.com", None, false)]
         {
             let claims = json!({
-                "iss": GOOGLE, "aud": "desk", "exp": NOW_MS / 1_000, "nonce": "n",
+                "iss": GOOGLE_ISSUER, "aud": "desk", "exp": NOW_MS / 1_000, "nonce": "n",
                 "email": email, "email_verified": true, "hd": company,
             });
             let claims = BASE64URL_NOPAD.encode(claims.to_string().as_bytes());
-            let read = Claims::read(&format!("e30.{claims}."), &by_google, Some("n"), NOW_MS);
+            let read =
+                Claims::parse_id_token(&format!("e30.{claims}."), &by_google, Some("n"), NOW_MS);
             assert_eq!(read.is_ok(), is_let_in, "{read:?}");
         }
     }
@@ -296,7 +303,7 @@ pub(super) mod tests {
                 "email": "olena@example.com", "email_verified": verified,
             });
             let claims = BASE64URL_NOPAD.encode(claims.to_string().as_bytes());
-            Claims::read(&format!("e30.{claims}."), &by_mail, None, NOW_MS)
+            Claims::parse_id_token(&format!("e30.{claims}."), &by_mail, None, NOW_MS)
         };
         assert!(read(json!(false)).is_err());
         assert!(read(json!(true)).is_ok());

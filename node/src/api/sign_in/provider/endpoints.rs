@@ -30,7 +30,7 @@ impl Endpoints {
     }
 
     /// Parses and validates a discovery document. The error is a human-readable message.
-    pub fn read(issuer: &str, status: StatusCode, body: &[u8]) -> Result<Self, String> {
+    pub fn parse_discovery(issuer: &str, status: StatusCode, body: &[u8]) -> Result<Self, String> {
         if status != StatusCode::OK {
             return Err(format!("{} returned {status}", Self::address(issuer)));
         }
@@ -56,20 +56,20 @@ impl Endpoints {
 }
 
 /// URL-encodes fields for a query string or form.
-pub(super) fn encode(fields: &[(&str, &str)]) -> String {
-    let field = |(name, value): &(&str, &str)| format!("{name}={}", escape(value));
+pub(super) fn encode_form(fields: &[(&str, &str)]) -> String {
+    let field = |(name, value): &(&str, &str)| format!("{name}={}", percent_encode(value));
     fields.iter().map(field).collect::<Vec<_>>().join("&")
 }
 
 /// Percent-encodes a value for a query string or form.
-pub(super) fn escape(text: &str) -> String {
+pub(super) fn percent_encode(text: &str) -> String {
     utf8_percent_encode(text, RESERVED).to_string()
 }
 
 /// Appends query parameters to a URL, which may already have some.
 pub(super) fn with_query(address: &str, fields: &[(&str, &str)]) -> String {
     let separator = if address.contains('?') { '&' } else { '?' };
-    format!("{address}{separator}{}", encode(fields))
+    format!("{address}{separator}{}", encode_form(fields))
 }
 
 #[cfg(test)]
@@ -79,7 +79,7 @@ mod tests {
     const ISSUER: &str = "https://id.example/realms/main";
 
     fn read(body: &str) -> Result<Endpoints, String> {
-        Endpoints::read(ISSUER, StatusCode::OK, body.as_bytes())
+        Endpoints::parse_discovery(ISSUER, StatusCode::OK, body.as_bytes())
     }
 
     #[test]
@@ -90,14 +90,14 @@ mod tests {
                 "token_endpoint":"{tokens}","jwks_uri":"https://id.example/keys"}}"#
             )
         };
-        let good = read(&of(ISSUER, "https://id.example/tokens")).expect("good");
-        assert_eq!(good.token_endpoint, "https://id.example/tokens");
-        assert_eq!(good.end_session_endpoint, None);
+        let valid = read(&of(ISSUER, "https://id.example/tokens")).expect("good");
+        assert_eq!(valid.token_endpoint, "https://id.example/tokens");
+        assert_eq!(valid.end_session_endpoint, None);
         let other = read(&of("https://id.example", "https://id.example/tokens")).unwrap_err();
         assert!(other.contains("names the issuer"), "{other}");
         let open = read(&of(ISSUER, "http://id.example/tokens")).unwrap_err();
         assert!(open.contains("HTTPS"), "{open}");
-        let missing = Endpoints::read(ISSUER, StatusCode::NOT_FOUND, b"").unwrap_err();
+        let missing = Endpoints::parse_discovery(ISSUER, StatusCode::NOT_FOUND, b"").unwrap_err();
         assert!(missing.contains("/realms/main/.well-known/openid-configuration"), "{missing}");
     }
 

@@ -25,7 +25,7 @@ const RESPONSE_BYTES_MAX: usize = 1 << 20;
 const HTTPS_PORT: u16 = 443;
 
 /// A request to the provider.
-pub(super) struct Question<'a> {
+pub(super) struct ProviderRequest<'a> {
     /// An HTTPS URL.
     pub to: &'a str,
     /// The form to POST, or `None` for a GET request.
@@ -35,15 +35,15 @@ pub(super) struct Question<'a> {
 }
 
 /// Sends a request through `tunnel` and returns the response, whatever its status.
-pub(super) async fn ask<S>(
+pub(super) async fn send_request<S>(
     tunnel: &mut Tunnel<S>,
     tls: Arc<ClientConfig>,
-    question: Question<'_>,
+    question: ProviderRequest<'_>,
 ) -> io::Result<(StatusCode, Bytes)>
 where
     S: Stream<Item = Result<WithProviderRequest, Status>> + Send + Unpin,
 {
-    let Question { to, form, authorization } = question;
+    let ProviderRequest { to, form, authorization } = question;
     let uri: Uri = to.parse().map_err(io::Error::other)?;
     let (Some("https"), Some(host)) = (uri.scheme_str(), uri.host()) else {
         return Err(io::Error::other(format!("{to:?} is not an HTTPS URL")));
@@ -100,10 +100,10 @@ mod tests {
     use tokio_rustls::TlsAcceptor;
 
     use super::*;
+    use crate::environment::SystemClock;
     use crate::identity;
-    use crate::seams::SystemClock;
 
-    const TOKENS: &str = "https://id.example:8443/tokens?tenant=1";
+    const TOKEN_URL: &str = "https://id.example:8443/tokens?tenant=1";
 
     fn certified() -> CertifiedKey<KeyPair> {
         generate_simple_self_signed(vec!["id.example".to_owned()]).expect("a certificate")
@@ -112,35 +112,36 @@ mod tests {
     fn trusting(one: &CertifiedKey<KeyPair>) -> Arc<ClientConfig> {
         let mut roots = RootCertStore::empty();
         roots.add(one.cert.der().clone()).expect("a valid CA certificate");
-        identity::trusting(roots, Arc::new(SystemClock)).expect("TLS")
+        identity::config_with_roots(roots, Arc::new(SystemClock)).expect("TLS")
     }
 
     /// A mock provider that supports a single TLS version.
-    struct Provider {
-        shown: CertifiedKey<KeyPair>,
-        speaks: &'static SupportedProtocolVersion,
+    struct MockProvider {
+        certificate: CertifiedKey<KeyPair>,
+        tls_version: &'static SupportedProtocolVersion,
     }
 
     /// Answers one request that ends with `end`. Returns the request, or an empty string if none
     /// arrived.
-    async fn provide(
+    async fn serve_one(
         stream: DuplexStream,
-        Provider { shown, speaks }: &Provider,
+        MockProvider { certificate, tls_version }: &MockProvider,
         end: &str,
     ) -> String {
         let config = ServerConfig::builder_with_provider(Arc::new(default_provider()));
-        let config = config.with_protocol_versions(&[*speaks]).expect("the value is supported");
-        let key = PrivatePkcs8KeyDer::from(shown.signing_key.serialize_der());
+        let config =
+            config.with_protocol_versions(&[*tls_version]).expect("the value is supported");
+        let key = PrivatePkcs8KeyDer::from(certificate.signing_key.serialize_der());
         let config = config.with_no_client_auth();
-        let config = config.with_single_cert(vec![shown.cert.der().clone()], key.into());
+        let config = config.with_single_cert(vec![certificate.cert.der().clone()], key.into());
         let acceptor = TlsAcceptor::from(Arc::new(config.expect("a certificate")));
         let Ok(mut stream) = acceptor.accept(stream).await else { return String::new() };
-        let mut asked = String::new();
-        while !asked.ends_with(end) {
+        let mut requested = String::new();
+        while !requested.ends_with(end) {
             let mut part = [0; 1_024];
             match stream.read(&mut part).await {
                 Ok(0) | Err(_) => return String::new(),
-                Ok(read) => asked.push_str(str::from_utf8(&part[..read]).expect("ASCII")),
+                Ok(read) => requested.push_str(str::from_utf8(&part[..read]).expect("ASCII")),
             }
         }
         let answer = b"HTTP/1.1 400 Bad Request\r\ncontent-length: 2\r\n\r\n{}";
@@ -148,17 +149,17 @@ mod tests {
         stream.flush().await.expect("the peer reads the data");
         // Wait for the client to close the connection.
         while let Ok(1..) = stream.read(&mut [0; 1]).await {}
-        asked
+        requested
     }
 
     /// Sends a request to a mock provider through a mock gateway.
-    async fn ask_through_a_gateway(
+    async fn request_via_gateway(
         tls: Arc<ClientConfig>,
-        asked: &Provider,
+        requested: &MockProvider,
     ) -> (io::Result<(StatusCode, Bytes)>, String) {
-        let (say, mut said) = mpsc::unbounded_channel();
-        let (hear, heard) = unbounded();
-        let hears = |message| {
+        let (sender, mut outgoing) = mpsc::unbounded_channel();
+        let (hear, incoming) = unbounded();
+        let deliver = |message| {
             // The node drops the receiver once it has the response.
             let _ = hear.unbounded_send(Ok(WithProviderRequest { message: Some(message) }));
         };
@@ -166,15 +167,16 @@ mod tests {
         let (mut from_provider, mut to_provider) = split(gateway);
         let node = async move {
             let form = Some("code=1".to_owned());
-            let question = Question { to: TOKENS, form, authorization: Some("Basic eA==".into()) };
-            ask(&mut Tunnel::new(heard, say), tls, question).await
+            let request =
+                ProviderRequest { to: TOKEN_URL, form, authorization: Some("Basic eA==".into()) };
+            send_request(&mut Tunnel::new(incoming, sender), tls, request).await
         };
         let up = async {
-            while let Some(said) = said.recv().await {
-                match said.expect("no status").message.expect("a message") {
+            while let Some(outgoing) = outgoing.recv().await {
+                match outgoing.expect("no status").message.expect("a message") {
                     Said::Connect(to) => {
                         assert_eq!((to.host.as_str(), to.port), ("id.example", 8443));
-                        hears(Heard::Connected(Connected {}));
+                        deliver(Heard::Connected(Connected {}));
                     }
                     Said::Data(data) => drop(to_provider.write_all(&data).await),
                     Said::GoTo(_) | Said::Admitted(_) => panic!("unexpected message"),
@@ -185,23 +187,24 @@ mod tests {
         let down = async {
             let mut part = [0; 1_024];
             while let Ok(read @ 1..) = from_provider.read(&mut part).await {
-                hears(Heard::Data(Bytes::copy_from_slice(&part[..read])));
+                deliver(Heard::Data(Bytes::copy_from_slice(&part[..read])));
             }
-            hears(Heard::Closed(String::new()));
+            deliver(Heard::Closed(String::new()));
         };
-        let (answer, (), (), asked) =
-            future::join4(node, up, down, provide(provider, asked, "code=1")).await;
-        (answer, asked)
+        let (answer, (), (), requested) =
+            future::join4(node, up, down, serve_one(provider, requested, "code=1")).await;
+        (answer, requested)
     }
 
     #[tokio::test]
     async fn gateway_relays_only_ciphertext() {
-        for speaks in [&TLS12, &TLS13] {
-            let provider = Provider { shown: certified(), speaks };
-            let (answer, asked) = ask_through_a_gateway(trusting(&provider.shown), &provider).await;
+        for tls_version in [&TLS12, &TLS13] {
+            let provider = MockProvider { certificate: certified(), tls_version };
+            let (answer, requested) =
+                request_via_gateway(trusting(&provider.certificate), &provider).await;
             let (status, body) = answer.expect("an answer");
             assert_eq!((status, &*body), (StatusCode::BAD_REQUEST, &b"{}"[..]));
-            assert!(asked.starts_with("POST /tokens?tenant=1 HTTP/1.1\r\n"), "{asked}");
+            assert!(requested.starts_with("POST /tokens?tenant=1 HTTP/1.1\r\n"), "{requested}");
             for header in [
                 "host: id.example:8443\r\n",
                 "content-type: application/x-www-form-urlencoded\r\n",
@@ -209,16 +212,16 @@ mod tests {
                 "content-length: 6\r\n",
                 "authorization: Basic eA==\r\n",
             ] {
-                assert!(asked.contains(header), "{header} {asked}");
+                assert!(requested.contains(header), "{header} {requested}");
             }
         }
     }
 
     #[tokio::test]
     async fn gateway_cannot_impersonate_provider() {
-        let gateway = Provider { shown: certified(), speaks: &TLS13 };
-        let (answer, asked) = ask_through_a_gateway(trusting(&certified()), &gateway).await;
+        let gateway = MockProvider { certificate: certified(), tls_version: &TLS13 };
+        let (answer, requested) = request_via_gateway(trusting(&certified()), &gateway).await;
         assert!(answer.is_err());
-        assert_eq!(asked, "", "no request is received");
+        assert_eq!(requested, "", "no request is received");
     }
 }

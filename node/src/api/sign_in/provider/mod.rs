@@ -14,7 +14,7 @@
 //!
 //! - `begin` returns the sign-in URL, to which the gateway redirects the browser.
 //! - `finish` exchanges the browser's code for tokens, writes an IdP assertion to the log
-//!   ([`acd::voucher`]) and opens a session.
+//!   ([`acd::assertion`]) and opens a session.
 //! - `renew` revalidates the user with the refresh token, at least once a minute. The session ends
 //!   if the provider denies access or the browser stops renewing. Users stay signed in during a
 //!   provider outage.
@@ -32,7 +32,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use acd::command::{DutyCommand, IdentityCommand, Submission};
+use acd::command::{IdentityCommand, OperationsCommand, Submission};
 use acd::config::Provider;
 use acd::ids::{NodeId, PrincipalId};
 use acd::limits::{LABEL_BYTES_MAX, VOUCHER_MAX};
@@ -56,24 +56,24 @@ use tonic::{Code, Status, Streaming};
 
 use self::claims::Claims;
 use self::endpoints::{Endpoints, with_query};
-use self::http::Question;
-use self::tokens::{Failure, Tokens};
+use self::http::ProviderRequest;
+use self::tokens::{TokenError, Tokens};
 use self::tunnel::{GatewaySender, Tunnel};
-use super::entrance::{SignInRecorder, person};
-use super::read_address;
+use super::entrance::{SignInRecorder, user_profile};
+use super::parse_address;
 use crate::identity::{external_tls_config, node_principal, sha256};
-use crate::sessions::key_of;
+use crate::sessions::hash_secret;
 
 /// Timeout for a whole call.
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 /// Timeout for one request to the provider.
-const ANSWER_WITHIN: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the provider's endpoints and this machine's trusted CAs are cached.
 const METADATA_CACHE_TTL: Duration = Duration::from_secs(3_600);
 /// How long to back off from a provider that is down, since each attempt can take seconds.
 const PROVIDER_BACKOFF: Duration = Duration::from_secs(5);
 
-const GOOGLE: &str = "https://accounts.google.com";
+const GOOGLE_ISSUER: &str = "https://accounts.google.com";
 /// Parameters that Google requires for refresh tokens instead of the `offline_access` scope. It
 /// issues further tokens only on renewed consent (see "Using OAuth 2.0 for Web Server
 /// Applications", offline access).
@@ -81,81 +81,93 @@ const REFRESH_TOKEN_PARAMS: [(&str, &str); 2] = [("access_type", "offline"), ("p
 
 /// This node's OpenID Connect client.
 pub(super) struct RelyingParty<RT: AsyncRuntime> {
-    entrance: SignInRecorder<RT>,
-    known: Mutex<Option<Known<RT::Instant>>>,
+    recorder: SignInRecorder<RT>,
+    cache: Mutex<Option<CachedProvider<RT::Instant>>>,
     /// Until when the provider is considered down, for each gateway through which it is reached.
-    down: Mutex<BTreeMap<PrincipalId, RT::Instant>>,
+    down_until: Mutex<BTreeMap<PrincipalId, RT::Instant>>,
 }
 
 /// The cached provider endpoints and TLS configuration.
 #[derive(Clone)]
-struct Known<I> {
+struct CachedProvider<I> {
     tls: Arc<ClientConfig>,
     endpoints: Arc<Endpoints>,
-    until: I,
+    expires: I,
 }
 
 /// The context of one gateway call.
-struct Visit {
+struct CallContext {
     provider: Provider,
     gateway: PrincipalId,
     tunnel: Tunnel<Streaming<WithProviderRequest>>,
 }
 
 impl<RT: AsyncRuntime> RelyingParty<RT> {
-    pub fn new(entrance: SignInRecorder<RT>) -> Self {
-        Self { entrance, known: Mutex::default(), down: Mutex::default() }
+    pub fn new(recorder: SignInRecorder<RT>) -> Self {
+        Self { recorder, cache: Mutex::default(), down_until: Mutex::default() }
     }
 
     /// Handles a `WithProvider` call from a gateway.
-    pub fn talk(
+    pub fn handle_call(
         self: Arc<Self>,
         gateway: PrincipalId,
-        heard: Streaming<WithProviderRequest>,
+        incoming: Streaming<WithProviderRequest>,
     ) -> BoxStream<'static, Result<WithProviderResponse, Status>> {
-        let (say, said) = mpsc::unbounded_channel();
+        let (sender, outgoing) = mpsc::unbounded_channel();
         drop(RT::spawn(async move {
-            let answer = self.answer(gateway, heard, say.clone());
+            let answer = self.dispatch(gateway, incoming, sender.clone());
             let answer = match RT::timeout(CALL_TIMEOUT, answer).await {
                 Ok(answer) => answer,
                 Err(_) => Err(Status::unavailable("the request to the OpenID provider timed out")),
             };
             // The gateway may have disconnected.
-            let _ = say.send(answer.map(|last| WithProviderResponse { message: Some(last) }));
+            let _ = sender.send(answer.map(|last| WithProviderResponse { message: Some(last) }));
         }));
-        stream::unfold(said, |mut said| async move { Some((said.recv().await?, said)) }).boxed()
+        stream::unfold(
+            outgoing,
+            |mut outgoing| async move { Some((outgoing.recv().await?, outgoing)) },
+        )
+        .boxed()
     }
 
-    async fn answer(
+    async fn dispatch(
         &self,
         gateway: PrincipalId,
-        mut heard: Streaming<WithProviderRequest>,
-        say: GatewaySender,
+        mut incoming: Streaming<WithProviderRequest>,
+        sender: GatewaySender,
     ) -> Result<Said, Status> {
-        let wanted = heard.message().await?.and_then(|first| first.message);
-        let provider = self.entrance.node.state().view().centre().provider().cloned();
+        let wanted = incoming.message().await?.and_then(|first| first.message);
+        let provider = self.recorder.node.state().view().centre().provider().cloned();
         let provider = provider.ok_or_else(|| {
             Status::failed_precondition("no OpenID provider is configured for this contact centre")
         })?;
-        let mut visit = Visit { provider, gateway, tunnel: Tunnel::new(heard, say) };
+        let mut context = CallContext { provider, gateway, tunnel: Tunnel::new(incoming, sender) };
         match wanted {
-            Some(Wanted::Begin(begin)) => self.begin(&mut visit, &begin).await,
-            Some(Wanted::Finish(finish)) => self.finish(&mut visit, &finish).await,
-            Some(Wanted::Renew(renew)) => self.renew(&mut visit, renew).await,
-            Some(Wanted::Leave(leave)) => self.leave(&mut visit, &leave).await,
+            Some(Wanted::Begin(begin)) => self.begin_sign_in(&mut context, &begin).await,
+            Some(Wanted::Finish(finish)) => self.finish_sign_in(&mut context, &finish).await,
+            Some(Wanted::Renew(renew)) => self.renew_session(&mut context, renew).await,
+            Some(Wanted::Leave(leave)) => self.sign_out(&mut context, &leave).await,
             _ => Err(Status::invalid_argument("the first message must specify the operation")),
         }
     }
 
-    async fn begin(&self, visit: &mut Visit, begin: &Begin) -> Result<Said, Status> {
-        let Known { endpoints, .. } = self.known(visit).await?;
-        Ok(Said::GoTo(authentication_url(&endpoints, &visit.provider, begin)))
+    async fn begin_sign_in(
+        &self,
+        context: &mut CallContext,
+        begin: &Begin,
+    ) -> Result<Said, Status> {
+        let CachedProvider { endpoints, .. } = self.discover(context).await?;
+        Ok(Said::GoTo(authentication_url(&endpoints, &context.provider, begin)))
     }
 
-    async fn finish(&self, visit: &mut Visit, finish: &Finish) -> Result<Said, Status> {
-        let address = read_address(&finish.address)?;
-        self.entrance.catch_up().await?;
-        let asked = self.now();
+    async fn finish_sign_in(
+        &self,
+        context: &mut CallContext,
+        finish: &Finish,
+    ) -> Result<Said, Status> {
+        let address = parse_address(&finish.address)?;
+        self.recorder.catch_up().await?;
+        let queried_at = self.now();
         let grant = [
             ("grant_type", "authorization_code"),
             ("code", finish.code.as_str()),
@@ -163,9 +175,10 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             ("code_verifier", finish.verifier.as_str()),
         ];
         let secret = finish.client_secret.as_deref();
-        let Tokens { id_token, refresh_token, .. } = self.tokens(visit, secret, &grant).await?;
-        let nonce = challenge(&finish.verifier);
-        let claims = self.claims(&visit.provider, id_token.as_deref(), Some(&nonce));
+        let Tokens { id_token, refresh_token, .. } =
+            self.request_tokens(context, secret, &grant).await?;
+        let nonce = pkce_challenge(&finish.verifier);
+        let claims = self.claims(&context.provider, id_token.as_deref(), Some(&nonce));
         let Claims { principal, roles, limits } = claims.map_err(Status::failed_precondition)?;
         let refresh_token = refresh_token.ok_or_else(|| {
             Status::failed_precondition(
@@ -173,35 +186,41 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                  or add the offline_access scope",
             )
         })?;
-        let way = way(&visit.provider, Some(address), roles, &limits);
-        self.vouch(&principal, roles, limits, asked).await?;
-        let signed_in = Some(self.entrance.sign_in(principal, &way, true).await?);
+        let origin = describe_origin(&context.provider, Some(address), roles, &limits);
+        self.record_assertion(&principal, roles, limits, queried_at).await?;
+        let signed_in = Some(self.recorder.sign_in(principal, &origin, true).await?);
         Ok(Said::Admitted(Admitted { signed_in, refresh_token }))
     }
 
-    async fn renew(&self, visit: &mut Visit, renew: Renew) -> Result<Said, Status> {
+    async fn renew_session(&self, context: &mut CallContext, renew: Renew) -> Result<Said, Status> {
         let Renew { session: secret, refresh_token, client_secret } = renew;
-        self.entrance.catch_up().await?;
-        let asked = self.now();
+        self.recorder.catch_up().await?;
+        let queried_at = self.now();
         let (session, before) = {
-            let view = self.entrance.node.state().view();
+            let view = self.recorder.node.state().view();
             let centre = view.centre();
-            let known = centre.sign_in_session(&key_of(secret.as_bytes()));
-            let goes_on = |known: &&SignInSession| asked < centre.end_of(known, asked);
-            let session = known.filter(|known| known.vouched).filter(goes_on);
+            let cached = centre.sign_in_session(&hash_secret(secret.as_bytes()));
+            let is_active =
+                |cached: &&SignInSession| queried_at < centre.end_of(cached, queried_at);
+            let session = cached.filter(|cached| cached.vouched).filter(is_active);
             let session =
                 session.ok_or_else(|| Status::unauthenticated("this session has ended"))?;
-            let voucher = centre.voucher(&session.principal, asked);
-            (session.clone(), voucher.map(|voucher| (voucher.roles, voucher.limits.clone())))
+            let assertion = centre.assertion(&session.principal, queried_at);
+            (
+                session.clone(),
+                assertion.map(|assertion| (assertion.roles, assertion.limits.clone())),
+            )
         };
         let secret_of_client = client_secret.as_deref();
-        let answer = match self.is_down(&visit.gateway) {
+        let answer = match self.is_down(&context.gateway) {
             true => None,
-            false => match self.refresh(visit, secret_of_client, &refresh_token).await {
+            false => match self.refresh(context, secret_of_client, &refresh_token).await {
                 Ok(tokens) => Some(tokens),
-                Err(Failure::No(why)) => return Err(self.end_denied_session(&session, &why).await),
+                Err(TokenError::No(why)) => {
+                    return Err(self.end_denied_session(&session, &why).await);
+                }
                 Err(failure) => {
-                    if self.works(visit, secret_of_client).await {
+                    if self.probe_provider(context, secret_of_client).await {
                         return Err(failure.into());
                     }
                     None
@@ -213,9 +232,9 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                 let (claims, has_groups) = match id_token.as_deref() {
                     // A refresh response need not include an ID token (OpenID Connect Core 1.0,
                     // section 12.2).
-                    None => self.user_info(visit, access_token.as_deref()).await?,
+                    None => self.user_info(context, access_token.as_deref()).await?,
                     id_token => {
-                        let claims = self.claims(&visit.provider, id_token, None);
+                        let claims = self.claims(&context.provider, id_token, None);
                         (claims.map_err(Status::unavailable)?, true)
                     }
                 };
@@ -224,17 +243,18 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                     let why = format!("the provider now identifies the user as {principal}");
                     return Err(self.end_denied_session(&session, &why).await);
                 }
-                let kept = before.clone().filter(|_| !has_groups);
-                (kept.unwrap_or((roles, limits)), refresh_token)
+                let retained = before.clone().filter(|_| !has_groups);
+                (retained.unwrap_or((roles, limits)), refresh_token)
             }
             None => {
                 let down = || Status::unavailable("the OpenID provider is unavailable");
                 (before.clone().ok_or_else(down)?, None)
             }
         };
-        let has_changed = before.is_none_or(|(had, within)| had != roles || within != limits);
-        let way = way(&visit.provider, None, roles, &limits);
-        match self.vouch(&session.principal, roles, limits, asked).await {
+        let has_changed = before
+            .is_none_or(|(previous_roles, within)| previous_roles != roles || within != limits);
+        let origin = describe_origin(&context.provider, None, roles, &limits);
+        match self.record_assertion(&session.principal, roles, limits, queried_at).await {
             Err(refused) if refused.code() == Code::FailedPrecondition => {
                 return Err(self.end_denied_session(&session, refused.message()).await);
             }
@@ -242,29 +262,29 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         }
         if has_changed {
             // Record the change, so that the audit log shows who had which roles when.
-            let way = Label::new(&way).map_err(|why| Status::internal(why.to_string()))?;
-            let signs_in = DutyCommand::SignIn { way, session: None }.into();
-            self.entrance.submit(&Submission::new(session.principal.clone(), signs_in)).await?;
+            let origin = Label::new(&origin).map_err(|why| Status::internal(why.to_string()))?;
+            let signs_in = OperationsCommand::SignIn { way: origin, session: None }.into();
+            self.recorder.submit(&Submission::new(session.principal.clone(), signs_in)).await?;
         }
-        let view = self.entrance.node.state().view();
-        let person = person(view.centre(), &session.principal, session.expires, true);
+        let view = self.recorder.node.state().view();
+        let person = user_profile(view.centre(), &session.principal, session.expires, true);
         Ok(Said::Admitted(Admitted {
             signed_in: Some(SignedIn { secret, person: Some(person) }),
             refresh_token: next.unwrap_or(refresh_token),
         }))
     }
 
-    async fn leave(&self, visit: &mut Visit, leave: &Leave) -> Result<Said, Status> {
-        let Known { endpoints, .. } = self.known(visit).await?;
+    async fn sign_out(&self, context: &mut CallContext, leave: &Leave) -> Result<Said, Status> {
+        let CachedProvider { endpoints, .. } = self.discover(context).await?;
         let Some(end) = &endpoints.end_session_endpoint else {
             return Ok(Said::GoTo(leave.return_to.clone()));
         };
         // Without an ID token hint, the provider prompts the user to confirm.
         let secret = leave.client_secret.as_deref();
-        let tokens = self.refresh(visit, secret, &leave.refresh_token).await.ok();
+        let tokens = self.refresh(context, secret, &leave.refresh_token).await.ok();
         let id_token = tokens.and_then(|tokens| tokens.id_token);
         let mut query = vec![
-            ("client_id", visit.provider.client.as_str()),
+            ("client_id", context.provider.client.as_str()),
             ("post_logout_redirect_uri", leave.return_to.as_str()),
         ];
         query.extend(id_token.as_deref().map(|token| ("id_token_hint", token)));
@@ -272,7 +292,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     }
 
     fn now(&self) -> LogTime {
-        self.entrance.sessions.now(self.entrance.node.state().view().centre())
+        self.recorder.sessions.now(self.recorder.node.state().view().centre())
     }
 
     fn claims(
@@ -282,32 +302,32 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         nonce: Option<&str>,
     ) -> Result<Claims, String> {
         let id_token = id_token.ok_or("the provider returned no ID token")?;
-        Claims::read(id_token, provider, nonce, self.entrance.sessions.wall().now_ms())
+        Claims::parse_id_token(id_token, provider, nonce, self.recorder.sessions.wall().now_ms())
     }
 
     /// Writes an IdP assertion to the log. Its validity is counted from `asked`, the time the
     /// provider was queried.
-    async fn vouch(
+    async fn record_assertion(
         &self,
         principal: &PrincipalId,
         roles: Roles,
         limits: Vec<RoleLimit>,
-        asked: LogTime,
+        queried_at: LogTime,
     ) -> Result<(), Status> {
-        let (principal, until) = (principal.clone(), asked.plus(VOUCHER_MAX));
+        let (principal, until) = (principal.clone(), queried_at.plus(VOUCHER_MAX));
         let vouches = IdentityCommand::Vouch { principal, roles, limits, until }.into();
-        let node = node_principal(NodeId(self.entrance.node.number()));
-        self.entrance.submit(&Submission::new(node, vouches)).await
+        let node = node_principal(NodeId(self.recorder.node.number()));
+        self.recorder.submit(&Submission::new(node, vouches)).await
     }
 
     /// Ends a session because the provider has denied access.
     async fn end_denied_session(&self, session: &SignInSession, why: &str) -> Status {
         let SignInSession { principal, key, .. } = session;
         tracing::info!(%principal, why, "the OpenID provider rejected a session refresh");
-        let signs_out = DutyCommand::SignOut { session: key.clone() }.into();
+        let signs_out = OperationsCommand::SignOut { session: key.clone() }.into();
         let reason = Label::new("access revoked by the OpenID provider").ok();
         let signs_out = Submission { reason, ..Submission::new(principal.clone(), signs_out) };
-        if let Err(status) = self.entrance.submit(&signs_out).await {
+        if let Err(status) = self.recorder.submit(&signs_out).await {
             tracing::info!(%principal, why = status.message(), "failed to end the session; it will expire instead");
         }
         Status::unauthenticated(format!("the OpenID provider no longer grants you access: {why}"))
@@ -317,110 +337,117 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
 
     async fn refresh(
         &self,
-        visit: &mut Visit,
+        context: &mut CallContext,
         secret: Option<&str>,
         refresh_token: &str,
-    ) -> Result<Tokens, Failure> {
+    ) -> Result<Tokens, TokenError> {
         let grant = [("grant_type", "refresh_token"), ("refresh_token", refresh_token)];
-        self.tokens(visit, secret, &grant).await
+        self.request_tokens(context, secret, &grant).await
     }
 
     /// Probes whether the provider is up after an inconclusive response.
     ///
     /// The probe uses a dummy token, because a disabled user could craft a request that makes the
     /// provider appear to be down.
-    async fn works(&self, visit: &mut Visit, secret: Option<&str>) -> bool {
-        let Err(Failure::Other(why)) = self.refresh(visit, secret, "nobody").await else {
+    async fn probe_provider(&self, context: &mut CallContext, secret: Option<&str>) -> bool {
+        let Err(TokenError::Other(why)) = self.refresh(context, secret, "nobody").await else {
             return true;
         };
         // A cancelled call is no evidence of an outage.
-        if visit.tunnel.is_left() {
+        if context.tunnel.is_call_ended() {
             return true;
         }
-        tracing::warn!(gateway = %visit.gateway, %why, "the OpenID provider is unavailable");
-        lock(&self.down).insert(visit.gateway.clone(), RT::Instant::now() + PROVIDER_BACKOFF);
+        tracing::warn!(gateway = %context.gateway, %why, "the OpenID provider is unavailable");
+        lock(&self.down_until)
+            .insert(context.gateway.clone(), RT::Instant::now() + PROVIDER_BACKOFF);
         false
     }
 
     fn is_down(&self, gateway: &PrincipalId) -> bool {
-        lock(&self.down).get(gateway).is_some_and(|until| RT::Instant::now() < *until)
+        lock(&self.down_until).get(gateway).is_some_and(|until| RT::Instant::now() < *until)
     }
 
-    async fn tokens(
+    async fn request_tokens(
         &self,
-        visit: &mut Visit,
+        context: &mut CallContext,
         secret: Option<&str>,
         grant: &[(&str, &str)],
-    ) -> Result<Tokens, Failure> {
-        let Known { tls, endpoints, .. } = self.known(visit).await?;
-        let question = Tokens::question(&endpoints, visit.provider.client.as_str(), secret, grant);
-        let (status, body) = ask::<RT>(&mut visit.tunnel, tls, question).await?;
-        Tokens::read(status, &body)
+    ) -> Result<Tokens, TokenError> {
+        let CachedProvider { tls, endpoints, .. } = self.discover(context).await?;
+        let request =
+            Tokens::build_request(&endpoints, context.provider.client.as_str(), secret, grant);
+        let (status, body) = request_with_timeout::<RT>(&mut context.tunnel, tls, request).await?;
+        Tokens::parse_response(status, &body)
     }
 
     /// Fetches a user's claims with their access token. Also returns whether the claims include
     /// groups.
     async fn user_info(
         &self,
-        visit: &mut Visit,
+        context: &mut CallContext,
         access_token: Option<&str>,
-    ) -> Result<(Claims, bool), Failure> {
-        let Known { tls, endpoints, .. } = self.known(visit).await?;
+    ) -> Result<(Claims, bool), TokenError> {
+        let CachedProvider { tls, endpoints, .. } = self.discover(context).await?;
         let (Some(to), Some(access_token)) = (&endpoints.userinfo_endpoint, access_token) else {
-            return Err(Failure::Other(
+            return Err(TokenError::Other(
                 "the provider returned no user identity on refresh".to_owned(),
             ));
         };
         let authorization = Some(format!("Bearer {access_token}"));
-        let question = Question { to, form: None, authorization };
-        let (status, body) = ask::<RT>(&mut visit.tunnel, tls, question).await?;
-        Claims::parse_user_info(status, &body, &visit.provider).map_err(Failure::Other)
+        let request = ProviderRequest { to, form: None, authorization };
+        let (status, body) = request_with_timeout::<RT>(&mut context.tunnel, tls, request).await?;
+        Claims::parse_user_info(status, &body, &context.provider).map_err(TokenError::Other)
     }
 
     /// Returns the provider's endpoints, fetching them if they are not cached.
-    async fn known(&self, visit: &mut Visit) -> Result<Known<RT::Instant>, Failure> {
-        let issuer = visit.provider.issuer.clone();
-        if let Some(known) = self.cached_metadata(issuer.as_str()) {
-            return Ok(known);
+    async fn discover(
+        &self,
+        context: &mut CallContext,
+    ) -> Result<CachedProvider<RT::Instant>, TokenError> {
+        let issuer = context.provider.issuer.clone();
+        if let Some(cached) = self.cached_metadata(issuer.as_str()) {
+            return Ok(cached);
         }
-        let wall = self.entrance.sessions.wall().clone();
+        let wall = self.recorder.sessions.wall().clone();
         let tls = RT::spawn_blocking(move || external_tls_config(wall)).await;
-        let tls = tls.unwrap_or_else(|error| Err(error.to_string())).map_err(Failure::Other)?;
+        let tls = tls.unwrap_or_else(|error| Err(error.to_string())).map_err(TokenError::Other)?;
         let to = Endpoints::address(issuer.as_str());
-        let question = Question { to: &to, form: None, authorization: None };
-        let (status, body) = ask::<RT>(&mut visit.tunnel, tls.clone(), question).await?;
-        let endpoints = Endpoints::read(issuer.as_str(), status, &body).map_err(Failure::Other)?;
-        let until = RT::Instant::now() + METADATA_CACHE_TTL;
-        let known = Known { tls, endpoints: Arc::new(endpoints), until };
-        *lock(&self.known) = Some(known.clone());
-        Ok(known)
+        let request = ProviderRequest { to: &to, form: None, authorization: None };
+        let (status, body) =
+            request_with_timeout::<RT>(&mut context.tunnel, tls.clone(), request).await?;
+        let endpoints = Endpoints::parse_discovery(issuer.as_str(), status, &body)
+            .map_err(TokenError::Other)?;
+        let expires = RT::Instant::now() + METADATA_CACHE_TTL;
+        let cached = CachedProvider { tls, endpoints: Arc::new(endpoints), expires };
+        *lock(&self.cache) = Some(cached.clone());
+        Ok(cached)
     }
 
-    fn cached_metadata(&self, issuer: &str) -> Option<Known<RT::Instant>> {
-        let known = lock(&self.known).clone()?;
-        let is_good = known.endpoints.issuer == issuer && RT::Instant::now() < known.until;
-        is_good.then_some(known)
+    fn cached_metadata(&self, issuer: &str) -> Option<CachedProvider<RT::Instant>> {
+        let cached = lock(&self.cache).clone()?;
+        let is_good = cached.endpoints.issuer == issuer && RT::Instant::now() < cached.expires;
+        is_good.then_some(cached)
     }
 }
 
-async fn ask<RT: AsyncRuntime>(
+async fn request_with_timeout<RT: AsyncRuntime>(
     tunnel: &mut Tunnel<Streaming<WithProviderRequest>>,
     tls: Arc<ClientConfig>,
-    question: Question<'_>,
-) -> Result<(StatusCode, Bytes), Failure> {
-    match RT::timeout(ANSWER_WITHIN, http::ask(tunnel, tls, question)).await {
-        Ok(answer) => answer.map_err(|error| Failure::Other(error.to_string())),
-        Err(_) => Err(Failure::Other(format!("no response within {ANSWER_WITHIN:?}"))),
+    request: ProviderRequest<'_>,
+) -> Result<(StatusCode, Bytes), TokenError> {
+    match RT::timeout(REQUEST_TIMEOUT, http::send_request(tunnel, tls, request)).await {
+        Ok(answer) => answer.map_err(|error| TokenError::Other(error.to_string())),
+        Err(_) => Err(TokenError::Other(format!("no response within {REQUEST_TIMEOUT:?}"))),
     }
 }
 
-impl From<Failure> for Status {
-    fn from(failure: Failure) -> Self {
+impl From<TokenError> for Status {
+    fn from(failure: TokenError) -> Self {
         match failure {
-            Failure::No(why) => {
+            TokenError::No(why) => {
                 Self::unauthenticated(format!("the OpenID provider denied access: {why}"))
             }
-            Failure::Other(why) => {
+            TokenError::Other(why) => {
                 Self::unavailable(format!("the OpenID provider is unavailable: {why}"))
             }
         }
@@ -431,7 +458,7 @@ impl From<Failure> for Status {
 fn authentication_url(endpoints: &Endpoints, provider: &Provider, begin: &Begin) -> String {
     let scopes = provider.scopes.iter().map(Label::as_str);
     let scopes = iter::once("openid").chain(scopes).collect::<Vec<_>>().join(" ");
-    let challenge = challenge(&begin.verifier);
+    let challenge = pkce_challenge(&begin.verifier);
     let mut query = vec![
         ("response_type", "code"),
         ("client_id", provider.client.as_str()),
@@ -442,7 +469,7 @@ fn authentication_url(endpoints: &Endpoints, provider: &Provider, begin: &Begin)
         ("code_challenge", challenge.as_str()),
         ("code_challenge_method", "S256"),
     ];
-    if endpoints.issuer == GOOGLE {
+    if endpoints.issuer == GOOGLE_ISSUER {
         query.extend(REFRESH_TOKEN_PARAMS);
     }
     with_query(&endpoints.authorization_endpoint, &query)
@@ -450,18 +477,23 @@ fn authentication_url(endpoints: &Endpoints, provider: &Provider, begin: &Begin)
 
 /// Returns the PKCE code challenge for `verifier` (RFC 7636, section 4.2), which also serves as the
 /// ID token's nonce.
-fn challenge(verifier: &str) -> String {
+fn pkce_challenge(verifier: &str) -> String {
     BASE64URL_NOPAD.encode(&sha256(&[verifier.as_bytes()]))
 }
 
 /// Describes how a user signed in, for the audit log.
-fn way(provider: &Provider, address: Option<IpAddr>, roles: Roles, limits: &[RoleLimit]) -> String {
+fn describe_origin(
+    provider: &Provider,
+    address: Option<IpAddr>,
+    roles: Roles,
+    limits: &[RoleLimit],
+) -> String {
     let from = address.map_or(String::new(), |address| format!(" from {address}"));
     let roles = if roles.is_empty() { String::new() } else { format!(" as {roles}") };
     let limited = if limits.is_empty() { "" } else { " within limits" };
     let of = |name: &str| format!("{name}{from}{roles}{limited}");
-    let way = of(provider.name.as_str());
-    if way.len() <= LABEL_BYTES_MAX { way } else { of("OpenID") }
+    let origin = of(provider.name.as_str());
+    if origin.len() <= LABEL_BYTES_MAX { origin } else { of("OpenID") }
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -477,7 +509,7 @@ mod tests {
     #[test]
     fn challenge_matches_rfc_7636_example() {
         let verifier = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
-        assert_eq!(challenge(verifier), "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
+        assert_eq!(pkce_challenge(verifier), "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
     }
 
     #[test]
@@ -487,7 +519,7 @@ mod tests {
             state: "state".to_owned(),
             verifier: "verifier".to_owned(),
         };
-        for (issuer, is_google) in [(GOOGLE, true), ("https://id.example", false)] {
+        for (issuer, is_google) in [(GOOGLE_ISSUER, true), ("https://id.example", false)] {
             let endpoints = Endpoints {
                 issuer: issuer.to_owned(),
                 authorization_endpoint: format!("{issuer}/in"),
@@ -497,10 +529,10 @@ mod tests {
                 token_endpoint_auth_methods_supported: Vec::new(),
             };
             let address = authentication_url(&endpoints, &provider(), &begin);
-            let begins = format!("{issuer}/in?response_type=code&client_id=desk&");
-            assert!(address.starts_with(&begins), "{address}");
-            let asks = address.ends_with("&access_type=offline&prompt=consent");
-            assert_eq!(asks, is_google, "{address}");
+            let prefix = format!("{issuer}/in?response_type=code&client_id=desk&");
+            assert!(address.starts_with(&prefix), "{address}");
+            let requests_offline_access = address.ends_with("&access_type=offline&prompt=consent");
+            assert_eq!(requests_offline_access, is_google, "{address}");
         }
     }
 }

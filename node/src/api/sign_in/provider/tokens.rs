@@ -4,8 +4,8 @@ use data_encoding::BASE64;
 use hyper::StatusCode;
 use serde::Deserialize;
 
-use super::endpoints::{Endpoints, encode, escape};
-use super::http::Question;
+use super::endpoints::{Endpoints, encode_form, percent_encode};
+use super::http::ProviderRequest;
 
 /// Error codes that deny the user. Other codes concern the client or the provider's own state.
 const NO: [&str; 6] = [
@@ -26,7 +26,7 @@ const ENTRA_THROTTLED: &str = "AADSTS50196";
 
 /// Why a token request failed, with a human-readable message.
 #[derive(Debug, PartialEq)]
-pub(super) enum Failure {
+pub(super) enum TokenError {
     /// The provider denies the user access.
     No(String),
     /// The response was inconclusive.
@@ -50,20 +50,20 @@ struct TokenErrorResponse {
 
 impl Tokens {
     /// Builds a token request with the given `grant` parameters.
-    pub fn question<'a>(
+    pub fn build_request<'a>(
         endpoints: &'a Endpoints,
         client: &str,
         secret: Option<&str>,
         grant: &[(&str, &str)],
-    ) -> Question<'a> {
+    ) -> ProviderRequest<'a> {
         let mut fields = grant.to_vec();
         let methods = &endpoints.token_endpoint_auth_methods_supported;
-        let is_known = |method: &str| methods.iter().any(|known| known == method);
+        let is_known = |method: &str| methods.iter().any(|supported| supported == method);
         let in_form = !is_known("client_secret_basic") && is_known("client_secret_post");
         let mut authorization = None;
         match secret {
             Some(secret) if !in_form => {
-                let both = format!("{}:{}", escape(client), escape(secret));
+                let both = format!("{}:{}", percent_encode(client), percent_encode(secret));
                 authorization = Some(format!("Basic {}", BASE64.encode(both.as_bytes())));
             }
             _ => {
@@ -71,19 +71,23 @@ impl Tokens {
                 fields.extend(secret.map(|secret| ("client_secret", secret)));
             }
         }
-        Question { to: &endpoints.token_endpoint, form: Some(encode(&fields)), authorization }
+        ProviderRequest {
+            to: &endpoints.token_endpoint,
+            form: Some(encode_form(&fields)),
+            authorization,
+        }
     }
 
     /// Parses a token response.
-    pub fn read(status: StatusCode, body: &[u8]) -> Result<Self, Failure> {
+    pub fn parse_response(status: StatusCode, body: &[u8]) -> Result<Self, TokenError> {
         if status == StatusCode::OK {
             return serde_json::from_slice(body).map_err(|error| {
-                Failure::Other(format!("cannot parse the token response: {error}"))
+                TokenError::Other(format!("cannot parse the token response: {error}"))
             });
         }
         let Ok(TokenErrorResponse { error, error_description }) = serde_json::from_slice(body)
         else {
-            return Err(Failure::Other(format!("the token endpoint returned {status}")));
+            return Err(TokenError::Other(format!("the token endpoint returned {status}")));
         };
         let is_throttled = error_description.as_deref().is_some_and(|description| {
             description.split(|c: char| !c.is_alphanumeric()).any(|word| word == ENTRA_THROTTLED)
@@ -91,7 +95,7 @@ impl Tokens {
         let is_no =
             DENIAL_STATUSES.contains(&status) && NO.contains(&error.as_str()) && !is_throttled;
         let why = error_description.map_or(error.clone(), |more| format!("{error}: {more}"));
-        Err(if is_no { Failure::No(why) } else { Failure::Other(why) })
+        Err(if is_no { TokenError::No(why) } else { TokenError::Other(why) })
     }
 }
 
@@ -117,8 +121,8 @@ mod tests {
     fn client_secret_is_sent_by_supported_method() {
         let shown = |methods: &[&str], secret| {
             let endpoints = endpoints(methods);
-            let question = Tokens::question(&endpoints, "desk", secret, &[("code", "x y")]);
-            (question.form.expect("a form"), question.authorization)
+            let request = Tokens::build_request(&endpoints, "desk", secret, &[("code", "x y")]);
+            (request.form.expect("a form"), request.authorization)
         };
         let code = "code=x%20y".to_owned();
         // desk:a%3Ab
@@ -135,9 +139,9 @@ mod tests {
 
     #[test]
     fn only_errors_about_user_count_as_denial() {
-        let read = |status, body: &str| Tokens::read(status, body.as_bytes()).err();
+        let read = |status, body: &str| Tokens::parse_response(status, body.as_bytes()).err();
         let disabled = r#"{"error":"invalid_grant","error_description":"User disabled"}"#;
-        let no = Failure::No("invalid_grant: User disabled".to_owned());
+        let no = TokenError::No("invalid_grant: User disabled".to_owned());
         assert_eq!(read(StatusCode::BAD_REQUEST, disabled), Some(no));
         for (status, body) in [
             (StatusCode::UNAUTHORIZED, r#"{"error":"invalid_client"}"#),
@@ -150,9 +154,9 @@ mod tests {
             ),
             (StatusCode::OK, "<h1>Welcome</h1>"),
         ] {
-            assert!(matches!(read(status, body), Some(Failure::Other(_))), "{status} {body}");
+            assert!(matches!(read(status, body), Some(TokenError::Other(_))), "{status} {body}");
         }
-        let tokens = Tokens::read(StatusCode::OK, br#"{"id_token":"x","expires_in":60}"#);
+        let tokens = Tokens::parse_response(StatusCode::OK, br#"{"id_token":"x","expires_in":60}"#);
         let tokens = tokens.unwrap_or_else(|failure| panic!("{failure:?}"));
         assert_eq!((tokens.id_token.as_deref(), tokens.refresh_token), (Some("x"), None));
     }

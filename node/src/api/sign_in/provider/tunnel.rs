@@ -19,31 +19,31 @@ pub(super) type GatewaySender = UnboundedSender<Result<WithProviderResponse, Sta
 /// A tunnel through a gateway, carrying one connection at a time. `S` is the stream of messages
 /// from the gateway.
 pub(super) struct Tunnel<S> {
-    heard: S,
-    say: GatewaySender,
+    incoming: S,
+    sender: GatewaySender,
     /// Bytes received but not yet read.
-    rest: Bytes,
+    buffered: Bytes,
     /// Whether the current connection has reached EOF.
-    is_over: bool,
+    is_eof: bool,
     /// Whether the gateway has ended the call.
-    is_left: bool,
+    is_call_ended: bool,
 }
 
 impl<S> Tunnel<S>
 where
     S: Stream<Item = Result<WithProviderRequest, Status>> + Unpin,
 {
-    pub fn new(heard: S, say: GatewaySender) -> Self {
-        Self { heard, say, rest: Bytes::new(), is_over: true, is_left: false }
+    pub fn new(incoming: S, sender: GatewaySender) -> Self {
+        Self { incoming, sender, buffered: Bytes::new(), is_eof: true, is_call_ended: false }
     }
 
     /// Opens a new connection, discarding any remaining data of the previous one.
     pub async fn connect(&mut self, host: &str, port: u16) -> io::Result<()> {
         self.say(Said::Connect(Connect { host: host.to_owned(), port: u32::from(port) }))?;
         loop {
-            let heard = self.heard.next().await;
-            self.is_left = !matches!(heard, Some(Ok(_)));
-            match heard {
+            let incoming = self.incoming.next().await;
+            self.is_call_ended = !matches!(incoming, Some(Ok(_)));
+            match incoming {
                 Some(Ok(WithProviderRequest { message: Some(Heard::Connected(_)) })) => break,
                 Some(Ok(WithProviderRequest { message: Some(Heard::Closed(why)) }))
                     if !why.is_empty() =>
@@ -55,18 +55,18 @@ where
                 None => return Err(io::ErrorKind::ConnectionAborted.into()),
             }
         }
-        (self.rest, self.is_over) = (Bytes::new(), false);
+        (self.buffered, self.is_eof) = (Bytes::new(), false);
         Ok(())
     }
 
     /// Returns whether the gateway has ended the call.
-    pub fn is_left(&self) -> bool {
-        self.is_left || self.say.is_closed()
+    pub fn is_call_ended(&self) -> bool {
+        self.is_call_ended || self.sender.is_closed()
     }
 
     fn say(&self, message: Said) -> io::Result<()> {
         let message = WithProviderResponse { message: Some(message) };
-        self.say.send(Ok(message)).map_err(|_| io::ErrorKind::BrokenPipe.into())
+        self.sender.send(Ok(message)).map_err(|_| io::ErrorKind::BrokenPipe.into())
     }
 }
 
@@ -80,22 +80,22 @@ where
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         let tunnel = &mut *self;
-        while tunnel.rest.is_empty() && !tunnel.is_over {
-            let heard = ready!(tunnel.heard.poll_next_unpin(cx));
-            tunnel.is_left = !matches!(heard, Some(Ok(_)));
-            match heard {
+        while tunnel.buffered.is_empty() && !tunnel.is_eof {
+            let incoming = ready!(tunnel.incoming.poll_next_unpin(cx));
+            tunnel.is_call_ended = !matches!(incoming, Some(Ok(_)));
+            match incoming {
                 Some(Ok(WithProviderRequest { message: Some(Heard::Data(data)) })) => {
-                    tunnel.rest = data;
+                    tunnel.buffered = data;
                 }
                 // Report EOF; TLS detects truncation.
-                Some(Ok(_)) | None => tunnel.is_over = true,
+                Some(Ok(_)) | None => tunnel.is_eof = true,
                 Some(Err(status)) => {
                     let why = status.message().to_owned();
                     return Poll::Ready(Err(io::Error::other(why)));
                 }
             }
         }
-        let part = tunnel.rest.split_to(tunnel.rest.len().min(buf.remaining()));
+        let part = tunnel.buffered.split_to(tunnel.buffered.len().min(buf.remaining()));
         buf.put_slice(&part);
         Poll::Ready(Ok(()))
     }
@@ -111,8 +111,8 @@ where
         _: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        let said = self.say(Said::Data(Bytes::copy_from_slice(bytes)));
-        Poll::Ready(said.map(|()| bytes.len()))
+        let sent = self.say(Said::Data(Bytes::copy_from_slice(bytes)));
+        Poll::Ready(sent.map(|()| bytes.len()))
     }
 
     fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {

@@ -1,5 +1,5 @@
 //! The encoding of records within a segment, and access to their
-//! [compressed](super::super::packing) pieces.
+//! [compressed](super::super::compression) pieces.
 
 use std::io;
 use std::sync::{MutexGuard, PoisonError};
@@ -12,33 +12,33 @@ use prost::Message;
 use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::super::packing::{PIECE_BYTES, unpack};
-use super::{Head, LoggedRecord, Segments};
-use crate::seams::DiskFile;
+use super::super::compression::{PIECE_BYTES, decompress};
+use super::{LoggedRecord, SegmentHeader, Segments};
+use crate::environment::DiskFile;
 
-pub(super) const RECORD_HEAD_BYTES: usize = 12;
+pub(super) const RECORD_HEADER_BYTES: usize = 12;
 /// The field number of `record` in [`SegmentRecord`](v1::SegmentRecord).
 const RECORD_FIELD: u8 = 4;
 /// Maximum record size in bytes. For scale, the audit entry for a calendar of 3,200 intervals, with
 /// its inverse, takes 100 KB.
 pub(super) const RECORD_BYTES_MAX: usize = 16 << 20;
 
-impl Head {
+impl SegmentHeader {
     /// Returns the uncompressed length of a piece.
     fn piece_length(&self, number: usize) -> usize {
         let before = (number * PIECE_BYTES) as u64;
-        self.unpacked_length.saturating_sub(before).min(PIECE_BYTES as u64) as usize
+        self.uncompressed_length.saturating_sub(before).min(PIECE_BYTES as u64) as usize
     }
 
     /// Decompresses all records from the file's verified body.
-    pub(super) fn unpack_all(&self, body: Bytes) -> Bytes {
+    pub(super) fn decompress_all(&self, body: Bytes) -> Bytes {
         if self.pieces.is_empty() {
             return body;
         }
         let (mut rest, mut records) = (&body[..], Vec::new());
         for (number, length) in self.pieces.iter().enumerate() {
             let (piece, later) = rest.split_at(rest.len().min(*length as usize));
-            records.extend(unpack(piece, self.piece_length(number)));
+            records.extend(decompress(piece, self.piece_length(number)));
             rest = later;
         }
         records.into()
@@ -53,13 +53,13 @@ impl Segments {
 
     /// Returns the unverified bytes of the record at `offset` in a compressed segment, possibly
     /// followed by further bytes.
-    pub(super) fn unpack_at(
+    pub(super) fn decompress_at(
         &self,
-        head: &Head,
+        head: &SegmentHeader,
         file: &dyn DiskFile,
         offset: u64,
     ) -> io::Result<Bytes> {
-        let at = offset.saturating_sub(head.body_at) as usize;
+        let at = offset.saturating_sub(head.body_offset) as usize;
         let mut number = at / PIECE_BYTES;
         let piece = self.piece(head, file, number)?;
         let bytes = piece.slice((at % PIECE_BYTES).min(piece.len())..);
@@ -74,7 +74,7 @@ impl Segments {
         Ok(bytes.into())
     }
 
-    fn piece(&self, head: &Head, file: &dyn DiskFile, number: usize) -> io::Result<Bytes> {
+    fn piece(&self, head: &SegmentHeader, file: &dyn DiskFile, number: usize) -> io::Result<Bytes> {
         let last = self.last_piece().clone();
         if let Some((segment, at, piece)) = last
             && (segment, at) == (head.from, number)
@@ -84,9 +84,9 @@ impl Segments {
         let Some(length) = head.pieces.get(number) else { return Ok(Bytes::new()) };
         let before: u64 = head.pieces[..number].iter().copied().map(u64::from).sum();
         let mut packed = vec![0; *length as usize];
-        let read = file.read_at(head.body_at + before, &mut packed)?;
+        let read = file.read_at(head.body_offset + before, &mut packed)?;
         packed.truncate(read);
-        let piece = Bytes::from(unpack(&packed, head.piece_length(number)));
+        let piece = Bytes::from(decompress(&packed, head.piece_length(number)));
         *self.last_piece() = Some((head.from, number, piece.clone()));
         Ok(piece)
     }
@@ -106,15 +106,15 @@ pub(super) fn requires_level_3(record: &Record) -> bool {
 /// length prefix is incomplete.
 fn record_length(bytes: &[u8]) -> usize {
     let length = bytes.first_chunk().map_or(0, |length| u32::from_be_bytes(*length) as usize);
-    RECORD_HEAD_BYTES + length
+    RECORD_HEADER_BYTES + length
 }
 
 pub(super) fn push_record(body: &mut Vec<u8>, logged: &LoggedRecord) {
-    let LoggedRecord { index, ordinal, stamp, record } = logged;
-    let begins = body.len();
-    let from = begins + RECORD_HEAD_BYTES;
+    let LoggedRecord { index, ordinal, timestamp, record } = logged;
+    let start = body.len();
+    let from = start + RECORD_HEADER_BYTES;
     body.resize(from, 0);
-    let (index, ordinal, stamp_ms) = (*index, *ordinal, stamp.0);
+    let (index, ordinal, stamp_ms) = (*index, *ordinal, timestamp.0);
     let place = v1::SegmentRecord { index, ordinal, stamp_ms, record: Bytes::new() };
     // Encoding into a `Vec` cannot fail.
     let _ = place.encode(body);
@@ -122,23 +122,23 @@ pub(super) fn push_record(body: &mut Vec<u8>, logged: &LoggedRecord) {
     append_record(record, RECORD_FIELD, body);
     let (length, checksum) = (body.len() - from, xxh3_64(&body[from..]));
     debug_assert!(length <= RECORD_BYTES_MAX);
-    body[begins..begins + 4].copy_from_slice(&(length as u32).to_be_bytes());
-    body[begins + 4..from].copy_from_slice(&checksum.to_be_bytes());
+    body[start..start + 4].copy_from_slice(&(length as u32).to_be_bytes());
+    body[start + 4..from].copy_from_slice(&checksum.to_be_bytes());
 }
 
 /// Decodes the record at offset `at`, and returns it with the offset of the next record.
 pub(super) fn record_at(body: &Bytes, at: usize) -> Result<(LoggedRecord, usize), String> {
-    const CHANGED: &str = "record checksum mismatch";
-    let head = body.get(at..at + RECORD_HEAD_BYTES).ok_or(CHANGED)?;
+    const CHECKSUM_MISMATCH: &str = "record checksum mismatch";
+    let head = body.get(at..at + RECORD_HEADER_BYTES).ok_or(CHECKSUM_MISMATCH)?;
     let length = u32::from_be_bytes([head[0], head[1], head[2], head[3]]) as usize;
-    let from = at + RECORD_HEAD_BYTES;
+    let from = at + RECORD_HEADER_BYTES;
     let end = from.saturating_add(length);
-    let message = body.get(from..end).ok_or(CHANGED)?;
+    let message = body.get(from..end).ok_or(CHECKSUM_MISMATCH)?;
     if xxh3_64(message).to_be_bytes() != head[4..] {
-        return Err(CHANGED.into());
+        return Err(CHECKSUM_MISMATCH.into());
     }
-    let stored = v1::SegmentRecord::decode(body.slice(from..end)).map_err(|_| CHANGED)?;
+    let stored = v1::SegmentRecord::decode(body.slice(from..end)).map_err(|_| CHECKSUM_MISMATCH)?;
     let record = decode_record(stored.record).map_err(|refused| refused.to_string())?;
     let v1::SegmentRecord { index, ordinal, stamp_ms, .. } = stored;
-    Ok((LoggedRecord { index, ordinal, stamp: LogTime(stamp_ms), record }, end))
+    Ok((LoggedRecord { index, ordinal, timestamp: LogTime(stamp_ms), record }, end))
 }

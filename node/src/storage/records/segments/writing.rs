@@ -7,34 +7,35 @@ use acd::record::Record;
 use prost::Message;
 use xxhash_rust::xxh3::xxh3_128;
 
+use super::super::compression::{Compressor, SegmentBody};
 use super::super::expiry::Expiry;
-use super::super::keys::Keys;
-use super::super::packing::{Packed, Packer};
+use super::super::keys::SegmentKeys;
 use super::pieces::{push_record, requires_level_3};
 use super::{
-    FORMAT, Head, LoggedRecord, RECORD_DIR, Segment, SegmentIdentity, Segments, name, segment_file,
+    FORMAT, LoggedRecord, RECORD_DIR, Segment, SegmentHeader, SegmentIdentity, Segments, name,
+    segment_file,
 };
-use crate::seams::Disk;
-use crate::storage::framed::{self, TEMPORARY, path};
-use crate::storage::{StorageError, give_way};
+use crate::environment::Disk;
+use crate::storage::framed::{self, TEMPORARY_SUFFIX, path};
+use crate::storage::{StorageError, yield_cpu};
 
 /// Typical record size in bytes.
 const RECORD_BYTES: usize = 512;
 
 /// A synced segment under a temporary name. It is removed on drop unless
 /// [published](Segments::publish).
-pub struct Written {
+pub struct StagedSegment {
     disk: Arc<dyn Disk>,
-    head: Head,
+    header: SegmentHeader,
     /// The index keys of the segment's records.
-    pub keys: Keys,
+    pub keys: SegmentKeys,
     temporary: String,
-    has_name: bool,
+    is_published: bool,
 }
 
-impl Drop for Written {
+impl Drop for StagedSegment {
     fn drop(&mut self) {
-        if !self.has_name {
+        if !self.is_published {
             // Free the space, as the disk may be full. Any leftover is removed at the next startup.
             let _ = self.disk.remove(&path(RECORD_DIR, &self.temporary));
         }
@@ -47,13 +48,16 @@ impl Segments {
         &self,
         range: RangeInclusive<u64>,
         records: &[&LoggedRecord],
-    ) -> Result<(SegmentIdentity, Keys), StorageError> {
+    ) -> Result<(SegmentIdentity, SegmentKeys), StorageError> {
         let (from, to) = (*range.start(), *range.end());
-        self.may_write(from, to)?;
+        self.check_no_overlap(from, to)?;
         #[cfg(any(debug_assertions, feature = "mutations"))]
         if self.writes_nothing {
-            self.write().insert(from, Segment { to, head: None });
-            return Ok((SegmentIdentity { from, to, length: 0, checksum: 0 }, Keys::default()));
+            self.write().insert(from, Segment { to, header: None });
+            return Ok((
+                SegmentIdentity { from, to, length: 0, checksum: 0 },
+                SegmentKeys::default(),
+            ));
         }
         let places = records.iter().map(|record| (record.index, record.ordinal));
         if !places.clone().is_sorted_by(|a, b| a < b)
@@ -64,7 +68,7 @@ impl Segments {
         let mut written = self.write_file(from, to, records, Expiry::default())?;
         let keys = std::mem::take(&mut written.keys);
         let identity = self.publish(written)?;
-        if let Err(error) = self.sync_names() {
+        if let Err(error) = self.sync_dir_entries() {
             // Roll back, because a retry may use a different range and segments must not overlap.
             self.write().remove(&from);
             // Best effort: this may fail too.
@@ -81,13 +85,13 @@ impl Segments {
         from: u64,
         records: &[&LoggedRecord],
         expiry: Expiry,
-    ) -> Result<Option<Written>, StorageError> {
-        let there = self.read().get(&from).map(|segment| {
-            let before = segment.head.as_ref().map(|head| head.expired);
+    ) -> Result<Option<StagedSegment>, StorageError> {
+        let existing = self.read().get(&from).map(|segment| {
+            let before = segment.header.as_ref().map(|head| head.expiry);
             (segment.to, before.unwrap_or_default())
         });
-        there
-            .map(|(to, before)| self.write_file(from, to, records, expiry.and(&before)))
+        existing
+            .map(|(to, before)| self.write_file(from, to, records, expiry.latest(&before)))
             .transpose()
     }
 
@@ -96,25 +100,25 @@ impl Segments {
         from: u64,
         to: u64,
         records: &[&LoggedRecord],
-        expired: Expiry,
-    ) -> Result<Written, StorageError> {
+        expiry: Expiry,
+    ) -> Result<StagedSegment, StorageError> {
         let packs = records.iter().any(|logged| requires_level_3(&logged.record));
-        let mut body = Packer::new(packs, RECORD_BYTES * records.len());
-        let mut keys = Keys::with_record_capacity(records.len());
+        let mut body = Compressor::new(packs, RECORD_BYTES * records.len());
+        let mut keys = SegmentKeys::with_record_capacity(records.len());
         for (number, record) in records.iter().enumerate() {
             if number.is_multiple_of(256) {
-                give_way();
+                yield_cpu();
             }
             // Leave interval statistics uncompressed, since a monthly report reads thousands of
             // them.
-            let is_tally = matches!(record.record, Record::Tally(_));
-            let offset = body.push(is_tally, |bytes| push_record(bytes, record));
+            let is_stats = matches!(record.record, Record::Tally(_));
+            let offset = body.push(is_stats, |bytes| push_record(bytes, record));
             // Extract the keys while the record is in the CPU cache.
             keys.add(record, offset);
         }
-        let Packed { bytes: body, pieces, unpacked_length } = body.finish();
-        let stamps = records.iter().map(|record| record.stamp);
-        let mut head = Head {
+        let SegmentBody { bytes: body, pieces, uncompressed_length } = body.finish();
+        let stamps = records.iter().map(|record| record.timestamp);
+        let mut header = SegmentHeader {
             oldest: stamps.clone().min().unwrap_or_default(),
             newest: stamps.max().unwrap_or_default(),
             records: records.len() as u64,
@@ -122,34 +126,34 @@ impl Segments {
             body_checksum: xxh3_128(&body),
             from,
             to,
-            expired,
-            unpacked_length,
+            expiry,
+            uncompressed_length,
             pieces,
-            body_at: 0,
+            body_offset: 0,
         };
-        let head_bytes = FORMAT.frame(&head.to_stored().encode_to_vec());
-        head.body_at = head_bytes.len() as u64;
-        keys.shift_offsets(head.body_at);
-        let temporary = format!("{}{TEMPORARY}", name(from, to));
+        let head_bytes = FORMAT.frame(&header.to_stored().encode_to_vec());
+        header.body_offset = head_bytes.len() as u64;
+        keys.shift_offsets(header.body_offset);
+        let temporary = format!("{}{TEMPORARY_SUFFIX}", name(from, to));
         let parts = [&head_bytes[..], &body[..]];
         framed::write_synced(&*self.disk, &path(RECORD_DIR, &temporary), parts)?;
-        Ok(Written { disk: self.disk.clone(), head, keys, temporary, has_name: false })
+        Ok(StagedSegment { disk: self.disk.clone(), header, keys, temporary, is_published: false })
     }
 
     /// Renames a segment to its final name, replacing any existing one. The rename is durable after
-    /// [`sync_names`](Self::sync_names).
-    pub fn publish(&self, mut written: Written) -> Result<SegmentIdentity, StorageError> {
-        let head = written.head.clone();
+    /// [`sync_dir_entries`](Self::sync_dir_entries).
+    pub fn publish(&self, mut written: StagedSegment) -> Result<SegmentIdentity, StorageError> {
+        let head = written.header.clone();
         let temporary = path(RECORD_DIR, &written.temporary);
         framed::rename(&*self.disk, &temporary, &segment_file(head.from, head.to))?;
-        written.has_name = true;
+        written.is_published = true;
         let identity = head.identity();
         *self.last_piece() = None;
-        self.write().insert(head.from, Segment { to: head.to, head: Some(head) });
+        self.write().insert(head.from, Segment { to: head.to, header: Some(head) });
         Ok(identity)
     }
 
-    pub fn sync_names(&self) -> Result<(), StorageError> {
-        framed::sync_names(&*self.disk, RECORD_DIR)
+    pub fn sync_dir_entries(&self) -> Result<(), StorageError> {
+        framed::sync_dir_entries(&*self.disk, RECORD_DIR)
     }
 }

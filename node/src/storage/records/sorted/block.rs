@@ -13,14 +13,14 @@ use std::cmp::Ordering;
 use prost::encoding::decode_varint;
 
 use super::super::index::encode_position;
-use super::super::keys::{Numbers, key_of};
+use super::super::keys::{KeyNumbers, encode_key};
 
 /// Maximum length of a LEB128-encoded `u64`.
 const NUMBER_BYTES_MAX: usize = 10;
 
 /// The location and checksum of a block in a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Block {
+pub(super) struct BlockRef {
     pub offset: u64,
     pub length: u64,
     pub checksum: u64,
@@ -28,12 +28,12 @@ pub(super) struct Block {
 
 /// The current key in a leaf, against which the next key is delta-encoded.
 #[derive(Default)]
-pub(super) struct Entry {
+pub(super) struct LeafEntry {
     pub name: Vec<u8>,
-    pub numbers: Numbers,
+    pub numbers: KeyNumbers,
 }
 
-impl Entry {
+impl LeafEntry {
     pub fn log_index(&self) -> u64 {
         self.numbers[1]
     }
@@ -43,7 +43,7 @@ impl Entry {
     }
 
     pub fn key(&self) -> Vec<u8> {
-        key_of(&self.name, &self.numbers)
+        encode_key(&self.name, &self.numbers)
     }
 
     pub fn is_before(&self, other: &Self) -> bool {
@@ -61,11 +61,11 @@ impl Entry {
     }
 
     /// Encodes the next key and advances to it.
-    pub fn write_next(&mut self, bytes: &mut Vec<u8>, name: &[u8], numbers: &Numbers) {
+    pub fn write_next(&mut self, bytes: &mut Vec<u8>, name: &[u8], numbers: &KeyNumbers) {
         if name == self.name {
             return self.write_same_name(bytes, numbers);
         }
-        let shared = shared(&self.name, name);
+        let shared = common_prefix_len(&self.name, name);
         push_varint(shared as u64 + 1, bytes);
         push_varint((name.len() - shared) as u64, bytes);
         bytes.extend_from_slice(&name[shared..]);
@@ -75,12 +75,12 @@ impl Entry {
     }
 
     /// Encodes the next key, which has the same name, and advances to it.
-    pub fn write_same_name(&mut self, bytes: &mut Vec<u8>, numbers: &Numbers) {
+    pub fn write_same_name(&mut self, bytes: &mut Vec<u8>, numbers: &KeyNumbers) {
         bytes.push(0);
         self.write_numbers(bytes, numbers);
     }
 
-    fn write_numbers(&mut self, bytes: &mut Vec<u8>, numbers: &Numbers) {
+    fn write_numbers(&mut self, bytes: &mut Vec<u8>, numbers: &KeyNumbers) {
         // Hot path: encode on the stack, so that the vector's capacity is checked only once.
         let (mut written, mut length) = ([0; 4 * NUMBER_BYTES_MAX], 0);
         for (number, before) in numbers.iter().zip(&self.numbers) {
@@ -121,12 +121,12 @@ impl Entry {
 #[derive(Clone, Debug)]
 pub(super) struct Child {
     pub separator: Vec<u8>,
-    pub block: Block,
+    pub block: BlockRef,
 }
 
 impl Child {
     pub fn write(&self, before: &[u8], bytes: &mut Vec<u8>) {
-        let shared = shared(before, &self.separator);
+        let shared = common_prefix_len(before, &self.separator);
         push_varint(shared as u64, bytes);
         push_varint((self.separator.len() - shared) as u64, bytes);
         bytes.extend_from_slice(&self.separator[shared..]);
@@ -145,7 +145,7 @@ impl Child {
             let (offset, length) = (take_varint(&mut bytes)?, take_varint(&mut bytes)?);
             let (checksum, rest) = bytes.split_first_chunk()?;
             bytes = rest;
-            let block = Block { offset, length, checksum: u64::from_be_bytes(*checksum) };
+            let block = BlockRef { offset, length, checksum: u64::from_be_bytes(*checksum) };
             children.push(Self { separator, block });
         }
         Some(children)
@@ -154,11 +154,11 @@ impl Child {
 
 /// Returns the shortest key that is greater than `before` and at most `key`.
 pub(super) fn separator(before: &[u8], key: &[u8]) -> Vec<u8> {
-    key[..(shared(before, key) + 1).min(key.len())].to_vec()
+    key[..(common_prefix_len(before, key) + 1).min(key.len())].to_vec()
 }
 
 /// Returns the length of the common prefix of two keys.
-fn shared(a: &[u8], b: &[u8]) -> usize {
+fn common_prefix_len(a: &[u8], b: &[u8]) -> usize {
     a.iter().zip(b).take_while(|(a, b)| a == b).count()
 }
 

@@ -36,20 +36,20 @@ impl Catalogue {
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Index`] if it cannot be created or another process has it open.
-    pub fn open(folder: &Path) -> Result<Self, StorageError> {
-        Self::open_within(folder, LOCK_TIMEOUT)
+    /// Returns [`StorageError::IndexDamaged`] if it cannot be created or another process has it open.
+    pub fn open(dir: &Path) -> Result<Self, StorageError> {
+        Self::open_within(dir, LOCK_TIMEOUT)
     }
 
     /// Opens the catalogue, waiting at most `locked_max` for its lock.
-    pub(super) fn open_within(folder: &Path, locked_max: Duration) -> Result<Self, StorageError> {
-        let failed = |what| StorageError::Index { file: folder.display().to_string(), what };
-        wait_for_lock(folder, locked_max).map_err(failed)?;
-        let db = open(folder).or_else(|what| {
+    pub(super) fn open_within(dir: &Path, locked_max: Duration) -> Result<Self, StorageError> {
+        let failed = |what| StorageError::IndexDamaged { file: dir.display().to_string(), what };
+        wait_for_lock(dir, locked_max).map_err(failed)?;
+        let db = open(dir).or_else(|what| {
             tracing::warn!(what, "rebuilding the catalogue of index files");
-            match fs::remove_dir_all(folder) {
+            match fs::remove_dir_all(dir) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error.to_string()),
-                _ => open(folder),
+                _ => open(dir),
             }
         });
         Ok(Self { db: Mutex::new(Some(db.map_err(failed)?)) })
@@ -57,12 +57,12 @@ impl Catalogue {
 
     /// Returns the listed file numbers and their checksums, or `None` if there is no catalogue.
     pub(super) fn files(&self) -> Option<BTreeMap<u64, u64>> {
-        let files = self.with_db(|db| db.iter().map(|file| file.map(numbers)).collect())?;
+        let files = self.with_db(|db| db.iter().map(|file| file.map(decode_entry)).collect())?;
         Some(files).filter(|files: &BTreeMap<u64, u64>| !files.is_empty())
     }
 
     /// Replaces the catalogue's contents.
-    pub(super) fn begin(&self, files: &BTreeMap<u64, u64>) {
+    pub(super) fn reset(&self, files: &BTreeMap<u64, u64>) {
         self.with_db(|db| {
             db.clear()?;
             for (number, checksum) in files {
@@ -101,7 +101,7 @@ impl Catalogue {
     }
 }
 
-fn numbers((number, checksum): (sled::IVec, sled::IVec)) -> (u64, u64) {
+fn decode_entry((number, checksum): (sled::IVec, sled::IVec)) -> (u64, u64) {
     // Map malformed entries to a value that matches no file.
     let number_of = |bytes: sled::IVec| (*bytes).try_into().map_or(u64::MAX, u64::from_be_bytes);
     (number_of(number), number_of(checksum))
@@ -115,9 +115,9 @@ fn catch_sled_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, Stri
     }
 }
 
-fn open(folder: &Path) -> Result<sled::Db, String> {
+fn open(dir: &Path) -> Result<sled::Db, String> {
     // Entries that must be durable are flushed explicitly.
-    let config = sled::Config::new().path(folder).cache_capacity(CACHE_BYTES).flush_every_ms(None);
+    let config = sled::Config::new().path(dir).cache_capacity(CACHE_BYTES).flush_every_ms(None);
     catch_sled_panic(|| config.open())
 }
 
@@ -129,11 +129,11 @@ fn open(folder: &Path) -> Result<sled::Db, String> {
     clippy::disallowed_methods,
     reason = "waits for an OS file lock, which is never simulated"
 )]
-pub(super) fn wait_for_lock(folder: &Path, locked_max: Duration) -> Result<(), String> {
-    let Ok(file) = fs::File::open(folder.join("db")) else { return Ok(()) };
-    let begun = Instant::now();
+pub(super) fn wait_for_lock(dir: &Path, locked_max: Duration) -> Result<(), String> {
+    let Ok(file) = fs::File::open(dir.join("db")) else { return Ok(()) };
+    let started_at = Instant::now();
     while let Err(fs::TryLockError::WouldBlock) = file.try_lock() {
-        if begun.elapsed() >= locked_max {
+        if started_at.elapsed() >= locked_max {
             return Err("already open in this or another process".into());
         }
         thread::sleep(LOCK_POLL_INTERVAL);

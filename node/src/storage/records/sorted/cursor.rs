@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::block::{Block, Child, Entry};
+use super::block::{BlockRef, Child, LeafEntry};
 use super::file::IndexFile;
 use crate::storage::StorageError;
 use crate::storage::records::segments::SegmentIdentity;
@@ -15,10 +15,10 @@ pub(super) struct Cursor {
     live: Arc<[bool]>,
     /// The unvisited children of each inner block above the leaf, from the root down, with the next
     /// child last.
-    above: Vec<Vec<Child>>,
+    ancestors: Vec<Vec<Child>>,
     leaf: Vec<u8>,
-    read: usize,
-    pub entry: Entry,
+    leaf_offset: usize,
+    pub entry: LeafEntry,
     /// The first log index of the current entry's segment.
     pub segment: u64,
     /// The position of that segment in the file header.
@@ -33,9 +33,9 @@ impl Cursor {
         live: Arc<[bool]>,
         after: &[u8],
     ) -> Result<Option<Self>, StorageError> {
-        let mut block = file.head.root;
-        let mut above = Vec::new();
-        for _ in 0..file.head.inner {
+        let mut block = file.header.root;
+        let mut ancestors = Vec::new();
+        for _ in 0..file.header.inner_levels {
             let mut children = children(&file, block)?;
             // Start at the last child whose separator is at most `after`, since it may hold later
             // keys.
@@ -43,12 +43,13 @@ impl Cursor {
             children.drain(..first.saturating_sub(1));
             children.reverse();
             block = children.pop().ok_or_else(|| file.damaged())?.block;
-            above.push(children);
+            ancestors.push(children);
         }
         let leaf = file.read(block)?;
-        let entry = Entry::default();
-        let (read, segment, segment_at) = (0, 0, 0);
-        let mut cursor = Self { file, live, above, leaf, read, entry, segment, segment_at };
+        let entry = LeafEntry::default();
+        let (leaf_offset, segment, segment_at) = (0, 0, 0);
+        let mut cursor =
+            Self { file, live, ancestors, leaf, leaf_offset, entry, segment, segment_at };
         while cursor.advance()? {
             if cursor.entry.compare(after).is_gt() {
                 return Ok(Some(cursor));
@@ -60,13 +61,13 @@ impl Cursor {
     /// Moves to the next key whose segment is live. Returns `false` if there is none.
     pub fn advance(&mut self) -> Result<bool, StorageError> {
         loop {
-            if self.read == self.leaf.len() && !self.next_leaf()? {
+            if self.leaf_offset == self.leaf.len() && !self.next_leaf()? {
                 return Ok(false);
             }
-            let mut rest = &self.leaf[self.read..];
+            let mut rest = &self.leaf[self.leaf_offset..];
             let read = self.entry.read_next(&mut rest);
             read.ok_or_else(|| self.file.damaged())?;
-            self.read = self.leaf.len() - rest.len();
+            self.leaf_offset = self.leaf.len() - rest.len();
             let last = &mut self.segment_at;
             if let Some(segment) = live_segment(&self.file, &self.live, &self.entry, last)? {
                 self.segment = segment;
@@ -76,19 +77,19 @@ impl Cursor {
     }
 
     fn next_leaf(&mut self) -> Result<bool, StorageError> {
-        let inner = self.above.len();
-        let Some(level) = self.above.iter().rposition(|children| !children.is_empty()) else {
+        let inner = self.ancestors.len();
+        let Some(level) = self.ancestors.iter().rposition(|children| !children.is_empty()) else {
             return Ok(false);
         };
         for level in level..inner {
-            let Some(child) = self.above[level].pop() else { return Err(self.file.damaged()) };
+            let Some(child) = self.ancestors[level].pop() else { return Err(self.file.damaged()) };
             if level + 1 < inner {
-                self.above[level + 1] = children(&self.file, child.block)?;
-                self.above[level + 1].reverse();
+                self.ancestors[level + 1] = children(&self.file, child.block)?;
+                self.ancestors[level + 1].reverse();
             } else {
                 self.leaf = self.file.read(child.block)?;
-                self.read = 0;
-                self.entry = Entry::default();
+                self.leaf_offset = 0;
+                self.entry = LeafEntry::default();
             }
         }
         Ok(true)
@@ -96,7 +97,7 @@ impl Cursor {
 }
 
 /// Reads the children of an inner block.
-pub(super) fn children(file: &IndexFile, block: Block) -> Result<Vec<Child>, StorageError> {
+pub(super) fn children(file: &IndexFile, block: BlockRef) -> Result<Vec<Child>, StorageError> {
     Child::read_all(&file.read(block)?).ok_or_else(|| file.damaged())
 }
 
@@ -106,15 +107,15 @@ pub(super) fn children(file: &IndexFile, block: Block) -> Result<Vec<Child>, Sto
 pub(super) fn live_segment(
     file: &IndexFile,
     live: &[bool],
-    entry: &Entry,
+    entry: &LeafEntry,
     last: &mut usize,
 ) -> Result<Option<u64>, StorageError> {
-    let segments = &file.head.segments;
+    let segments = &file.header.segments;
     let index = entry.log_index();
     let has_it = |segment: &SegmentIdentity| (segment.from..=segment.to).contains(&index);
     if !segments.get(*last).is_some_and(has_it) {
-        let behind = segments.partition_point(|segment| segment.from <= index);
-        *last = behind.checked_sub(1).ok_or_else(|| file.damaged())?;
+        let partition = segments.partition_point(|segment| segment.from <= index);
+        *last = partition.checked_sub(1).ok_or_else(|| file.damaged())?;
     }
     Ok(live[*last].then_some(segments[*last].from))
 }

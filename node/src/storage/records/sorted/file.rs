@@ -14,41 +14,41 @@ use std::sync::{Arc, Mutex, PoisonError};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::SORTED_INDEX_DIR;
-use super::block::{Block, Child, Entry, separator};
-use crate::seams::{Disk, DiskFile};
-use crate::storage::framed::{self, FRAME_BYTES, Format, TEMPORARY, path};
-use crate::storage::records::keys::{Numbers, key_of};
+use super::block::{BlockRef, Child, LeafEntry, separator};
+use crate::environment::{Disk, DiskFile};
+use crate::storage::framed::{self, FRAME_BYTES, FileFormat, TEMPORARY_SUFFIX, path};
+use crate::storage::records::keys::{KeyNumbers, encode_key};
 use crate::storage::records::segments::SegmentIdentity;
-use crate::storage::{StorageError, give_way};
+use crate::storage::{StorageError, yield_cpu};
 
 /// Bytes per write: about 8,000 keys, or one millisecond of work. The thread yields after each
 /// write.
 const WRITE_BYTES: usize = 64 << 10;
-const HEAD_BYTES: usize = 44;
+const HEADER_BYTES: usize = 44;
 const SEGMENT_BYTES: usize = 40;
 
-const FORMAT: Format<Head> = Format {
+const FORMAT: FileFormat<IndexHeader> = FileFormat {
     magic: *b"QC-SIDX\n",
-    readers: &[(1, Head::read_1)],
-    damaged: |file, what| StorageError::Index { file, what },
+    readers: &[(1, IndexHeader::decode_v1)],
+    damaged: |file, what| StorageError::IndexDamaged { file, what },
 };
 
 /// An index file's header.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Head {
+pub(super) struct IndexHeader {
     /// The number of times the file's keys have been merged.
     pub level: u32,
     /// A bit mask of the key kinds present.
     pub kinds: u32,
     pub keys: u64,
     /// The number of levels above the leaves.
-    pub inner: u32,
-    pub root: Block,
+    pub inner_levels: u32,
+    pub root: BlockRef,
     /// The segments covered, sorted by first log index.
     pub segments: Vec<SegmentIdentity>,
 }
 
-impl Head {
+impl IndexHeader {
     /// Returns a checksum that identifies the whole file, since the header covers the root and each
     /// block covers its children.
     pub fn checksum(&self) -> u64 {
@@ -56,12 +56,12 @@ impl Head {
     }
 
     fn to_bytes(&self) -> Vec<u8> {
-        let Self { level, kinds, keys, inner, root, segments } = self;
-        let mut bytes = Vec::with_capacity(HEAD_BYTES + segments.len() * SEGMENT_BYTES);
+        let Self { level, kinds, keys, inner_levels, root, segments } = self;
+        let mut bytes = Vec::with_capacity(HEADER_BYTES + segments.len() * SEGMENT_BYTES);
         bytes.extend(level.to_be_bytes());
         bytes.extend(kinds.to_be_bytes());
         bytes.extend(keys.to_be_bytes());
-        bytes.extend(inner.to_be_bytes());
+        bytes.extend(inner_levels.to_be_bytes());
         for number in [root.offset, root.length, root.checksum] {
             bytes.extend(number.to_be_bytes());
         }
@@ -74,8 +74,8 @@ impl Head {
         bytes
     }
 
-    fn read_1(bytes: &[u8]) -> Result<Self, String> {
-        let (head, segments) = bytes.split_at_checked(HEAD_BYTES).ok_or("invalid header")?;
+    fn decode_v1(bytes: &[u8]) -> Result<Self, String> {
+        let (head, segments) = bytes.split_at_checked(HEADER_BYTES).ok_or("invalid header")?;
         let word = |at: usize| u32::from_be_bytes(array(head, at));
         let long = |at: usize| u64::from_be_bytes(array(head, at));
         let segment = |bytes: &[u8]| SegmentIdentity {
@@ -88,8 +88,8 @@ impl Head {
             level: word(0),
             kinds: word(4),
             keys: long(8),
-            inner: word(16),
-            root: Block { offset: long(20), length: long(28), checksum: long(36) },
+            inner_levels: word(16),
+            root: BlockRef { offset: long(20), length: long(28), checksum: long(36) },
             segments: segments.chunks_exact(SEGMENT_BYTES).map(segment).collect(),
         })
     }
@@ -114,7 +114,7 @@ pub(super) fn parse_name(name: &str) -> Option<u64> {
 /// An open index file. It remains readable after being removed.
 pub(super) struct IndexFile {
     pub number: u64,
-    pub head: Head,
+    pub header: IndexHeader,
     path: String,
     file: Mutex<Box<dyn DiskFile>>,
 }
@@ -131,13 +131,13 @@ impl IndexFile {
     fn open_once(disk: &dyn Disk, number: u64) -> Result<Self, StorageError> {
         let path = path(SORTED_INDEX_DIR, &name(number));
         let file = disk.open(&path).map_err(StorageError::io("open", &path))?;
-        let (head, _) = FORMAT.read(&*file, &path)?;
+        let (header, _) = FORMAT.read(&*file, &path)?;
         let length = file.length().map_err(StorageError::io("read", &path))?;
-        if head.root.offset.checked_add(head.root.length) != Some(length) {
+        if header.root.offset.checked_add(header.root.length) != Some(length) {
             let what = "the file length does not match the header".into();
-            return Err(StorageError::Index { file: path, what });
+            return Err(StorageError::IndexDamaged { file: path, what });
         }
-        Ok(Self { number, head, path, file: Mutex::new(file) })
+        Ok(Self { number, header, path, file: Mutex::new(file) })
     }
 
     pub fn remove(disk: &dyn Disk, number: u64) -> Result<(), StorageError> {
@@ -146,14 +146,14 @@ impl IndexFile {
     }
 
     pub fn damaged(&self) -> StorageError {
-        StorageError::Index { file: self.path.clone(), what: "corrupt block".into() }
+        StorageError::IndexDamaged { file: self.path.clone(), what: "corrupt block".into() }
     }
 
     /// Reads and verifies a block.
     ///
     /// An I/O error is retried once, because a failure gets the file deleted and may cause searches
     /// to be rejected until it is rebuilt.
-    pub fn read(&self, block: Block) -> Result<Vec<u8>, StorageError> {
+    pub fn read(&self, block: BlockRef) -> Result<Vec<u8>, StorageError> {
         // The length is safe to use, as the referring block's checksum covers it.
         let mut bytes = vec![0; block.length as usize];
         let file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
@@ -169,20 +169,20 @@ impl IndexFile {
 }
 
 /// Writes an index file: first the sorted keys, then the header, and finally the rename.
-pub(super) struct Writer {
+pub(super) struct IndexWriter {
     disk: Arc<dyn Disk>,
     number: u64,
     temporary: String,
     file: Box<dyn DiskFile>,
-    head: Head,
+    header: IndexHeader,
     block_bytes: usize,
     /// The file offset of `buffer`.
     at: u64,
     buffer: Vec<u8>,
-    last: Entry,
+    last: LeafEntry,
     /// The unfinished block of each level, from the leaves up.
     open: Vec<OpenBlock>,
-    has_name: bool,
+    is_published: bool,
 }
 
 #[derive(Default)]
@@ -193,15 +193,15 @@ struct OpenBlock {
     last: Vec<u8>,
 }
 
-impl Writer {
+impl IndexWriter {
     /// Starts a file. The remaining fields of `head` are filled in while writing.
     pub fn begin(
         disk: Arc<dyn Disk>,
         number: u64,
-        head: Head,
+        head: IndexHeader,
         block_bytes: usize,
     ) -> Result<Self, StorageError> {
-        let temporary = format!("{}{TEMPORARY}", name(number));
+        let temporary = format!("{}{TEMPORARY_SUFFIX}", name(number));
         let full = path(SORTED_INDEX_DIR, &temporary);
         let file = disk.create(&full).map_err(StorageError::io("create", &full))?;
         let at = (FRAME_BYTES + head.to_bytes().len()) as u64;
@@ -210,28 +210,28 @@ impl Writer {
             number,
             temporary,
             file,
-            head: Head { keys: 0, ..head },
+            header: IndexHeader { keys: 0, ..head },
             block_bytes,
             at,
             buffer: Vec::new(),
-            last: Entry::default(),
+            last: LeafEntry::default(),
             open: vec![OpenBlock::default()],
-            has_name: false,
+            is_published: false,
         })
     }
 
     /// Adds the next key.
-    pub fn push(&mut self, name: &[u8], numbers: &Numbers) -> Result<(), StorageError> {
+    pub fn push(&mut self, name: &[u8], numbers: &KeyNumbers) -> Result<(), StorageError> {
         if self.open[0].bytes.len() >= self.block_bytes {
             self.end_block(0)?;
         }
         let leaf = &mut self.open[0];
         if leaf.bytes.is_empty() {
-            leaf.separator = separator(&self.last.key(), &key_of(name, numbers));
-            self.last = Entry::default();
+            leaf.separator = separator(&self.last.key(), &encode_key(name, numbers));
+            self.last = LeafEntry::default();
         }
         self.last.write_next(&mut leaf.bytes, name, numbers);
-        self.head.keys += 1;
+        self.header.keys += 1;
         Ok(())
     }
 
@@ -239,7 +239,7 @@ impl Writer {
     pub fn push_all(
         &mut self,
         name: &[u8],
-        mut keys: impl Iterator<Item = Numbers>,
+        mut keys: impl Iterator<Item = KeyNumbers>,
     ) -> Result<(), StorageError> {
         while let Some(numbers) = keys.next() {
             self.push(name, &numbers)?;
@@ -249,7 +249,7 @@ impl Writer {
                 && let Some(numbers) = keys.next()
             {
                 self.last.write_same_name(leaf, &numbers);
-                self.head.keys += 1;
+                self.header.keys += 1;
             }
         }
         Ok(())
@@ -278,24 +278,24 @@ impl Writer {
         Ok(())
     }
 
-    fn write_block(&mut self, bytes: &[u8]) -> Result<Block, StorageError> {
+    fn write_block(&mut self, bytes: &[u8]) -> Result<BlockRef, StorageError> {
         let offset = self.at + self.buffer.len() as u64;
         self.buffer.extend_from_slice(bytes);
         if self.buffer.len() >= WRITE_BYTES {
             self.flush()?;
         }
-        Ok(Block { offset, length: bytes.len() as u64, checksum: xxh3_64(bytes) })
+        Ok(BlockRef { offset, length: bytes.len() as u64, checksum: xxh3_64(bytes) })
     }
 
     fn flush(&mut self) -> Result<(), StorageError> {
-        let written = match self.head.level {
+        let written = match self.header.level {
             0 => self.file.write_at(self.at, &self.buffer),
             _ => framed::write_part(&mut *self.file, self.at, &self.buffer),
         };
         written.map_err(self.map_io_error("write"))?;
         self.at += self.buffer.len() as u64;
         self.buffer.clear();
-        give_way();
+        yield_cpu();
         Ok(())
     }
 
@@ -315,13 +315,13 @@ impl Writer {
             level += 1;
         }
         let root = std::mem::take(&mut self.open[level].bytes);
-        self.head.root = self.write_block(&root)?;
-        self.head.inner = level as u32;
+        self.header.root = self.write_block(&root)?;
+        self.header.inner_levels = level as u32;
         self.flush()?;
-        let head = FORMAT.frame(&self.head.to_bytes());
+        let head = FORMAT.frame(&self.header.to_bytes());
         self.file.write_at(0, &head).map_err(self.map_io_error("write"))?;
         let name = name(self.number);
-        if self.head.level > 0 {
+        if self.header.level > 0 {
             self.file.sync().map_err(self.map_io_error("sync"))?;
             framed::publish(&*self.disk, SORTED_INDEX_DIR, &self.temporary, &name)?;
         } else {
@@ -329,14 +329,14 @@ impl Writer {
                 (path(SORTED_INDEX_DIR, &self.temporary), path(SORTED_INDEX_DIR, &name));
             self.disk.rename(&from, &to).map_err(self.map_io_error("name"))?;
         }
-        self.has_name = true;
+        self.is_published = true;
         IndexFile::open(&*self.disk, self.number)
     }
 }
 
-impl Drop for Writer {
+impl Drop for IndexWriter {
     fn drop(&mut self) {
-        if !self.has_name {
+        if !self.is_published {
             // Free the space, as the disk may be full. Any leftover is removed at the next startup.
             let _ = self.disk.remove(&path(SORTED_INDEX_DIR, &self.temporary));
         }

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::cursor::{Cursor, MergeCursor};
-use super::file::{Head, IndexFile, Writer};
-use super::{Held, Shape};
-use crate::seams::Disk;
+use super::file::{IndexFile, IndexHeader, IndexWriter};
+use super::{IndexParams, LiveFile};
+use crate::environment::Disk;
 use crate::storage::StorageError;
 use crate::storage::records::segments::SegmentIdentity;
 
@@ -23,26 +23,26 @@ const LEVEL_MAX: u32 = 3;
 /// Number of keys merged per step, which takes a few milliseconds.
 const KEYS_PER_STEP: usize = 20_000;
 
-pub(super) struct Merge {
+pub(super) struct IndexMerge {
     pub inputs: Vec<u64>,
     keys: MergeCursor,
-    writer: Writer,
+    writer: IndexWriter,
 }
 
 /// A strategy that selects the files to merge and the output level, or returns `None` if there is
 /// nothing to do.
-pub(super) type Choice =
-    for<'a> fn(&'a BTreeMap<u64, Held>, &Shape) -> Option<(Vec<&'a Held>, u32)>;
+pub(super) type MergeStrategy =
+    for<'a> fn(&'a BTreeMap<u64, LiveFile>, &IndexParams) -> Option<(Vec<&'a LiveFile>, u32)>;
 
 /// Selects a merge that keeps the number of files small.
-pub(super) fn due<'a>(
-    files: &'a BTreeMap<u64, Held>,
-    shape: &Shape,
-) -> Option<(Vec<&'a Held>, u32)> {
+pub(super) fn select_by_level<'a>(
+    files: &'a BTreeMap<u64, LiveFile>,
+    shape: &IndexParams,
+) -> Option<(Vec<&'a LiveFile>, u32)> {
     // Skip files that lack a key kind, as they will soon be rebuilt.
-    let files = files.values().filter(|held| shape.is_whole(&held.file.head));
+    let files = files.values().filter(|held| shape.has_all_kinds(&held.file.header));
     for level in 0..LEVEL_MAX {
-        let of_level = files.clone().filter(|held| held.file.head.level == level);
+        let of_level = files.clone().filter(|held| held.file.header.level == level);
         let of_level: Vec<_> = of_level.take(shape.fan_in).collect();
         if of_level.len() == shape.fan_in {
             return Some((of_level, level + 1));
@@ -50,52 +50,53 @@ pub(super) fn due<'a>(
     }
     // Otherwise, compact a file in which most segments are no longer live.
     let is_hollow =
-        |held: &&Held| held.live.iter().filter(|live| **live).count() * 2 < held.live.len();
+        |held: &&LiveFile| held.live.iter().filter(|live| **live).count() * 2 < held.live.len();
     let hollow = files.clone().find(is_hollow)?;
-    Some((vec![hollow], hollow.file.head.level))
+    Some((vec![hollow], hollow.file.header.level))
 }
 
 /// Selects a file that has keys of replaced or deleted segments.
-pub(super) fn outdated<'a>(
-    files: &'a BTreeMap<u64, Held>,
-    shape: &Shape,
-) -> Option<(Vec<&'a Held>, u32)> {
-    let is_outdated = |held: &&Held| shape.is_whole(&held.file.head) && held.live.contains(&false);
+pub(super) fn select_outdated<'a>(
+    files: &'a BTreeMap<u64, LiveFile>,
+    shape: &IndexParams,
+) -> Option<(Vec<&'a LiveFile>, u32)> {
+    let is_outdated =
+        |held: &&LiveFile| shape.has_all_kinds(&held.file.header) && held.live.contains(&false);
     let outdated = files.values().find(is_outdated)?;
-    Some((vec![outdated], outdated.file.head.level))
+    Some((vec![outdated], outdated.file.header.level))
 }
 
-impl Merge {
+impl IndexMerge {
     /// Starts a merge. An error carries the number of the failing input file, if any.
     pub fn begin(
         disk: Arc<dyn Disk>,
         number: u64,
-        files: Vec<Held>,
+        files: Vec<LiveFile>,
         level: u32,
-        shape: &Shape,
+        shape: &IndexParams,
     ) -> Result<Self, (Option<u64>, StorageError)> {
-        let segments = files.iter().flat_map(|Held { file, live }| {
-            let segments = file.head.segments.iter().zip(live.iter());
+        let segments = files.iter().flat_map(|LiveFile { file, live }| {
+            let segments = file.header.segments.iter().zip(live.iter());
             segments.filter(|(_, live)| **live).map(|(segment, _)| *segment)
         });
         let mut segments: Vec<SegmentIdentity> = segments.collect();
         segments.sort_unstable_by_key(|segment| segment.from);
-        let kinds = files.iter().fold(u32::MAX, |kinds, held| kinds & held.file.head.kinds);
+        let kinds = files.iter().fold(u32::MAX, |kinds, held| kinds & held.file.header.kinds);
         let inputs = files.iter().map(|held| held.file.number).collect();
         let mut cursors = Vec::new();
-        for Held { file, live } in files {
+        for LiveFile { file, live } in files {
             let number = file.number;
             let cursor = Cursor::seek(file, live, &[]).map_err(|error| (Some(number), error))?;
             cursors.extend(cursor);
         }
-        let head = Head { level, kinds, segments, ..Head::default() };
-        let writer = Writer::begin(disk, number, head, shape.block_bytes);
+        let head = IndexHeader { level, kinds, segments, ..IndexHeader::default() };
+        let writer = IndexWriter::begin(disk, number, head, shape.block_bytes);
         let writer = writer.map_err(|error| (None, error))?;
         Ok(Self { inputs, keys: MergeCursor::new(cursors), writer })
     }
 
     /// Merges one batch of keys. Returns `false` once all keys are merged.
-    pub fn go_on(&mut self) -> Result<bool, (Option<u64>, StorageError)> {
+    pub fn step(&mut self) -> Result<bool, (Option<u64>, StorageError)> {
         for _ in 0..KEYS_PER_STEP {
             let Some(Cursor { entry, .. }) = self.keys.get() else { return Ok(false) };
             self.writer.push(&entry.name, &entry.numbers).map_err(|error| (None, error))?;

@@ -15,27 +15,27 @@
 //! a few blocks of each file. A file with a corrupt block is deleted and its segments are
 //! reindexed.
 
-mod back;
 mod block;
 mod catalogue;
 mod cursor;
 mod file;
 mod merge;
+mod reverse_cursor;
 #[cfg(test)]
 mod tests;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use self::back::ReverseCursor;
 use self::catalogue::Catalogue;
 use self::cursor::{Cursor, MergeCursor};
-use self::file::{Head, IndexFile, Writer};
-use self::merge::{Choice, Merge};
-use super::index::{KINDS, Pair, RecordIndex, RecordPosition};
-use super::keys::Keys;
+use self::file::{IndexFile, IndexHeader, IndexWriter};
+use self::merge::{IndexMerge, MergeStrategy};
+use self::reverse_cursor::ReverseCursor;
+use super::index::{IndexPair, KINDS, RecordIndex, RecordPosition};
+use super::keys::SegmentKeys;
 use super::segments::SegmentIdentity;
-use crate::seams::{Disk, RealDisk};
+use crate::environment::{Disk, RealDisk};
 use crate::storage::StorageError;
 use crate::storage::framed;
 
@@ -50,50 +50,50 @@ const BLOCK_BYTES: usize = 4 << 10;
 pub struct SortedIndex {
     disk: Arc<dyn Disk>,
     catalogue: Catalogue,
-    shape: Shape,
-    state: Mutex<State>,
-    merge: Mutex<Option<Merge>>,
+    params: IndexParams,
+    state: Mutex<IndexState>,
+    merge: Mutex<Option<IndexMerge>>,
 }
 
 /// Parameters for new index files.
-struct Shape {
+struct IndexParams {
     kinds: u32,
     block_bytes: usize,
     fan_in: usize,
 }
 
-impl Shape {
+impl IndexParams {
     /// Returns whether a file has all key kinds.
-    fn is_whole(&self, head: &Head) -> bool {
+    fn has_all_kinds(&self, head: &IndexHeader) -> bool {
         head.kinds & self.kinds == self.kinds
     }
 }
 
 #[derive(Default)]
-struct State {
+struct IndexState {
     /// The next file number.
     next: u64,
-    files: BTreeMap<u64, Held>,
+    files: BTreeMap<u64, LiveFile>,
     /// Keyed by first log index.
-    segments: BTreeMap<u64, Known>,
+    segments: BTreeMap<u64, SegmentEntry>,
     /// Segments that are not fully indexed, with the key kinds that they do have.
-    lacking: BTreeMap<u64, u32>,
+    unindexed: BTreeMap<u64, u32>,
 }
 
 /// An index file, and which of its segments are live.
 #[derive(Clone)]
-struct Held {
+struct LiveFile {
     file: Arc<IndexFile>,
     live: Arc<[bool]>,
 }
 
-struct Known {
+struct SegmentEntry {
     identity: SegmentIdentity,
     /// The file in which this segment is live.
     file: Option<u64>,
 }
 
-impl State {
+impl IndexState {
     fn take_number(&mut self) -> u64 {
         self.next += 1;
         self.next - 1
@@ -101,37 +101,37 @@ impl State {
 
     /// Adds a file. Each of its segments that still exists becomes live in it if `replaces`, given
     /// the segment's current file, returns `true`.
-    fn put(&mut self, file: IndexFile, replaces: impl Fn(Option<u64>) -> bool) {
-        for segment in &file.head.segments {
-            if let Some(known) = self.segments.get_mut(&segment.from)
-                && known.identity == *segment
-                && replaces(known.file)
+    fn add_file(&mut self, file: IndexFile, replaces: impl Fn(Option<u64>) -> bool) {
+        for segment in &file.header.segments {
+            if let Some(entry) = self.segments.get_mut(&segment.from)
+                && entry.identity == *segment
+                && replaces(entry.file)
             {
-                known.file = Some(file.number);
+                entry.file = Some(file.number);
             }
         }
         let live = Arc::default();
-        self.files.insert(file.number, Held { file: Arc::new(file), live });
+        self.files.insert(file.number, LiveFile { file: Arc::new(file), live });
     }
 
     /// Recomputes liveness, then drops and returns the files that have no live segment.
-    fn settle(&mut self, shape: &Shape) -> Vec<u64> {
-        let Self { files, segments, lacking, .. } = self;
+    fn prune(&mut self, shape: &IndexParams) -> Vec<u64> {
+        let Self { files, segments, unindexed, .. } = self;
         let counts = |number: u64, segment: &SegmentIdentity| {
-            segments.get(&segment.from).is_some_and(|known| known.file == Some(number))
+            segments.get(&segment.from).is_some_and(|entry| entry.file == Some(number))
         };
         for (number, held) in files.iter_mut() {
-            let of_file = held.file.head.segments.iter();
+            let of_file = held.file.header.segments.iter();
             held.live = of_file.map(|segment| counts(*number, segment)).collect();
         }
         let hollow = files.iter().filter(|(_, held)| !held.live.contains(&true));
         let hollow: Vec<u64> = hollow.map(|(number, _)| *number).collect();
         files.retain(|number, _| !hollow.contains(number));
-        lacking.clear();
-        for (from, known) in segments.iter() {
-            let head = known.file.and_then(|file| Some(&files.get(&file)?.file.head));
-            if head.is_none_or(|head| !shape.is_whole(head)) {
-                lacking.insert(*from, head.map_or(0, |head| head.kinds));
+        unindexed.clear();
+        for (from, entry) in segments.iter() {
+            let head = entry.file.and_then(|file| Some(&files.get(&file)?.file.header));
+            if head.is_none_or(|head| !shape.has_all_kinds(head)) {
+                unindexed.insert(*from, head.map_or(0, |head| head.kinds));
             }
         }
         hollow
@@ -146,24 +146,24 @@ impl SortedIndex {
     /// Returns [`StorageError::Index`] if the catalogue can be neither opened nor created.
     pub fn open(disk: RealDisk) -> Result<Self, StorageError> {
         let catalogue = Catalogue::open(&disk.root().join(SORTED_INDEX_DIR).join(CATALOGUE_DIR))?;
-        let shape = Shape { kinds: KINDS, block_bytes: BLOCK_BYTES, fan_in: merge::FAN_IN };
-        Ok(Self::with_shape(Arc::new(disk), catalogue, shape))
+        let shape = IndexParams { kinds: KINDS, block_bytes: BLOCK_BYTES, fan_in: merge::FAN_IN };
+        Ok(Self::with_params(Arc::new(disk), catalogue, shape))
     }
 
-    fn with_shape(disk: Arc<dyn Disk>, catalogue: Catalogue, shape: Shape) -> Self {
-        Self { disk, catalogue, shape, state: Mutex::default(), merge: Mutex::default() }
+    fn with_params(disk: Arc<dyn Disk>, catalogue: Catalogue, params: IndexParams) -> Self {
+        Self { disk, catalogue, params, state: Mutex::default(), merge: Mutex::default() }
     }
 
-    fn lock(&self) -> MutexGuard<'_, State> {
+    fn lock(&self) -> MutexGuard<'_, IndexState> {
         // Poisoning is harmless: each change completes before anything can panic.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Applies `change` to the state and removes files that have no live segment.
-    fn change(&self, change: impl FnOnce(&mut State)) {
+    fn update(&self, change: impl FnOnce(&mut IndexState)) {
         let mut state = self.lock();
         change(&mut state);
-        let hollow = state.settle(&self.shape);
+        let hollow = state.prune(&self.params);
         drop(state);
         self.remove_files(hollow);
     }
@@ -178,74 +178,83 @@ impl SortedIndex {
     }
 
     /// Returns the files to search for keys of the same kind as `key`.
-    fn files_for(&self, key: &[u8]) -> Result<Vec<Held>, StorageError> {
+    fn files_for(&self, key: &[u8]) -> Result<Vec<LiveFile>, StorageError> {
         let state = self.lock();
         let kind = key.first().and_then(|kind| 1_u32.checked_shl(u32::from(*kind))).unwrap_or(0);
-        let lacking = state.lacking.values().filter(|kinds| *kinds & kind == 0).count();
-        match lacking {
+        let unindexed = state.unindexed.values().filter(|kinds| *kinds & kind == 0).count();
+        match unindexed {
             0 => Ok(state.files.values().cloned().collect()),
             segments => Err(StorageError::Unindexed { segments }),
         }
     }
 
     /// Deletes a corrupt file.
-    fn lose(&self, number: u64) {
-        self.change(|state| {
-            for known in state.segments.values_mut().filter(|known| known.file == Some(number)) {
-                known.file = None;
+    fn discard_file(&self, number: u64) {
+        self.update(|state| {
+            for entry in state.segments.values_mut().filter(|entry| entry.file == Some(number)) {
+                entry.file = None;
             }
         });
     }
 
-    fn write(&self, number: u64, head: Head, keys: Keys) -> Result<IndexFile, StorageError> {
-        let mut writer = Writer::begin(self.disk.clone(), number, head, self.shape.block_bytes)?;
+    fn write(
+        &self,
+        number: u64,
+        head: IndexHeader,
+        keys: SegmentKeys,
+    ) -> Result<IndexFile, StorageError> {
+        let mut writer =
+            IndexWriter::begin(self.disk.clone(), number, head, self.params.block_bytes)?;
         keys.for_each_name(|name, keys| writer.push_all(name, keys))?;
         let file = writer.finish()?;
-        self.catalogue.add(number, file.head.checksum());
+        self.catalogue.add(number, file.header.checksum());
         Ok(file)
     }
 
-    fn next_merge(&self, choice: Choice) -> Result<Option<Merge>, (Option<u64>, StorageError)> {
+    fn next_merge(
+        &self,
+        choice: MergeStrategy,
+    ) -> Result<Option<IndexMerge>, (Option<u64>, StorageError)> {
         let mut state = self.lock();
-        let Some((files, level)) = choice(&state.files, &self.shape) else {
+        let Some((files, level)) = choice(&state.files, &self.params) else {
             return Ok(None);
         };
         let files = files.into_iter().cloned().collect();
         let number = state.take_number();
         drop(state);
-        Merge::begin(self.disk.clone(), number, files, level, &self.shape).map(Some)
+        IndexMerge::begin(self.disk.clone(), number, files, level, &self.params).map(Some)
     }
 
     /// Continues or starts a merge. Returns `false` if there is nothing to merge.
     fn merge(
         &self,
-        merge: &mut Option<Merge>,
-        choice: Choice,
+        merge: &mut Option<IndexMerge>,
+        choice: MergeStrategy,
     ) -> Result<bool, (Option<u64>, StorageError)> {
         if merge.is_none() {
             *merge = self.next_merge(choice)?;
         }
         let Some(running) = merge else { return Ok(false) };
-        if !running.go_on()?
+        if !running.step()?
             && let Some(done) = merge.take()
         {
             let inputs = done.inputs.clone();
             let file = done.finish().map_err(|error| (None, error))?;
-            self.catalogue.add(file.number, file.head.checksum());
+            self.catalogue.add(file.number, file.header.checksum());
             // Do not take over segments that were deleted or reindexed during the merge.
             let replaces = |now: Option<u64>| now.is_some_and(|now| inputs.contains(&now));
-            self.change(|state| state.put(file, replaces));
+            self.update(|state| state.add_file(file, replaces));
         }
         Ok(true)
     }
 
     /// Merges for a few milliseconds. Returns whether more work may remain.
-    fn work(&self, choice: Choice) -> Result<bool, StorageError> {
+    fn merge_step(&self, choice: MergeStrategy) -> Result<bool, StorageError> {
         let mut merge = self.merge.lock().unwrap_or_else(PoisonError::into_inner);
         self.merge(&mut merge, choice).map_err(|(file, error)| {
             *merge = None;
             if let Some(number) = file {
-                self.lose(number);
+                self.discard_file(number);
             }
             error
         })
@@ -253,7 +262,7 @@ impl SortedIndex {
 }
 
 impl RecordIndex for SortedIndex {
-    fn begin(&self, there: &[SegmentIdentity]) -> Result<(), StorageError> {
+    fn set_segments(&self, existing: &[SegmentIdentity]) -> Result<(), StorageError> {
         let mut merge = self.merge.lock().unwrap_or_else(PoisonError::into_inner);
         *merge = None;
         framed::remove_temporary(&*self.disk, SORTED_INDEX_DIR)?;
@@ -262,7 +271,7 @@ impl RecordIndex for SortedIndex {
         let listed = self.catalogue.files();
         let is_listed = |file: &IndexFile| {
             let checksum = listed.as_ref().map(|listed| listed.get(&file.number));
-            checksum.is_none_or(|checksum| checksum == Some(&file.head.checksum()))
+            checksum.is_none_or(|checksum| checksum == Some(&file.header.checksum()))
         };
         let mut files = Vec::new();
         let mut bad = Vec::new();
@@ -284,65 +293,77 @@ impl RecordIndex for SortedIndex {
         }
         let numbers = files.iter().map(|file| file.number).chain(bad.iter().copied());
         let next = numbers.max().map_or(0, |last| last + 1);
-        let good = files.iter().map(|file| (file.number, file.head.checksum())).collect();
-        if listed.is_none_or(|listed| listed != good) {
-            self.catalogue.begin(&good);
+        let valid = files.iter().map(|file| (file.number, file.header.checksum())).collect();
+        if listed.is_none_or(|listed| listed != valid) {
+            self.catalogue.reset(&valid);
         }
         // After a crash, several files may cover the same segment. The one with the most keys wins.
-        files.sort_by_key(|file| (self.shape.is_whole(&file.head), file.head.level, file.number));
-        let known =
-            |identity: &SegmentIdentity| (identity.from, Known { identity: *identity, file: None });
-        self.change(|state| {
-            *state =
-                State { next, segments: there.iter().map(known).collect(), ..State::default() };
+        files.sort_by_key(|file| {
+            (self.params.has_all_kinds(&file.header), file.header.level, file.number)
+        });
+        let entry = |identity: &SegmentIdentity| {
+            (identity.from, SegmentEntry { identity: *identity, file: None })
+        };
+        self.update(|state| {
+            *state = IndexState {
+                next,
+                segments: existing.iter().map(entry).collect(),
+                ..IndexState::default()
+            };
             for file in files {
-                state.put(file, |_| true);
+                state.add_file(file, |_| true);
             }
         });
         self.remove_files(bad);
         Ok(())
     }
 
-    fn lacking(&self) -> Vec<u64> {
-        self.lock().lacking.keys().copied().collect()
+    fn unindexed(&self) -> Vec<u64> {
+        self.lock().unindexed.keys().copied().collect()
     }
 
-    fn add(&self, segment: &SegmentIdentity, keys: Keys) -> Result<(), StorageError> {
+    fn add(&self, segment: &SegmentIdentity, keys: SegmentKeys) -> Result<(), StorageError> {
         let number = self.lock().take_number();
-        let head = Head { kinds: self.shape.kinds, segments: vec![*segment], ..Head::default() };
+        let head = IndexHeader {
+            kinds: self.params.kinds,
+            segments: vec![*segment],
+            ..IndexHeader::default()
+        };
         let (file, outcome) = match self.write(number, head, keys) {
             Ok(file) => (Some(file), Ok(())),
             Err(error) => (None, Err(error)),
         };
-        self.change(|state| {
+        self.update(|state| {
             // The segment may have been replaced.
-            if state.segments.get(&segment.from).is_none_or(|known| known.identity != *segment) {
-                state.segments.insert(segment.from, Known { identity: *segment, file: None });
+            if state.segments.get(&segment.from).is_none_or(|entry| entry.identity != *segment) {
+                state
+                    .segments
+                    .insert(segment.from, SegmentEntry { identity: *segment, file: None });
             }
             if let Some(file) = file {
-                state.put(file, |_| true);
+                state.add_file(file, |_| true);
             }
         });
         outcome
     }
 
     fn remove(&self, segment: u64) {
-        self.change(|state| {
+        self.update(|state| {
             state.segments.remove(&segment);
         });
     }
 
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, StorageError> {
+    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError> {
         if after >= to {
             return Ok(Vec::new());
         }
         let files = self.files_for(to)?;
         let failed = |(number, error)| {
-            self.lose(number);
+            self.discard_file(number);
             error
         };
         let mut cursors = Vec::new();
-        for Held { file, live } in files {
+        for LiveFile { file, live } in files {
             let number = file.number;
             let cursor =
                 Cursor::seek(file, live, after).map_err(|error| failed((number, error)))?;
@@ -366,16 +387,16 @@ impl RecordIndex for SortedIndex {
         after: &[u8],
         before: &[u8],
         limit: usize,
-    ) -> Result<Vec<Pair>, StorageError> {
+    ) -> Result<Vec<IndexPair>, StorageError> {
         if after >= before {
             return Ok(Vec::new());
         }
         let failed = |number, error| {
-            self.lose(number);
+            self.discard_file(number);
             error
         };
         let mut cursors = Vec::new();
-        for Held { file, live } in self.files_for(before)? {
+        for LiveFile { file, live } in self.files_for(before)? {
             let number = file.number;
             let cursor = ReverseCursor::seek(file, live, before);
             cursors.push(cursor.map_err(|error| failed(number, error))?);
@@ -398,21 +419,21 @@ impl RecordIndex for SortedIndex {
         self.lock().files.len()
     }
 
-    fn is_tended(&self) -> bool {
+    fn needs_compaction(&self) -> bool {
         true
     }
 
-    fn must_tend(&self) -> bool {
+    fn is_compaction_urgent(&self) -> bool {
         let state = self.lock();
-        let unmerged = state.files.values().filter(|held| held.file.head.level == 0).count();
-        !state.lacking.is_empty() || unmerged >= merge::UNMERGED_MAX
+        let unmerged = state.files.values().filter(|held| held.file.header.level == 0).count();
+        !state.unindexed.is_empty() || unmerged >= merge::UNMERGED_MAX
     }
 
-    fn tend(&self) -> Result<bool, StorageError> {
-        self.work(merge::due)
+    fn compact_step(&self) -> Result<bool, StorageError> {
+        self.merge_step(merge::select_by_level)
     }
 
-    fn shed(&self) -> Result<bool, StorageError> {
-        self.work(merge::outdated)
+    fn purge_step(&self) -> Result<bool, StorageError> {
+        self.merge_step(merge::select_outdated)
     }
 }

@@ -7,50 +7,50 @@ use crate::storage::failing_disk::FailingDisk;
 
 /// Number of disk operations in writing a segment: create, two writes, sync, rename and two
 /// directory syncs.
-const CHANGES: usize = 7;
+const DISK_OPERATIONS: usize = 7;
 
 /// Opens a store on a disk that can fail any of those operations.
-fn on_failing_disk(folder: &tempfile::TempDir) -> (RecordStore, FailingDisk) {
-    let disk = FailingDisk::new(folder.path());
+fn on_failing_disk(dir: &tempfile::TempDir) -> (RecordStore, FailingDisk) {
+    let disk = FailingDisk::new(dir.path());
     let index = Box::new(MemoryIndex::default());
     (RecordStore::open(Arc::new(disk.clone()), index).unwrap(), disk)
 }
 
 #[test]
 fn corrupt_segment_is_reported_as_lacking() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     [0, 10, 30, 50].into_iter().for_each(|from| write(&store, from..=from + 9));
-    assert_eq!(store.lacking(), [20..=29, 40..=49]);
+    assert_eq!(store.unavailable(), [20..=29, 40..=49]);
     drop(store);
-    fs::write(&segment_files(&folder)[2], "damaged").unwrap();
-    assert_eq!(in_memory(&folder).unwrap().lacking(), [20..=49]);
+    fs::write(&segment_files(&dir)[2], "damaged").unwrap();
+    assert_eq!(in_memory(&dir).unwrap().unavailable(), [20..=49]);
 }
 
 #[test]
 fn oldest_records_are_missing_after_their_file_is_removed() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     // A bootstrap node has the log from the start.
     store.write_next(0..=9, of(1..=9)).unwrap();
     store.write_next(0..=19, of(1..=19)).unwrap();
     assert_eq!(store.records(0..=19).unwrap(), of(1..=19));
     drop(store);
-    fs::remove_file(folder.path().join(segment_file(1, 9))).unwrap();
-    assert_eq!(in_memory(&folder).unwrap().missing(), [1..=9]);
+    fs::remove_file(dir.path().join(segment_file(1, 9))).unwrap();
+    assert_eq!(in_memory(&dir).unwrap().missing(), [1..=9]);
 }
 
 #[test]
 fn corrupt_byte_affects_only_its_segment() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     write(&store, 0..=1);
     write(&store, 2..=3);
-    let path = &segment_files(&folder)[0];
-    let good = fs::read(path).unwrap();
+    let path = &segment_files(&dir)[0];
+    let original = fs::read(path).unwrap();
     let file = fs::OpenOptions::new().write(true).open(path).unwrap();
-    for at in 0..good.len() {
-        file.write_all_at(&[good[at] ^ 0x08], at as u64).unwrap();
+    for at in 0..original.len() {
+        file.write_all_at(&[original[at] ^ 0x08], at as u64).unwrap();
         let error = store.records(0..=3).unwrap_err();
         assert_eq!(error.code(), "E-SEGMENT-DAMAGED", "byte {at}");
         assert!(error.to_string().contains("the node fetches it from a peer"), "{error}");
@@ -64,13 +64,13 @@ fn corrupt_byte_affects_only_its_segment() {
             }
         }
         // The node still starts and reports its records.
-        let restarted = in_memory(&folder).unwrap();
+        let restarted = in_memory(&dir).unwrap();
         assert_eq!(restarted.covered_to(), Some(3));
         assert_eq!(restarted.records(0..=1).unwrap_err().code(), "E-SEGMENT-DAMAGED");
-        assert_eq!(found(&restarted, By::Time), of(2..=3), "byte {at}");
-        file.write_all_at(&good[at..=at], at as u64).unwrap();
+        assert_eq!(find_all(&restarted, By::Time), of(2..=3), "byte {at}");
+        file.write_all_at(&original[at..=at], at as u64).unwrap();
     }
-    for length in (0..good.len()).rev() {
+    for length in (0..original.len()).rev() {
         file.set_len(length as u64).unwrap();
         assert_eq!(store.records(0..=1).unwrap_err().code(), "E-SEGMENT-DAMAGED");
     }
@@ -78,40 +78,40 @@ fn corrupt_byte_affects_only_its_segment() {
 
 #[test]
 fn search_marks_segment_corrupt_on_bad_record() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     [0, 10].into_iter().for_each(|from| write(&store, from..=from + 9));
-    let path = &segment_files(&folder)[0];
+    let path = &segment_files(&dir)[0];
     let mut bytes = fs::read(path).unwrap();
     *bytes.last_mut().unwrap() ^= 0x08;
     fs::write(path, bytes).unwrap();
-    assert!(store.lacking().is_empty());
+    assert!(store.unavailable().is_empty());
     assert_eq!(store.find(&query(By::Time)).unwrap_err().code(), "E-SEGMENT-DAMAGED");
-    assert_eq!(store.lacking(), [0..=9], "the missing range is reported to peers");
+    assert_eq!(store.unavailable(), [0..=9], "the missing range is reported to peers");
 }
 
 #[test]
 fn corrupt_segment_does_not_block_older_backfill() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     [0, 10, 20].into_iter().for_each(|from| write(&store, from..=from + 9));
     let latest = |range| store.latest(range).unwrap();
     assert_eq!(latest(5..=25), Some((20..=25, of(20..=25))));
-    let damage = |file: usize| fs::write(&segment_files(&folder)[file], "damaged").unwrap();
+    let damage = |file: usize| fs::write(&segment_files(&dir)[file], "damaged").unwrap();
     damage(2);
     assert_eq!(latest(5..=25), Some((10..=19, of(10..=19))));
     assert_eq!(store.latest(20..=25).unwrap_err().code(), "E-SEGMENT-DAMAGED");
-    assert_eq!(store.lacking(), [20..=29], "the missing range is reported to peers");
+    assert_eq!(store.unavailable(), [20..=29], "the missing range is reported to peers");
     assert_eq!(latest(30..=40), None);
 }
 
 #[test]
 fn misnamed_segment_is_rejected() {
-    let folder = new_folder();
-    let store = in_memory(&folder).unwrap();
+    let dir = new_dir();
+    let store = in_memory(&dir).unwrap();
     write(&store, 0..=9);
     write(&store, 10..=19);
-    let files = segment_files(&folder);
+    let files = segment_files(&dir);
     fs::copy(&files[1], &files[0]).unwrap();
     assert_eq!(store.records(0..=9).unwrap_err().code(), "E-SEGMENT-DAMAGED");
 }
@@ -120,27 +120,27 @@ fn misnamed_segment_is_rejected() {
 fn records_survive_failure_at_any_expiry_step() {
     let before = LogTime(5_000);
     let expiry = Expiry { contacts: before, audit: before, counters: before };
-    for step in 0..CHANGES {
-        let folder = new_folder();
-        let (store, disk) = on_failing_disk(&folder);
+    for step in 0..DISK_OPERATIONS {
+        let dir = new_dir();
+        let (store, disk) = on_failing_disk(&dir);
         write(&store, 0..=9);
         disk.fail_changes(step..step + 1);
-        assert!(store.expire(expiry, Unrecorded::default).is_err(), "step {step}");
-        assert!(answers_for(&store, &of(5..=9)), "step {step}");
-        store.expire(expiry, Unrecorded::default).unwrap();
+        assert!(store.expire(expiry, UnrecordedContacts::default).is_err(), "step {step}");
+        assert!(matches_scan(&store, &of(5..=9)), "step {step}");
+        store.expire(expiry, UnrecordedContacts::default).unwrap();
         assert_eq!(store.records(0..=9).unwrap(), of(5..=9), "step {step}");
     }
 }
 
 #[test]
 fn failed_segment_write_does_not_block_overlapping_range() {
-    for step in 0..CHANGES {
-        let folder = new_folder();
-        let (store, disk) = on_failing_disk(&folder);
+    for step in 0..DISK_OPERATIONS {
+        let dir = new_dir();
+        let (store, disk) = on_failing_disk(&dir);
         disk.fail_changes(step..step + 1);
         assert!(store.write_segment(10..=19, of(10..=19)).is_err(), "step {step}");
         write(&store, 0..=14);
-        assert!(answers_for(&store, &of(0..=14)), "step {step}");
-        assert!(answers_for(&in_memory(&folder).unwrap(), &of(0..=14)), "step {step}");
+        assert!(matches_scan(&store, &of(0..=14)), "step {step}");
+        assert!(matches_scan(&in_memory(&dir).unwrap(), &of(0..=14)), "step {step}");
     }
 }

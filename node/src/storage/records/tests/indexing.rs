@@ -7,23 +7,23 @@ use crate::storage::records::upkeep::INLINE_RECORDS_MAX;
 
 /// An index that records the start key of each search.
 #[derive(Default)]
-struct Noting {
+struct RecordingIndex {
     index: MemoryIndex,
     searched: Arc<Mutex<Vec<Vec<u8>>>>,
     /// The key kinds that the index reports as lacking.
-    lacks: Vec<u8>,
+    missing_kinds: Vec<u8>,
 }
 
-impl RecordIndex for Noting {
-    fn begin(&self, there: &[SegmentIdentity]) -> Result<(), StorageError> {
-        self.index.begin(there)
+impl RecordIndex for RecordingIndex {
+    fn set_segments(&self, existing: &[SegmentIdentity]) -> Result<(), StorageError> {
+        self.index.set_segments(existing)
     }
 
-    fn lacking(&self) -> Vec<u64> {
-        self.index.lacking()
+    fn unindexed(&self) -> Vec<u64> {
+        self.index.unindexed()
     }
 
-    fn add(&self, segment: &SegmentIdentity, keys: Keys) -> Result<(), StorageError> {
+    fn add(&self, segment: &SegmentIdentity, keys: SegmentKeys) -> Result<(), StorageError> {
         self.index.add(segment, keys)
     }
 
@@ -31,7 +31,7 @@ impl RecordIndex for Noting {
         self.index.remove(segment);
     }
 
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, StorageError> {
+    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError> {
         self.searched.lock().unwrap().push(after.to_vec());
         self.index.scan(after, to, limit)
     }
@@ -41,29 +41,29 @@ impl RecordIndex for Noting {
         after: &[u8],
         before: &[u8],
         limit: usize,
-    ) -> Result<Vec<Pair>, StorageError> {
+    ) -> Result<Vec<IndexPair>, StorageError> {
         self.searched.lock().unwrap().push(after.to_vec());
         self.index.scan_back(after, before, limit)
     }
 
     fn lacks_kind(&self, key: &[u8]) -> bool {
-        self.lacks.contains(&key[0])
+        self.missing_kinds.contains(&key[0])
     }
 }
 
 #[test]
 fn search_starts_at_oldest_retained_record() {
-    let folder = new_folder();
-    let index = Noting::default();
+    let dir = new_dir();
+    let index = RecordingIndex::default();
     let searched = index.searched.clone();
-    let store = RecordStore::open(Arc::new(RealDisk::new(folder.path())), Box::new(index)).unwrap();
+    let store = RecordStore::open(Arc::new(RealDisk::new(dir.path())), Box::new(index)).unwrap();
     write(&store, 0..=9);
     write(&store, 10..=19);
     write(&store, 20..=24);
-    let begins_at = |by: By, begins: u64| {
+    let begins_at = |by: By, start: u64| {
         searched.lock().unwrap().clear();
-        let first = [by.prefix(), begins.to_be_bytes().to_vec()].concat();
-        assert!(!found(&store, by).is_empty());
+        let first = [by.prefix(), start.to_be_bytes().to_vec()].concat();
+        assert!(!find_all(&store, by).is_empty());
         assert_eq!(searched.lock().unwrap()[0], first);
     };
     let contacts = Expiry { contacts: LogTime(15_000), ..Expiry::default() };
@@ -72,8 +72,8 @@ fn search_starts_at_oldest_retained_record() {
     begins_at(By::Audit, 0);
     begins_at(By::Queue(QueueId::new("sales").unwrap()), 15_000);
     // The second file still holds expired audit entries.
-    let acts = Expiry { audit: LogTime(20_000), ..contacts };
-    assert!(store.expire(acts, Unrecorded::default).unwrap());
+    let audit_expiry = Expiry { audit: LogTime(20_000), ..contacts };
+    assert!(store.expire(audit_expiry, UnrecordedContacts::default).unwrap());
     begins_at(By::Audit, 20_000);
 }
 
@@ -84,151 +84,151 @@ fn search_falls_back_to_older_keys_until_reindexed() {
     let (of_sales, of_lviv) =
         (declined(MarkScope::Queue(sales.clone())), declined(MarkScope::Site(lviv.clone())));
     let [marks, sites] = [&of_sales, &By::Site(lviv.clone())].map(|by| by.prefix()[0]);
-    for (lacks, by, findable) in [
+    for (missing_kinds, by, findable) in [
         (vec![], &of_sales, &of_sales),
         (vec![marks], &of_sales, &By::Queue(sales)),
         (vec![marks], &of_lviv, &By::Site(lviv)),
         (vec![marks, sites], &of_lviv, &By::Time),
         (vec![marks], &declined(MarkScope::All), &By::Time),
     ] {
-        let folder = new_folder();
-        let index = Noting { lacks, ..Noting::default() };
-        let disk = Arc::new(RealDisk::new(folder.path()));
+        let dir = new_dir();
+        let index = RecordingIndex { missing_kinds, ..RecordingIndex::default() };
+        let disk = Arc::new(RealDisk::new(dir.path()));
         let store = RecordStore::open(disk, Box::new(index)).unwrap();
-        assert_eq!(store.findable(by.clone()), *findable);
+        assert_eq!(store.usable_key(by.clone()), *findable);
     }
 }
 
 fn indexed() -> tempfile::TempDir {
-    let folder = new_folder();
-    let store = in_files(&folder);
+    let dir = new_dir();
+    let store = in_files(&dir);
     write(&store, 0..=9);
     write(&store, 10..=19);
-    folder
+    dir
 }
 
 #[test]
 fn missing_index_file_is_rebuilt() {
-    let folder = indexed();
-    for file in index_files(&folder) {
+    let dir = indexed();
+    for file in index_files(&dir) {
         fs::remove_file(&file).unwrap();
-        assert!(answers_for(&in_files(&folder), &of(0..=19)), "without {}", file.display());
+        assert!(matches_scan(&in_files(&dir), &of(0..=19)), "without {}", file.display());
     }
-    fs::remove_dir_all(folder.path().join(SORTED_INDEX_DIR)).unwrap();
-    assert!(answers_for(&in_files(&folder), &of(0..=19)));
+    fs::remove_dir_all(dir.path().join(SORTED_INDEX_DIR)).unwrap();
+    assert!(matches_scan(&in_files(&dir), &of(0..=19)));
 }
 
 #[test]
 fn corrupt_index_is_rebuilt_at_startup_or_on_search() {
-    let folder = indexed();
-    let length = fs::read(&index_files(&folder)[0]).unwrap().len();
+    let dir = indexed();
+    let length = fs::read(&index_files(&dir)[0]).unwrap().len();
     for at in (0..length).step_by(23) {
         for before_the_start in [true, false] {
-            let running = (!before_the_start).then(|| in_files(&folder));
-            let file = &index_files(&folder)[0];
+            let running = (!before_the_start).then(|| in_files(&dir));
+            let file = &index_files(&dir)[0];
             let mut bytes = fs::read(file).unwrap();
             bytes[at] ^= 0x11;
             // Overwrite in place, so that an open handle sees the change.
             let open = fs::OpenOptions::new().write(true).open(file).unwrap();
             open.write_all_at(&bytes, 0).unwrap();
-            let store = running.unwrap_or_else(|| in_files(&folder));
-            assert!(answers_for(&store, &of(0..=19)), "byte {at}, {before_the_start}");
+            let store = running.unwrap_or_else(|| in_files(&dir));
+            assert!(matches_scan(&store, &of(0..=19)), "byte {at}, {before_the_start}");
         }
     }
 }
 
 #[test]
 fn search_is_complete_after_power_cut_corrupts_new_files() {
-    let folder = new_folder();
-    let store = in_files(&folder);
+    let dir = new_dir();
+    let store = in_files(&dir);
     // More files than maintenance would leave unmerged.
     (0..40).for_each(|n| write(&store, 2 * n..=2 * n + 1));
     drop(store);
-    for file in index_files(&folder) {
+    for file in index_files(&dir) {
         // The length is right, but the last bytes were never written.
         let mut bytes = fs::read(&file).unwrap();
         let half = bytes.len() / 2;
         bytes[half..].fill(0);
         fs::write(file, bytes).unwrap();
     }
-    assert!(answers_for(&in_files(&folder), &of(0..=79)));
+    assert!(matches_scan(&in_files(&dir), &of(0..=79)));
 }
 
 #[test]
 fn temporary_index_files_are_removed_on_open() {
-    let folder = indexed();
-    let half_made = index_files(&folder)[0].with_extension("index.tmp");
+    let dir = indexed();
+    let half_made = index_files(&dir)[0].with_extension("index.tmp");
     fs::write(&half_made, b"half").unwrap();
-    assert!(answers_for(&in_files(&folder), &of(0..=19)));
+    assert!(matches_scan(&in_files(&dir), &of(0..=19)));
     assert!(!half_made.exists());
 }
 
 #[test]
 fn index_drops_removed_segments() {
-    let folder = indexed();
-    fs::remove_file(&segment_files(&folder)[1]).unwrap();
-    assert!(answers_for(&in_files(&folder), &of(0..=9)));
-    assert_eq!(index_files(&folder).len(), 1);
+    let dir = indexed();
+    fs::remove_file(&segment_files(&dir)[1]).unwrap();
+    assert!(matches_scan(&in_files(&dir), &of(0..=9)));
+    assert_eq!(index_files(&dir).len(), 1);
 }
 
 #[test]
 fn replaced_segment_is_reindexed() {
-    let folder = indexed();
-    let other = new_folder();
+    let dir = indexed();
+    let other = new_dir();
     let mut records = of(10..=19);
     records.remove(3);
     let store = in_memory(&other).unwrap();
     write(&store, 0..=9);
     store.write_segment(10..=19, records.clone()).unwrap();
-    fs::copy(&segment_files(&other)[1], &segment_files(&folder)[1]).unwrap();
-    assert!(answers_for(&in_files(&folder), &[of(0..=9), records].concat()));
+    fs::copy(&segment_files(&other)[1], &segment_files(&dir)[1]).unwrap();
+    assert!(matches_scan(&in_files(&dir), &[of(0..=9), records].concat()));
 }
 
 #[test]
 fn unindexable_records_are_kept_and_searches_fail() {
-    let folder = new_folder();
-    let store = in_files(&folder);
+    let dir = new_dir();
+    let store = in_files(&dir);
     write(&store, 0..=9);
-    let (index, aside) = (folder.path().join(SORTED_INDEX_DIR), folder.path().join("aside"));
+    let (index, aside) = (dir.path().join(SORTED_INDEX_DIR), dir.path().join("aside"));
     fs::rename(&index, &aside).unwrap();
     fs::write(&index, "in the way").unwrap();
     write(&store, 10..=19);
     assert_eq!(store.records(0..=19).unwrap(), of(0..=19));
     assert_eq!(store.find(&query(By::Time)).unwrap_err().code(), "E-UNINDEXED");
-    assert!(store.tend().is_err());
+    assert!(store.maintain_index().is_err());
     fs::remove_file(&index).unwrap();
     fs::rename(&aside, &index).unwrap();
-    while store.tend().unwrap() {}
-    assert!(answers_for(&store, &of(0..=19)));
+    while store.maintain_index().unwrap() {}
+    assert!(matches_scan(&store, &of(0..=19)));
 }
 
 #[test]
 fn searches_are_rejected_during_background_indexing() {
-    let folder = new_folder();
+    let dir = new_dir();
     let last = INLINE_RECORDS_MAX / 2;
-    let store = in_memory(&folder).unwrap();
+    let store = in_memory(&dir).unwrap();
     write(&store, 0..=last / 2);
     write(&store, last / 2 + 1..=last);
     drop(store);
-    let store = in_files(&folder);
+    let store = in_files(&dir);
     let refused = store.find(&query(By::Time)).unwrap_err();
     assert!(refused.to_string().contains("2 files remaining"), "{refused}");
-    assert!(store.tend().unwrap());
+    assert!(store.maintain_index().unwrap());
     assert!(store.find(&query(By::Audit)).is_err());
     // Writing new segments does not unblock searches.
     write(&store, last + 1..=last + 5);
     assert!(store.find(&query(By::Audit)).is_err());
-    while store.tend().unwrap() {}
+    while store.maintain_index().unwrap() {}
     let from = LogTime(1_000 * last);
-    let page = store.find(&Query { from, ..query(By::Time) }).unwrap();
+    let page = store.find(&RecordQuery { from, ..query(By::Time) }).unwrap();
     assert_eq!(page.records, of(last..=last + 5));
     drop(store);
-    assert!(in_files(&folder).find(&query(By::Time)).is_ok(), "the index survives a restart");
+    assert!(in_files(&dir).find(&query(By::Time)).is_ok(), "the index survives a restart");
 }
 
 #[test]
 fn file_index_matches_memory_index() {
-    let (files, memory) = (new_folder(), new_folder());
+    let (files, memory) = (new_dir(), new_dir());
     let (in_files, in_memory) = (in_files(&files), in_memory(&memory).unwrap());
     // More records per queue than fit on one page, and a gap that is filled later.
     for range in [200..=299, 300..=301, 302..=450, 0..=99, 100..=199] {
@@ -242,7 +242,7 @@ fn file_index_matches_memory_index() {
         for (from, to) in [(0, u64::MAX), (64_000, 64_001), (99_999, 300_500), (451_000, 500_000)] {
             for limit in [1, 63, 64, 65, PAGE_MAX] {
                 let (from, to) = (LogTime(from), LogTime(to));
-                let mut query = Query { by: by.clone(), from, to, limit, after: None };
+                let mut query = RecordQuery { by: by.clone(), from, to, limit, after: None };
                 loop {
                     let page = in_files.find(&query).unwrap();
                     assert_eq!(page, in_memory.find(&query).unwrap(), "{query:?}");
@@ -256,7 +256,7 @@ fn file_index_matches_memory_index() {
     let expiry = Expiry { contacts: before, audit: before, counters: before };
     expire(&in_files, expiry);
     expire(&in_memory, expiry);
-    assert_eq!(found(&in_files, queue("sales")), found(&in_memory, queue("sales")));
+    assert_eq!(find_all(&in_files, queue("sales")), find_all(&in_memory, queue("sales")));
     drop(in_files);
-    assert_eq!(found(&self::in_files(&files), By::Time), found(&in_memory, By::Time));
+    assert_eq!(find_all(&self::in_files(&files), By::Time), find_all(&in_memory, By::Time));
 }

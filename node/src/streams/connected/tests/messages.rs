@@ -5,16 +5,16 @@ use std::collections::VecDeque;
 use super::*;
 
 /// Drains a desktop's outbox as text.
-pub(super) fn told(outbox: &Outbox<DesktopEvent>) -> Vec<String> {
+pub(super) fn drain_desktop(outbox: &Outbox<DesktopEvent>) -> Vec<String> {
     let mut all = Vec::new();
     while let Some(next) = outbox.next().now_or_never() {
         let event = match next {
-            Next::Told(event) | Next::Last(event) => event.event.unwrap(),
-            Next::Failed(status) => {
+            OutboxItem::Message(event) | OutboxItem::Last(event) => event.event.unwrap(),
+            OutboxItem::Failed(status) => {
                 all.push(format!("{:?}", status.code()));
                 continue;
             }
-            Next::Answered(number, _) => panic!("answered {number}"),
+            OutboxItem::Response(number, _) => panic!("answered {number}"),
         };
         use desktop_event::Event as E;
         all.push(match event {
@@ -25,8 +25,8 @@ pub(super) fn told(outbox: &Outbox<DesktopEvent>) -> Vec<String> {
             }
             E::Changed(item) => format!("{} {:?}", item.contact, item.stage()),
             E::Gone(gone) => format!("{} gone", gone.contact),
-            E::Standing(standing) => {
-                let stored = standing.presence.unwrap().presence.unwrap();
+            E::Standing(state) => {
+                let stored = state.presence.unwrap().presence.unwrap();
                 match stored {
                     stored::presence::Presence::Ready(_) => "ready".into(),
                     stored::presence::Presence::NotReady(_) => "not ready".into(),
@@ -41,16 +41,16 @@ pub(super) fn told(outbox: &Outbox<DesktopEvent>) -> Vec<String> {
 }
 
 /// Drains an ingress's outbox as text.
-pub(super) fn heard(outbox: &Outbox<IngressEvent>) -> Vec<String> {
+pub(super) fn drain_ingress(outbox: &Outbox<IngressEvent>) -> Vec<String> {
     let mut all = Vec::new();
     while let Some(next) = outbox.next().now_or_never() {
         let event = match next {
-            Next::Told(event) | Next::Last(event) => event.event.unwrap(),
-            Next::Failed(status) => {
+            OutboxItem::Message(event) | OutboxItem::Last(event) => event.event.unwrap(),
+            OutboxItem::Failed(status) => {
                 all.push(format!("{:?}", status.code()));
                 continue;
             }
-            Next::Answered(number, _) => panic!("answered {number}"),
+            OutboxItem::Response(number, _) => panic!("answered {number}"),
         };
         all.push(match event {
             ingress_event::Event::Happened(happened) => {

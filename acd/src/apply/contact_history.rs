@@ -1,0 +1,103 @@
+//! Recording of contact histories.
+
+use alloc::boxed::Box;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use crate::centre::Centre;
+use crate::config::ServiceTarget;
+use crate::contact::{Contact, Origin};
+use crate::event_history::{CarryOver, HistoryChunk, HistoryEntry, HistoryEvent};
+use crate::ids::QueueId;
+use crate::queue::Queue;
+use crate::record::{Amended, Amendment, queues_on};
+use crate::table::{Slot, Table};
+use crate::time::Millis;
+
+impl Centre {
+    /// Appends an event to a contact's history. `first` is the contact's previous queue, if it has
+    /// just left one.
+    pub(crate) fn append_history(
+        &mut self,
+        slot: Slot<Contact>,
+        first: Option<QueueId>,
+        what: HistoryEvent,
+    ) {
+        if !self.supports_level(3) {
+            return;
+        }
+        self.clamp_history(slot);
+        let contact = self.contacts.get(slot);
+        let queue = contact.queue;
+        let after = self.event_time(slot).since(contact.arrived);
+        let entered = contact.entered_queue.since(contact.arrived);
+        let first = contact.way.entries().is_empty().then(|| match first {
+            Some(first) => {
+                HistoryEntry { after: Millis::ZERO, what: HistoryEvent::Enqueued(first) }
+            }
+            // It may have come from another queue before histories were recorded.
+            None => {
+                let first = self.queues.get(queue).id().clone();
+                HistoryEntry { after: entered, what: HistoryEvent::Enqueued(first) }
+            }
+        });
+        if contact.way.is_full() {
+            self.flush_history_chunk(slot);
+        }
+        let history = &mut self.contacts.get_mut(slot).way;
+        first.into_iter().for_each(|first| history.push(first));
+        history.push(HistoryEntry { after, what });
+    }
+
+    /// Keeps a contact's history in order before a backdated event is added to it.
+    pub(super) fn clamp_history(&mut self, slot: Slot<Contact>) {
+        if let Some(at) = self.backdated_time(slot) {
+            let contact = self.contacts.get_mut(slot);
+            contact.way.clamp_to(at.since(contact.arrived));
+        }
+    }
+
+    /// Moves the oldest events of a full history to the records as a history chunk, and counts them
+    /// now.
+    fn flush_history_chunk(&mut self, slot: Slot<Contact>) {
+        let moments = self.contacts.get_mut(slot).way.take_oldest();
+        let contact = self.contacts.get(slot);
+        let existing = contact.details.as_ref().and_then(|details| details.origin.clone());
+        let origin = existing.unwrap_or_else(|| {
+            let site = self.sites.get(contact.site).id().clone();
+            Origin { channel: contact.channel, site }
+        });
+        let (earlier, carried) = match contact.way.chunk_summary() {
+            Some(chunks) => (chunks.moments, chunks.carried.clone()),
+            None => {
+                // Every history begins in a queue.
+                let first = queues_on(&moments).next();
+                let first = first.unwrap_or_else(|| self.queues.get(contact.queue).id()).clone();
+                (0, CarryOver::at_arrival(first, origin.channel))
+            }
+        };
+        let mut chunk = HistoryChunk {
+            arrived: contact.arrived,
+            origin,
+            channel: contact.channel,
+            is_question: contact.consult_of().is_some(),
+            earlier,
+            carried,
+            moments,
+            targets: Vec::new(),
+        };
+        let target = |queue: &QueueId| target_of(&self.queues, queue);
+        chunk.targets = chunk.queues().into_iter().map(target).collect();
+        let (now, knows_closed) = (self.clocks.now, self.supports_level(4));
+        Arc::make_mut(&mut self.stats).add_chunk_with(&chunk, now, knows_closed);
+        let contact = self.contacts.get_mut(slot);
+        contact.way.summarise_chunk(&chunk);
+        let contact = contact.id.clone();
+        self.history_chunks.push(Amendment { contact, what: Amended::Passage(Box::new(chunk)) });
+    }
+}
+
+/// Returns a queue's service level target, or no target if the queue was deleted.
+pub(super) fn target_of(queues: &Table<Queue>, queue: &QueueId) -> ServiceTarget {
+    queues.by_key(queue.as_str()).map_or(ServiceTarget::NONE, |queue| queue.config.target)
+}

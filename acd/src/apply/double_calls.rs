@@ -1,0 +1,424 @@
+//! Prevents double calls: a customer on a call is never called, and a phone in use is never rung,
+//! regardless of call direction.
+//!
+//! - A callback is held until hang-up while its customer is waiting, talking or being dialled.
+//! - Open callback offers are withdrawn when the customer calls in or an agent calls them.
+//! - Callbacks are delayed if the customer may stay on the line after the contact closes: in a
+//!   survey, with an external party, or in a conversation that was given up. An ingress that sees
+//!   such a call reports how long it lasts.
+//! - An agent cannot call a customer who is on a call.
+//! - Agents who share a phone get one call at a time, even if the agent with the call has since
+//!   moved to another phone.
+//! - A phone with an agent's call cannot be used for monitoring or playback.
+//! - A conversation that was given up may still be in progress. The phone counts as busy until its
+//!   connector reports otherwise.
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
+use super::Outcome;
+use crate::agent::Agent;
+use crate::call_leases::CallLease;
+use crate::centre::Centre;
+use crate::channel::{Channel, Medium};
+use crate::config::{Phone, PhoneName, PhoneNumber, limit};
+use crate::contact::{Contact, Stage};
+use crate::event::OfferEnd;
+use crate::ids::{ContactId, PrincipalId};
+use crate::limits;
+use crate::lines::{customer_index_hash, hashes, is_same_phone};
+use crate::rejection::Rejection;
+use crate::reply::Reply;
+use crate::table::Slot;
+use crate::time::Millis;
+
+impl Centre {
+    // -- Customers ------------------------------------------------------------------------------------
+
+    /// Returns the other live calls of a contact's customer, in no particular order.
+    pub(crate) fn other_calls(&self, slot: Slot<Contact>, contact: &Contact) -> Vec<Slot<Contact>> {
+        self.calls.others(slot, contact, self.feature_level)
+    }
+
+    /// Returns whether the call's customer is on the line or being dialled.
+    fn is_customer_on_call(&self, slot: Slot<Contact>) -> bool {
+        let contact = self.contacts.get(slot);
+        match contact.stage {
+            Stage::WrapUp { .. } => false,
+            Stage::Accepted { .. } => true,
+            _ => contact.waits_as() != Channel::Callback,
+        }
+    }
+
+    /// Returns whether a callback's customer is or may be on another call, or another callback to
+    /// them is being offered.
+    fn is_on_another_call(&self, slot: Slot<Contact>) -> bool {
+        let now = self.clocks.attended();
+        let may_be = |other: &Slot<Contact>| {
+            let contact = self.contacts.get(*other);
+            self.is_customer_on_call(*other)
+                || matches!(contact.stage, Stage::Offered { .. })
+                || now < contact.callback().called_until
+        };
+        let contact = self.contacts.get(slot);
+        self.other_calls(slot, contact).iter().any(may_be) || self.has_open_channel(contact)
+    }
+
+    fn has_open_channel(&self, contact: &Contact) -> bool {
+        hashes(contact).any(|customer| self.call_leases.of(customer).next().is_some())
+    }
+
+    /// Holds a queued callback if its customer is on another call. Returns `false` if the customer
+    /// can be called.
+    pub(crate) fn hold_if_customer_busy(&mut self, slot: Slot<Contact>) -> bool {
+        let waits = self.supports_level(4)
+            && self.is_pending_callback(slot)
+            && self.is_on_another_call(slot);
+        if waits {
+            self.stop_waiting(slot);
+            self.hold_callback(slot);
+        }
+        waits
+    }
+
+    fn hold_callback(&mut self, slot: Slot<Contact>) {
+        self.contacts.get_mut(slot).callback_mut().held = true;
+        // Lease expiry raises no event, so check again after one lease period.
+        let is_leased = self.has_open_channel(self.contacts.get(slot));
+        let after = if is_leased { limits::OPEN_LINE_FOR } else { limits::ON_THE_LINE_FOR };
+        self.schedule(slot, self.clocks.now.plus(after));
+    }
+
+    /// Re-evaluates the callbacks held for a customer who may have hung up.
+    pub(crate) fn on_customer_disconnected(&mut self, slot: Slot<Contact>) {
+        if self.supports_level(4) {
+            let others = self.other_calls(slot, self.contacts.get(slot));
+            self.review_held_callbacks(others);
+        }
+    }
+
+    /// Re-evaluates the held callbacks among `others`, the remaining calls of a customer.
+    pub(crate) fn review_held_callbacks(&mut self, mut others: Vec<Slot<Contact>>) {
+        let is_held = |slot: &Slot<Contact>| {
+            let contact = self.contacts.get(*slot);
+            matches!(contact.stage, Stage::Scheduled { .. }) && contact.callback().held
+        };
+        others.retain(|slot| is_held(slot) && !self.is_on_another_call(*slot));
+        others.sort_by_key(|slot| self.contacts.get(*slot).place());
+        for slot in others {
+            self.review_held_callback(slot);
+        }
+    }
+
+    /// Withdraws callback offers for a customer who is now on a call.
+    pub(crate) fn on_customer_connected(&mut self, slot: Slot<Contact>) {
+        if self.supports_level(4) && self.is_customer_on_call(slot) {
+            self.withdraw_callback_offers(self.other_calls(slot, self.contacts.get(slot)));
+        }
+    }
+
+    /// Handles an ingress's report that a customer is on one of its channels without waiting or
+    /// talking to an agent, or has left it.
+    pub(crate) fn on_channel_report(
+        &mut self,
+        principal: &PrincipalId,
+        contact: ContactId,
+        number: PhoneNumber,
+        call_continues: bool,
+    ) -> Outcome {
+        let existing = self.principals.by_key(principal.as_str());
+        let site = existing.and_then(|existing| self.sites.find(existing.site.as_ref()?.as_str()));
+        let customer = customer_index_hash(self.normalise_site_number(site, number).as_str());
+        let calls = self.calls.with(customer).collect();
+        if call_continues {
+            let is_new = self.call_leases.of(customer).all(|existing| *existing != contact);
+            limit(
+                "open lines",
+                self.call_leases.len() + usize::from(is_new),
+                limits::OPEN_LINES_MAX,
+            )?;
+            let until = self.attended_time_after(limits::OPEN_LINE_FOR);
+            self.call_leases.insert(CallLease { customer, contact, until });
+            self.withdraw_callback_offers(calls);
+        } else {
+            self.call_leases.remove(customer, &contact);
+            self.review_held_callbacks(calls);
+        }
+        Ok(Reply::Done)
+    }
+
+    /// Withdraws the callback offers among a customer's calls.
+    fn withdraw_callback_offers(&mut self, mut others: Vec<Slot<Contact>>) {
+        let is_called = |slot: &Slot<Contact>| {
+            let contact = self.contacts.get(*slot);
+            // A lost ingress may already have reached the customer.
+            matches!(contact.stage, Stage::Offered { .. } | Stage::Accepted { .. })
+                && self.is_pending_callback(*slot)
+                && !self.is_ingress_detached(&contact.ingress)
+        };
+        others.retain(is_called);
+        others.sort_by_key(|slot| self.contacts.get(*slot).place());
+        for slot in others {
+            let Some(with) = self.contacts.get(slot).stage.engagement() else { continue };
+            self.clear_callback_reservation(slot);
+            self.end_offer(slot, with, OfferEnd::Withdrawn);
+            self.hold_callback(slot);
+        }
+    }
+
+    /// Delays callbacks to the contact's customer by `after`, the time for which they may stay on
+    /// the line regardless of the contact.
+    pub(crate) fn delay_customer_callbacks(&mut self, slot: Slot<Contact>, after: Millis) {
+        if !self.supports_level(4) {
+            return;
+        }
+        let soonest = self.clocks.now.plus(after);
+        let mut others = self.other_calls(slot, self.contacts.get(slot));
+        others.retain(|other| self.is_pending_callback(*other));
+        others.sort_by_key(|other| self.contacts.get(*other).place());
+        for other in others {
+            let contact = self.contacts.get(other);
+            let held = contact.callback().held;
+            match contact.stage {
+                Stage::Queued => {
+                    self.stop_waiting(other);
+                    self.schedule(other, soonest);
+                }
+                Stage::Scheduled { until } if held || until < soonest => {
+                    if held {
+                        // Otherwise closing the contact would end the delay.
+                        self.contacts.get_mut(other).callback_mut().held = false;
+                    }
+                    self.reschedule(other, soonest);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Rejects a call to a customer who is already on a call. Calls whose ingress is gone are
+    /// ignored because they may have dropped.
+    pub(crate) fn check_customer_free(&self, number: &PhoneNumber) -> Result<(), Rejection> {
+        let is_match = |slot: &Slot<Contact>| {
+            self.is_customer_on_call(*slot)
+                && !self.is_ingress_detached(&self.contacts.get(*slot).ingress)
+        };
+        let customer = customer_index_hash(number.as_str());
+        let calls = self.calls.with(customer).filter(|_| self.supports_level(4)).filter(is_match);
+        let first = calls.map(|slot| self.contacts.get(slot)).min_by_key(|contact| contact.seq);
+        match first.map(|contact| &contact.id).or_else(|| self.call_leases.of(customer).next()) {
+            Some(contact) => Err(Rejection::CustomerBusy { contact: contact.clone() }),
+            None => Ok(()),
+        }
+    }
+
+    // -- Agents ---------------------------------------------------------------------------------------
+
+    /// Returns an agent's phone. The default is the phone named after the agent at the session's
+    /// site.
+    fn phone_of(&self, slot: Slot<Agent>) -> Option<Phone> {
+        let agent = self.agents.get(slot);
+        let own = || {
+            let site = self.sites.get(agent.session?.site).id().clone();
+            Some(Phone { name: PhoneName::new(agent.id().as_str()).ok()?, site })
+        };
+        agent.effective_phone().cloned().or_else(own)
+    }
+
+    /// Returns the phones on which an agent may have a call: the current one, and a previous one
+    /// left mid-call.
+    fn phones_of(&self, slot: Slot<Agent>) -> [Option<Phone>; 2] {
+        [self.phone_of(slot), self.agents.get(slot).left_phone.as_deref().cloned()]
+    }
+
+    /// Adds an agent to the phone index under each of its phones.
+    pub(crate) fn index_phones(&mut self, slot: Slot<Agent>) {
+        for phone in self.phones_of(slot).iter().flatten() {
+            self.phones.add(phone, slot);
+        }
+    }
+
+    /// Changes an agent's phone or site. A call in progress stays on its current phone.
+    pub(crate) fn change_phone(&mut self, slot: Slot<Agent>, change: impl FnOnce(&mut Agent)) {
+        let is_rung = self.supports_level(4) && self.is_phone_rung(slot);
+        self.switch_phone(slot, is_rung, change);
+    }
+
+    /// Like `change_phone`, with `stays` stating whether the agent has a call on the previous
+    /// phone.
+    pub(crate) fn switch_phone(
+        &mut self,
+        slot: Slot<Agent>,
+        call_continues: bool,
+        change: impl FnOnce(&mut Agent),
+    ) {
+        let before = self.phones_of(slot);
+        self.agents.get_mut(slot).change_phone(change);
+        let now = self.phone_of(slot);
+        if now == before[0] {
+            return;
+        }
+        let others: Vec<_> =
+            before.iter().flat_map(|phone| self.phones.others(phone.as_ref(), slot)).collect();
+        for phone in before.iter().flatten() {
+            self.phones.remove(phone, slot);
+        }
+        let [last, left] = before;
+        let left = left.or(last.filter(|_| call_continues));
+        let left = left.filter(|left| now.as_ref().is_none_or(|now| !is_same_phone(now, left)));
+        self.agents.get_mut(slot).left_phone = left.map(Box::new);
+        self.index_phones(slot);
+        if self.supports_level(4) {
+            for other in others {
+                self.touch(other);
+            }
+            self.touch(slot);
+        }
+    }
+
+    /// Returns whether an agent's phone was rung for a call that has not ended.
+    fn is_phone_rung(&self, slot: Slot<Agent>) -> bool {
+        let agent = self.agents.get(slot);
+        agent.work.iter().any(|contact| {
+            let contact = self.contacts.get(*contact);
+            let is_rung = match contact.stage {
+                Stage::Offered { .. } => agent.has_phone_alone(),
+                Stage::WrapUp { .. } => false,
+                _ => true,
+            };
+            contact.channel.medium() == Medium::Voice && is_rung
+        })
+    }
+
+    /// Returns the agents who share a phone with this agent, in no particular order.
+    fn agents_sharing_phone(&self, slot: Slot<Agent>) -> Vec<Slot<Agent>> {
+        if !self.phones.has_shared_phones() {
+            return Vec::new();
+        }
+        let phones = self.phones_of(slot);
+        phones.iter().flat_map(|phone| self.phones.others(phone.as_ref(), slot)).collect()
+    }
+
+    /// Returns whether an agent has a call or a call offer.
+    pub(crate) fn has_call_or_offer(&self, slot: Slot<Agent>) -> bool {
+        self.agents.get(slot).work.iter().any(|contact| {
+            let contact = self.contacts.get(*contact);
+            contact.channel.medium() == Medium::Voice
+                && !matches!(contact.stage, Stage::WrapUp { .. })
+        })
+    }
+
+    /// Returns whether another agent has a call or a call offer on this agent's phone.
+    fn is_phone_taken(&self, slot: Slot<Agent>) -> bool {
+        let others = self.phones.others(self.phone_of(slot).as_ref(), slot);
+        others.iter().any(|other| self.has_call_or_offer(*other))
+    }
+
+    /// Rejects ringing `phone` for monitoring or playback while an agent has a call on it.
+    ///
+    /// Other calls are left to the connector, since a supervisor who is already listening may
+    /// switch to a new target.
+    pub(crate) fn check_phone_free(&self, phone: &Phone) -> Result<(), Rejection> {
+        let talking = self
+            .phones
+            .at(phone)
+            .filter(|slot| self.supports_level(4) && self.has_call_or_offer(*slot));
+        match talking.map(|slot| self.agents.get(slot)).min_by_key(|agent| agent.seq) {
+            Some(agent) => Err(Rejection::AgentBusy { agent: agent.id().as_str().into() }),
+            None => Ok(()),
+        }
+    }
+
+    /// Updates `phone_taken` for a changed agent and for the agents who share its phone.
+    pub(crate) fn update_phone_taken(&mut self, slot: Slot<Agent>) {
+        let others = self.agents_sharing_phone(slot);
+        if self.agents.get(slot).left_phone.is_some()
+            && !self.has_call_or_offer(slot)
+            && let Some(left) = self.agents.get_mut(slot).left_phone.take()
+        {
+            self.phones.remove(&left, slot);
+        }
+        if !self.supports_level(4) || others.is_empty() && !self.agents.get(slot).phone_taken {
+            return;
+        }
+        for agent in others.into_iter().chain([slot]) {
+            let is_taken = self.is_phone_taken(agent);
+            if self.agents.get(agent).phone_taken == is_taken {
+                continue;
+            }
+            self.agents.get_mut(agent).phone_taken = is_taken;
+            match is_taken {
+                _ if agent == slot => {}
+                // Update the matcher before any further offer.
+                true => {
+                    self.update_availability(agent);
+                }
+                false => self.touch(agent),
+            }
+        }
+    }
+
+    /// Frees the phone for the agents who share it, once this agent's conversation has ended.
+    pub(crate) fn release_shared_phone(&mut self, slot: Slot<Agent>) {
+        let has_left = self.agents.get(slot).left_phone.is_some();
+        if self.supports_level(4) && (has_left || !self.agents_sharing_phone(slot).is_empty()) {
+            self.touch(slot);
+        }
+    }
+
+    /// Handles a conversation that is given up with its contact. The customer may keep talking, and
+    /// the hang-up will not be reported.
+    pub(crate) fn on_conversation_dropped(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
+        if self.site_of_connector(&self.contacts.get(slot).ingress).is_some() {
+            self.delay_customer_callbacks(slot, limits::ON_THE_LINE_FOR);
+        }
+        self.mark_phone_in_use(slot, agent);
+    }
+
+    /// Marks the agent's phone as in use, because a conversation was given up without a reported
+    /// end.
+    pub(crate) fn mark_phone_in_use(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
+        for agent in self.agents_blocked_by_call(slot, agent) {
+            self.begin_other_call(agent);
+        }
+    }
+
+    /// Returns the agents that this conversation would block if it outlived its contact: its own
+    /// agent and logged-in agents who share the phone. Empty if no connector would report the end
+    /// of the call.
+    pub(super) fn agents_blocked_by_call(
+        &self,
+        slot: Slot<Contact>,
+        agent: Slot<Agent>,
+    ) -> Vec<Slot<Agent>> {
+        let contact = self.contacts.get(slot);
+        let is_carried = contact.channel.medium() == Medium::Voice
+            && !contact.asks_outside()
+            && self.site_of_connector(&contact.ingress).is_some();
+        if !self.supports_level(4) || !is_carried || !self.has_connector_at_phone(agent) {
+            return Vec::new();
+        }
+        let mut others = self.agents_sharing_phone(agent);
+        // For later logins, the connector reports the phone's state.
+        others.retain(|other| self.agents.get(*other).session.is_some());
+        others.sort_by_key(|other| self.agents.get(*other).seq);
+        others.insert(0, agent);
+        others
+    }
+
+    /// Returns whether a connector will report when the agent's phone becomes free. A lost
+    /// connector does so on reconnecting; until then the agent's own status applies.
+    fn has_connector_at_phone(&self, slot: Slot<Agent>) -> bool {
+        let agent = self.agents.get(slot);
+        if agent.effective_phone().is_some_and(Phone::is_external) {
+            return true; // The connector that dialled the phone reports it.
+        }
+        let works_at = || agent.session.map(|session| self.sites.get(session.site).id());
+        let Some(site) = agent.effective_phone().map(|phone| &phone.site).or_else(works_at) else {
+            return false;
+        };
+        self.connectors()
+            .chain(self.gone_connectors())
+            .any(|(_, connector_site)| connector_site == site)
+    }
+}

@@ -1,0 +1,162 @@
+//! Calls at a lost site that may be serving them as an [island](crate::island).
+//!
+//! The cluster keeps their queue positions until the site returns, but does not count them as
+//! waiting. Otherwise they would be given up here while being served there.
+
+use alloc::string::String;
+use alloc::{format, vec::Vec};
+
+use crate::agent::Agent;
+use crate::centre::Centre;
+use crate::channel::{Channel, Medium};
+use crate::contact::{Contact, Engagement, Stage};
+use crate::event::{OfferEnd, SiteState};
+use crate::table::Slot;
+use crate::time::Millis;
+use crate::{limits, rules};
+
+impl Centre {
+    /// Returns whether the call's ingress is unreachable and its site may be serving it as an
+    /// island.
+    fn may_be_on_island(&self, slot: Slot<Contact>) -> bool {
+        let contact = self.contacts.get(slot);
+        let is_on_line = contact.channel.medium() == Medium::Voice
+            && contact.waits_as() != Channel::Callback
+            && self.is_ingress_detached(&contact.ingress);
+        let site = self.site_of_connector(&contact.ingress).filter(|_| is_on_line);
+        let site = site.and_then(|site| self.sites.by_key(site.as_str()));
+        site.is_some_and(|site| site.may_be_island(self.clocks.now))
+    }
+
+    /// Postpones the deadline of a call that an island may be serving. Returns `false` if the
+    /// cluster should handle the deadline as usual.
+    pub(super) fn postpone_call_deadline(&mut self, slot: Slot<Contact>) -> bool {
+        if !self.may_be_on_island(slot) {
+            return false;
+        }
+        let later = self.attended_time_after(limits::KEPT_CALL_SEEN_AFTER);
+        match self.contacts.get(slot).stage {
+            Stage::Stranded { .. } => self.mark_kept(slot),
+            Stage::Connected { with, .. }
+            | Stage::Held { with, .. }
+            | Stage::WrapUp { with, .. }
+                if self.agents.get(with.agent).live_session().is_none() =>
+            {
+                self.agents.get_mut(with.agent).activity_since = self.clocks.now;
+            }
+            Stage::Connected { with, .. } | Stage::Held { with, .. } if self.is_customer(slot) => {
+                self.mark_phone_in_use(slot, with.agent);
+                self.split_cross_site_call(slot, with);
+                return true;
+            }
+            // The connector may have bridged the two without being able to report it.
+            Stage::Accepted { with, .. }
+                if self.supports_level(rules::LEVEL_5)
+                    && self.is_customer(slot)
+                    && self.agents.get(with.agent).live_session().is_some() =>
+            {
+                self.mark_phone_in_use(slot, with.agent);
+                return false;
+            }
+            _ => return false,
+        }
+        if let Stage::Stranded { deadline }
+        | Stage::Connected { deadline, .. }
+        | Stage::Held { deadline, .. }
+        | Stage::WrapUp { deadline, .. } = &mut self.contacts.get_mut(slot).stage
+        {
+            *deadline = later;
+        }
+        true
+    }
+
+    /// Returns a description of the unknown calls at each site that may be an island. They can be
+    /// in any queue and return to it on merge.
+    pub(super) fn describe_island_calls(&self) -> impl Iterator<Item = String> {
+        let now = self.clocks.now;
+        let sites = self.sites.iter().filter(move |site| site.may_be_island(now));
+        sites.map(|site| format!("calls that {} may be serving alone", site.id()))
+    }
+
+    /// Returns whether a disconnected agent's time is counted elsewhere.
+    ///
+    /// In the cluster, this holds if the agent's site may be an island. On an island, it holds if
+    /// the island has none of the agent's calls, which another island at the site may have.
+    pub(super) fn is_counted_elsewhere(&self, slot: Slot<Agent>) -> bool {
+        let agent = self.agents.get(slot);
+        if agent.live_session().is_some() {
+            return false;
+        }
+        if self.island.is_some() {
+            let is_here = |call: &Slot<Contact>| {
+                let call = self.contacts.try_get(*call);
+                call.is_some_and(|call| {
+                    self.has_calls_of(&call.ingress) && self.remote_engagement(call).is_none()
+                })
+            };
+            return !agent.work.iter().any(is_here);
+        }
+        let with = |contact: &Slot<Contact>| self.contacts.try_get(*contact)?.stage.engagement();
+        let left = || agent.work.iter().find_map(with).map(|with| with.site);
+        let site = agent.session.map(|session| session.site).or_else(left);
+        site.is_some_and(|site| self.sites.get(site).may_have_served(self.clocks.now))
+    }
+
+    /// Excludes a leaderless `gap` from the time of agents whose sites may have counted it as
+    /// islands. A site that was already suspect has been partitioned for longer than the gap.
+    pub(super) fn exclude_island_gap(&mut self, gap: Millis) {
+        let may_have_served = |slot: &Slot<Agent>| {
+            let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
+            session.map(|session| self.sites.get(session.site)).is_some_and(|site| {
+                let is_suspect = site.state == SiteState::Suspect;
+                site.options.island.is_some_and(|after| after <= gap || is_suspect)
+            })
+        };
+        let agents: Vec<_> = self.agents.slots().filter(may_have_served).collect();
+        for agent in agents {
+            let agent = self.agents.get_mut(agent);
+            agent.activity_since = agent.activity_since.plus(gap).min(self.clocks.now);
+        }
+    }
+
+    /// Returns whether this conversation's customer may still be served by an island after the
+    /// remote agent ends it.
+    pub(super) fn may_continue_on_island(&self, slot: Slot<Contact>) -> bool {
+        matches!(self.contacts.get(slot).stage, Stage::Connected { .. } | Stage::Held { .. })
+            && self.is_customer(slot)
+            && self.may_be_on_island(slot)
+    }
+
+    /// Stops counting a contact without an ingress as waiting, if an island may be serving it.
+    pub(super) fn mark_kept(&mut self, slot: Slot<Contact>) {
+        if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
+            self.set_kept(slot, true);
+        }
+    }
+
+    /// Resumes counting a kept contact as waiting.
+    pub(super) fn unmark_kept(&mut self, slot: Slot<Contact>) {
+        if self.contacts.get(slot).is_kept() {
+            self.set_kept(slot, false);
+        }
+    }
+
+    fn set_kept(&mut self, slot: Slot<Contact>, kept: bool) {
+        let is_customer = u32::from(self.is_customer(slot));
+        let contact = self.contacts.get_mut(slot);
+        contact.orphaned = kept;
+        let queue = self.queues.get_mut(contact.queue);
+        queue.length = if kept { queue.length - is_customer } else { queue.length + is_customer };
+    }
+
+    /// Separates a customer from an agent on the other side of a partition. The customer is
+    /// requeued unless the ingress reports that the conversation continues.
+    pub(super) fn split_cross_site_call(&mut self, slot: Slot<Contact>, with: Engagement) {
+        let queue = self.contacts.get(slot).queue;
+        self.detach_for_transfer(slot, with, queue);
+        if let Some(last) = self.contacts.get_mut(slot).past_offers.last_mut() {
+            last.end = OfferEnd::IngressLost;
+        }
+        self.return_to_queue(slot);
+    }
+}

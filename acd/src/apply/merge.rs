@@ -1,0 +1,470 @@
+//! Merging an island into the cluster.
+//!
+//! Closed contacts become records, counted where they ended. Live contacts continue with their
+//! queue position, agent and token.
+//!
+//! The cluster may have moved on: it may have closed a call after an operator declared the site
+//! lost or given a callback to another connector, or the contact's connector may never have left
+//! the cluster. The cluster's version then wins, and only the agents' input is merged. Erasures,
+//! revocations and deletions made in the meantime stay in effect.
+
+use alloc::boxed::Box;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use bytes::Bytes;
+use prost::Message;
+use proto::stored::v1;
+use v1::island_item::Item;
+
+use super::Outcome;
+use super::cross_site::add_remote_input;
+use super::transfers::disposition_event;
+use crate::agent::{Agent, Presence};
+use crate::centre::Centre;
+use crate::codec::decode_record;
+use crate::codec::stored::{Stored, malformed};
+use crate::command::{Command, OperationsCommand};
+use crate::contact::{Contact, ContactSegment, Details, Engagement, Stage};
+use crate::dedup::ClosedContact;
+use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd};
+use crate::ids::{ContactId, PrincipalId, Seq};
+use crate::island::{Island, IslandMerge};
+use crate::limits;
+use crate::record::{AgentRecord, Amended, Amendment, AuditRecord, ContactRecord, Record};
+use crate::rejection::Rejection;
+use crate::reply::Reply;
+use crate::rules;
+use crate::sign_in::SignInSession;
+use crate::table::Slot;
+
+impl Centre {
+    /// Merges the next part of an island.
+    pub(super) fn merge_island_part(
+        &mut self,
+        island: Island,
+        drawn: Seq,
+        part: u32,
+        last: bool,
+        items: &[Bytes],
+    ) -> Outcome {
+        self.find_site(&island.site)?;
+        let (at, index) = (self.clocks.now, self.entry.index);
+        let mut progress = match self.merges.get(&island.epoch) {
+            // More ingresses may have joined the island since the previous part.
+            Some(progress) => IslandMerge { island, at, index, ..*progress },
+            None => IslandMerge { island, next: 0, whole: false, at, index, closed: 0, live: 0 },
+        };
+        if !mutated!(self, AdoptRepeats) {
+            if progress.whole || part < progress.next {
+                return Ok(Reply::Done);
+            }
+            if part > progress.next {
+                return Err(Rejection::PartMissing { next: progress.next });
+            }
+        }
+        self.last_seq = self.last_seq.max(drawn);
+        for item in items {
+            // Skip a bad item: a retry would fail the same way and block the rest.
+            let _ = self.merge_item(&mut progress, item);
+        }
+        (progress.next, progress.whole) = (part.saturating_add(1), last);
+        self.prune_merged_islands();
+        self.merges.insert(progress.island.epoch, progress);
+        Ok(Reply::Done)
+    }
+
+    /// Removes old merges and makes room for one more.
+    fn prune_merged_islands(&mut self) {
+        let now = self.clocks.now;
+        let is_recent = |progress: &IslandMerge| now.since(progress.at) <= limits::GIVEN_BACK_KEPT;
+        // Incomplete merges are kept so that they can resume.
+        self.merges.retain(|_, progress| !progress.whole || is_recent(progress));
+        if self.merges.len() >= limits::GIVEN_BACK_MAX {
+            // Prefer to evict a complete merge, since an incomplete one has more parts to come.
+            let order =
+                |progress: &&IslandMerge| (!progress.whole, progress.at, progress.island.epoch);
+            let first = self.merges.values().min_by_key(order);
+            if let Some(first) = first.map(|progress| progress.island.epoch) {
+                self.merges.remove(&first);
+            }
+        }
+    }
+
+    fn merge_item(&mut self, progress: &mut IslandMerge, item: &Bytes) -> Result<(), Rejection> {
+        let item = v1::IslandItem::decode(item.clone());
+        let item = item.ok().and_then(|item| item.item);
+        match item.ok_or_else(|| malformed("not an IslandItem message".into()))? {
+            Item::Record(record) => match decode_record(record)? {
+                Record::Contact(record) => {
+                    progress.closed +=
+                        u32::from(self.merge_closed_contact(&progress.island, record));
+                }
+                Record::Amendment(amendment) => self.merge_amendment(*amendment),
+                Record::Agent(state) => self.merge_agent_record(*state),
+                Record::Audit(entry) => self.merge_audit_entry(entry),
+                Record::Tally(stats) => Arc::make_mut(&mut self.stats).add_times(&stats),
+            },
+            Item::ClosedContact(closed) => {
+                self.remember_closed(Stored::from_stored(closed, "IslandItem.closed_contact")?);
+            }
+            Item::Contact(contact) => {
+                let contact = self.read_island_contact(contact)?;
+                progress.live += u32::from(self.merge_live_contact(&progress.island, contact)?);
+            }
+            Item::Agent(agent) => self.merge_agent(&progress.island, agent)?,
+            Item::SignInSession(session) => {
+                self.merge_session(Stored::from_stored(session, "IslandItem.sign_in_session")?);
+            }
+        }
+        Ok(())
+    }
+
+    // -- Contacts -----------------------------------------------------------------------------------
+
+    /// Removes a contact without a record or an event, because the other side of the partition
+    /// continues it.
+    pub(super) fn remove_contact_silently(&mut self, slot: Slot<Contact>) -> Contact {
+        let stage = self.contacts.get(slot).stage;
+        if stage == Stage::Queued {
+            self.stop_waiting(slot);
+        }
+        if let Some(with) = stage.engagement() {
+            self.accrue_agent_time(with);
+            self.release(slot, with);
+        }
+        let contact = self.contacts.remove(slot);
+        self.calls.remove(slot, &contact);
+        let queue = self.queues.get_mut(contact.queue);
+        queue.contacts -= 1;
+        queue.length -= u32::from(contact.is_queued(self.feature_level));
+        contact
+    }
+
+    /// Accounts for the time of an agent whose work is changing, unless the other side counts it.
+    fn accrue_agent_time(&mut self, with: Engagement) {
+        if self.agents.get(with.agent).live_session().is_some() {
+            self.account_time(with.agent);
+        } else {
+            self.agents.get_mut(with.agent).activity_since = self.clocks.now;
+        }
+    }
+
+    /// Removes and returns the cluster's copy of a contact that is being merged.
+    ///
+    /// Returns `Ok(None)` if the contact is new, and an error if the cluster has continued or
+    /// closed it.
+    fn take_cluster_copy(
+        &mut self,
+        island: &Island,
+        id: &ContactId,
+        seq: Seq,
+        ingress: &PrincipalId,
+    ) -> Result<Option<Contact>, ()> {
+        match self.contacts.find(id.as_str()) {
+            Some(slot) => {
+                let local = self.contacts.get(slot);
+                let continues = match local.ingress == *ingress {
+                    // The ingress never joined the island, or has left it.
+                    true => !self.streams_of(ingress).is_empty(),
+                    false => local.stage.engagement().is_some(),
+                };
+                if continues { Err(()) } else { Ok(Some(self.remove_contact_silently(slot))) }
+            }
+            None if self.was_known_before_island(island, seq) || self.closed.find(id).is_some() => {
+                Err(())
+            }
+            None => Ok(None),
+        }
+    }
+
+    /// Returns whether the cluster knew contact `seq` before the island began. A cluster since
+    /// restored from a backup never knew the contacts created after that backup.
+    fn was_known_before_island(&self, island: &Island, seq: Seq) -> bool {
+        let progress =
+            self.recovery.map(|recovery| recovery.known).filter(|progress| progress.0 > 0);
+        let is_lost =
+            progress.is_some_and(|progress| seq > progress && self.is_from_previous_epoch(island));
+        seq <= island.after && !is_lost
+    }
+
+    /// Returns whether the island began before the last recovery, judging by the skipped sequence
+    /// numbers.
+    fn is_from_previous_epoch(&self, island: &Island) -> bool {
+        self.recovery.is_some_and(|recovery| {
+            island.after.0 <= recovery.known.0.saturating_add(limits::NUMBERS_LEFT_OUT)
+        })
+    }
+
+    /// Records a contact that closed on the island. Returns `false` if the cluster has already
+    /// closed or continued it.
+    fn merge_closed_contact(&mut self, island: &Island, mut record: Box<ContactRecord>) -> bool {
+        let id = record.contact.clone();
+        let erased = self.erased_since(island, || record.erasure_names(self.feature_level));
+        let call = self.contacts.find(id.as_str());
+        let others = call.map(|call| self.other_calls(call, self.contacts.get(call)));
+        let local = self.take_cluster_copy(island, &id, record.seq, &record.ingress);
+        if let Some(customer) = erased {
+            self.anonymise_record(&mut record, customer);
+        }
+        let Ok(local) = local else {
+            if self.contacts.find(id.as_str()).is_none() {
+                self.emit_island_input(&id, *record);
+            }
+            return false;
+        };
+        Arc::make_mut(&mut self.stats).add_earlier_contact(&record);
+        self.count_merged_record(island, &record, local.as_ref());
+        let input = local.as_ref().and_then(|local| self.remote_agent_input(local));
+        let input = input.map(|input| without_recorded(input, &record));
+        let what = ContactEvent::Closed(record);
+        self.events.push(Event::Contact { contact: id.clone(), what });
+        let agent_input =
+            input.or_else(|| local.and_then(separated_agent_input)).filter(|_| erased.is_none());
+        if let Some(ContactSegment { disposition, resolved, notes, .. }) = agent_input {
+            let notes = notes.map(|notes| ContactEvent::NotesSet { notes });
+            for what in disposition_event(disposition, resolved).into_iter().chain(notes) {
+                self.events.push(Event::Contact { contact: id.clone(), what });
+            }
+        }
+        // The customer hung up on the island.
+        self.review_held_callbacks(others.unwrap_or_default());
+        true
+    }
+
+    /// Emits the island agents' input for a contact that the cluster has closed.
+    fn emit_island_input(&mut self, id: &ContactId, record: ContactRecord) {
+        let ContactRecord { disposition, resolved, notes, recording, .. } = record;
+        let notes = notes.map(|notes| ContactEvent::NotesSet { notes });
+        let recording = recording.map(|reference| ContactEvent::RecordingSet { reference });
+        let agent_input =
+            disposition_event(disposition, resolved).into_iter().chain(notes).chain(recording);
+        let agent_input = agent_input.map(|what| Event::Contact { contact: id.clone(), what });
+        self.events.extend(agent_input);
+    }
+
+    fn merge_amendment(&mut self, amendment: Amendment) {
+        let id = &amendment.contact;
+        let is_erased = self.erasures.has_contact(id);
+        match &amendment.what {
+            Amended::Notes(_) if is_erased => return,
+            Amended::Recording(reference) if is_erased => {
+                let erasures = Arc::make_mut(&mut self.erasures);
+                for customer in erasures.customers_of(id) {
+                    erasures.add_recording(customer, reference.clone());
+                }
+                return;
+            }
+            Amended::Passage(chunk) => {
+                // The cluster's copy may already have recorded this history chunk.
+                let local =
+                    self.contacts.by_key(id.as_str()).and_then(|local| local.way.chunk_summary());
+                if local.is_some_and(|chunks| chunks.moments > chunk.earlier) {
+                    return;
+                }
+                Arc::make_mut(&mut self.stats).add_earlier_chunk(chunk);
+            }
+            _ => {}
+        }
+        self.history_chunks.push(amendment);
+    }
+
+    fn remember_closed(&mut self, closed: ClosedContact) {
+        let is_known = self.contacts.find(closed.id.as_str()).is_some()
+            || self.closed.find(&closed.id).is_some();
+        if !is_known {
+            let closed = ClosedContact { closed: self.clocks.now, ..closed };
+            self.closed.insert(closed, &mut self.digest);
+        }
+    }
+
+    /// Continues an island's live contact. Returns `false` if the cluster has already continued or
+    /// closed it.
+    fn merge_live_contact(
+        &mut self,
+        island: &Island,
+        mut contact: Contact,
+    ) -> Result<bool, Rejection> {
+        let Ok(local) = self.take_cluster_copy(island, &contact.id, contact.seq, &contact.ingress)
+        else {
+            return Ok(false);
+        };
+        self.check_contact_limit()?;
+        self.count_merged_contact(island, &contact, local.as_ref());
+        let was_released =
+            |with: &Engagement| local.as_ref().is_some_and(|it| self.was_released(it, with.token));
+        let resumed = contact.stage.engagement().filter(was_released);
+        if let Some(input) = local.as_ref().and_then(|local| self.remote_agent_input(local)) {
+            add_remote_input(&mut contact, input);
+        }
+        if let Some(ContactSegment { token, disposition, resolved, wrap_up, notes }) =
+            local.and_then(separated_agent_input)
+        {
+            let earlier = contact.segment_mut(token);
+            earlier.disposition = earlier.disposition.take().or(disposition);
+            earlier.resolved = earlier.resolved.or(resolved);
+            earlier.wrap_up = earlier.wrap_up.max(wrap_up);
+            earlier.notes = earlier.notes.take().or(notes);
+        }
+        let erased = self.erased_since(island, || contact.erasure_names(self.feature_level));
+        let (id, queue, stage) = (contact.id.clone(), contact.queue, contact.stage);
+        let (medium, in_line) = (contact.channel.medium(), contact.is_queued(self.feature_level));
+        let slot = self.contacts.insert(contact);
+        self.calls.add(slot, self.contacts.get(slot));
+        let queue = self.queues.get_mut(queue);
+        queue.contacts += 1;
+        queue.length += u32::from(in_line);
+        if let Some(with) = stage.engagement() {
+            self.accrue_agent_time(with);
+            let token = |slot: &Slot<Contact>| {
+                self.contacts.get(*slot).stage.engagement().map(|with| with.token)
+            };
+            let work = &self.agents.get(with.agent).work;
+            let at = work.partition_point(|other| token(other) < Some(with.token));
+            let agent = self.agents.get_mut(with.agent);
+            agent.work.insert(at, slot);
+            agent.load[medium.index()] += 1;
+            self.sites.get_mut(with.site).engaged += 1;
+            self.touch(with.agent);
+        }
+        if let Some(with) = resumed {
+            self.resume_conversation(with);
+        }
+        match stage {
+            // Its ingress had no stream.
+            Stage::Queued => self.wait_or_strand(slot),
+            // Islands place no callbacks.
+            _ => self.review_held_callback(slot),
+        }
+        if let Some(customer) = erased {
+            self.erase_live(&id, customer);
+        }
+        Ok(true)
+    }
+
+    /// Returns the hash of a customer who was erased after the island began, if any. After a
+    /// recovery the order is unknown, so every erasure counts as later.
+    fn erased_since(&self, island: &Island, names: impl FnOnce() -> Vec<String>) -> Option<u128> {
+        let key = self.erasures.key()?;
+        let mut customers = names().into_iter().map(|name| proto::erased::hashed(key, &name));
+        let is_later = |index: u64| index > island.index || self.is_from_previous_epoch(island);
+        customers.find(|customer| self.erasures.of(*customer).is_some_and(is_later))
+    }
+
+    // -- Agents and users -------------------------------------------------------------------------
+
+    /// Records the part of an agent state period that the cluster has not recorded.
+    fn merge_agent_record(&mut self, mut state: AgentRecord) {
+        if let Some(slot) = self.agents.find(state.agent.as_str()) {
+            let agent = self.agents.get(slot);
+            let since = agent.stretch.as_deref().map(|period| period.began);
+            state.began = state.began.max(since.unwrap_or(agent.activity_since));
+            if agent.live_session().is_some() || state.ended <= state.began {
+                return;
+            }
+            let agent = self.agents.get_mut(slot);
+            match &mut agent.stretch {
+                Some(period) => period.began = state.ended,
+                None => agent.activity_since = state.ended,
+            }
+        }
+        Arc::make_mut(&mut self.stats).states.push(state.clone());
+        let agent = state.agent.clone();
+        self.events.push(Event::Agent { agent, what: AgentEvent::StateEnded(Box::new(state)) });
+    }
+
+    /// Merges an agent's state from the island, unless the agent has since logged in elsewhere.
+    fn merge_agent(&mut self, island: &Island, stored: v1::IslandAgent) -> Result<(), Rejection> {
+        let Some(slot) = self.agents.find(&stored.id) else { return Ok(()) };
+        let agent = self.agents.get(slot);
+        // Includes a login on another island of the same site.
+        let is_later = agent.session.is_some_and(|session| session.epoch.0 > island.after.0);
+        if agent.live_session().is_some() || is_later {
+            return Ok(());
+        }
+        // A remote agent is offline on the island, but has not logged out.
+        let is_remote = self.supports_level(rules::LEVEL_5)
+            && agent
+                .session
+                .is_some_and(|session| *self.sites.get(session.site).id() != island.site)
+            && agent.effective_phone().is_none_or(|phone| phone.site != island.site);
+        let was_there = agent.session.is_some() && !is_remote;
+        let island_agent = self.read_island_agent(agent, stored)?;
+        if island_agent.presence == Presence::Offline {
+            if was_there {
+                // The agent logged out on the island.
+                self.agents.get_mut(slot).stretch = None;
+                self.go_offline(slot, AgentEvent::LoggedOut);
+            }
+            return Ok(());
+        }
+        let Agent { session, presence, pending, closed_media, session_phone, .. } = island_agent;
+        // On the island, the agent's call was on the new phone.
+        self.switch_phone(slot, false, |agent| {
+            (agent.session, agent.session_phone) = (session, session_phone);
+        });
+        let agent = self.agents.get_mut(slot);
+        agent.activity_since = self.clocks.now;
+        (agent.presence, agent.pending) = (presence, pending);
+        (agent.closed_media, agent.stretch) = (closed_media, island_agent.stretch);
+        agent.phone_in_use = island_agent.phone_in_use;
+        // The cluster has already ended the wrap-ups from before the island.
+        for transferred in
+            island_agent.passed_on.into_iter().filter(|one| one.token.0 > island.after.0)
+        {
+            agent.load[transferred.medium.index()] += 1;
+            self.transfer_wrap_ups.insert(transferred.token, slot);
+            agent.passed_on.push(transferred);
+        }
+        self.touch(slot);
+        Ok(())
+    }
+
+    /// Appends an island's audit entry to the audit log. A sign-out also ends the session in the
+    /// cluster.
+    fn merge_audit_entry(&mut self, mut entry: Box<AuditRecord>) {
+        if let (None, Command::Duty(OperationsCommand::SignOut { session })) =
+            (&entry.refused, &entry.command)
+            && let Some(slot) = self.sign_ins.find(session.as_str())
+        {
+            self.sign_ins.remove(slot);
+        }
+        let retention = self.retention.audit;
+        self.audit_trail.append(&mut entry, retention, retention);
+        self.events.push(Event::Audit(entry));
+    }
+
+    /// Merges a sign-in session from the island if its principal is still admitted.
+    fn merge_session(&mut self, session: SignInSession) {
+        let now = self.certificate_time();
+        let who = &session.principal;
+        let is_past = self.subject(who).is_some_and(|subject| subject.is_past(session.began));
+        let may_come = !is_past
+            && !self.is_revoked(who)
+            && (session.vouched || !self.permanent_roles(who).is_empty());
+        let has_room = self.sign_ins.len() < limits::SESSIONS_MAX
+            && self.sign_in_session(&session.key).is_none();
+        if may_come && has_room && now < self.end_of(&session, now) {
+            self.sign_ins.insert(session);
+        }
+    }
+}
+
+/// Drops the parts of an agent's input that the record already has.
+fn without_recorded(mut input: ContactSegment, record: &ContactRecord) -> ContactSegment {
+    if (&input.disposition, input.resolved) == (&record.disposition, record.resolved) {
+        (input.disposition, input.resolved) = (None, None);
+    }
+    let recorded = record.notes.as_ref().map_or("", |notes| notes.as_str());
+    input.notes = input.notes.filter(|notes| !recorded.contains(notes.as_str()));
+    input
+}
+
+/// Returns the input of an agent who was [separated](Centre::split_cross_site_call) from the contact by a
+/// partition. The agent's side recorded it, and the customer's site does not have it.
+fn separated_agent_input(local: Contact) -> Option<ContactSegment> {
+    let parted = local.past_offers.last().filter(|past| past.end == OfferEnd::IngressLost)?.token;
+    let Details { earlier, .. } = *local.details?;
+    earlier.into_iter().find(|earlier| earlier.token == parted)
+}

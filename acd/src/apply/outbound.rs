@@ -1,0 +1,201 @@
+//! Outbound calls from agents to customers.
+//!
+//! An outbound call is a contact that is accepted on creation, with no wait and no offer to answer.
+//! It stays with its agent and appears only in the outbound counters until it ends or is
+//! transferred. After a transfer the customer is treated like any other caller.
+
+use alloc::boxed::Box;
+
+use super::Outcome;
+use crate::agent::Agent;
+use crate::centre::Centre;
+use crate::channel::{Channel, Medium};
+use crate::command::BridgeFailure;
+use crate::config::{PhoneNumber, Priority, Requirements};
+use crate::contact::{Contact, Engagement};
+use crate::digest::Digest;
+use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
+use crate::matching::{AgentSelection, MatchView, named, view};
+use crate::metrics::OutgoingCounters;
+use crate::queue::Queue;
+use crate::record::Outcome as Ending;
+use crate::rejection::Rejection;
+use crate::roles::Role;
+use crate::table::Slot;
+use crate::text::Attributes;
+
+use super::enqueue::NewContact;
+use super::external_consultations::DIALLED_ATTRIBUTE;
+
+/// An agent's request to call a customer.
+pub(crate) struct OutboundCallRequest {
+    pub(crate) agent: AgentId,
+    pub(crate) epoch: Option<SessionEpoch>,
+    pub(crate) contact: ContactId,
+    pub(crate) queue: QueueId,
+    pub(crate) number: PhoneNumber,
+    pub(crate) attributes: Attributes,
+}
+
+impl OutboundCallRequest {
+    /// Computes the fingerprint that distinguishes a retry from a different call with the same id.
+    fn fingerprint(&self) -> u64 {
+        let mut out = Digest::default();
+        out.str("call").str(self.agent.as_str()).str(self.queue.as_str());
+        out.str(self.number.as_str()).u64(self.attributes.hash());
+        out.finish() as u64
+    }
+}
+
+impl Centre {
+    pub(crate) fn place_outbound_call(
+        &mut self,
+        principal: &PrincipalId,
+        request: OutboundCallRequest,
+    ) -> Outcome {
+        self.check_owner(principal, request.agent.as_str())?;
+        let fingerprint = request.fingerprint();
+        if let Some(repeat) = self.enqueue_retry_reply(&request.contact, fingerprint)? {
+            return Ok(repeat);
+        }
+        let OutboundCallRequest { agent, epoch, contact: id, queue, number, attributes } = request;
+        let slot = match epoch {
+            Some(epoch) => self.live_session_of(&agent, epoch)?,
+            None => self.find_logged_in(&agent)?,
+        };
+        let queue = self.find_queue(&queue)?;
+        let config = &self.queues.get(queue).config;
+        if !config.channels.contains(Channel::Voice) {
+            return Err(Rejection::ChannelNotTaken { queue: config.id.as_str().into() });
+        }
+        let site = self.check_agent_can_call(slot)?;
+        let ingress = self.connector_at(self.sites.get(site).id().as_str(), principal)?;
+        let number = self.normalise_site_number(Some(site), number);
+        self.check_customer_free(&number)?;
+        self.check_contact_limit()?;
+        let attributes = attributes.with_prepended(DIALLED_ATTRIBUTE, number.as_str())?;
+        // Leave room for a second copy of the number in case the call becomes a callback.
+        attributes.with_prepended("callback", number.as_str())?;
+        let new = NewContact {
+            id,
+            channel: Channel::Outgoing,
+            priority: Priority::default(),
+            queue,
+            site,
+            ingress,
+            requirements: Requirements::default(),
+            attributes,
+            fingerprint,
+            effective_arrival: self.arrival_now(),
+            consult_of: None,
+        };
+        let (contact, reply) = self.create_contact(new);
+        self.count_outbound(queue, slot, OutgoingCounters::count_call);
+        self.on_customer_connected(contact);
+        let reason = named(slot, contact, view!(self));
+        self.offer(contact, AgentSelection { agent: slot, reason, site_state: None });
+        if let Some(with) = self.contacts.get(contact).stage.engagement() {
+            // Accepting never fails.
+            let _ = self.accept(contact, with);
+        }
+        self.touch(slot);
+        Ok(reply)
+    }
+
+    /// Checks that an agent, ready or not, can take a call now. Returns the site whose connector
+    /// rings the agent's phone.
+    fn check_agent_can_call(
+        &self,
+        slot: Slot<Agent>,
+    ) -> Result<Slot<crate::site::Site>, Rejection> {
+        let agent = self.agents.get(slot);
+        let works_at = self.agents.get(slot).live_session().map(|session| session.site);
+        let Some(works_at) = works_at else {
+            return Err(Rejection::StaleSession { agent: agent.id().as_str().into() });
+        };
+        let site = self.sites.get(works_at);
+        if site.state.is_out() {
+            let (site, state) = (site.id().as_str().into(), site.state.word());
+            return Err(Rejection::WrongSiteState { site, state });
+        }
+        if !agent.has_room(Medium::Voice) {
+            return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
+        }
+        match agent.effective_phone() {
+            Some(phone) => self.find_site(&phone.site),
+            None => Ok(works_at),
+        }
+    }
+
+    /// Returns an attached connector of `site`, preferring `asks` and then the first by name.
+    pub(crate) fn connector_at(
+        &self,
+        site: &str,
+        preferred: &PrincipalId,
+    ) -> Result<PrincipalId, Rejection> {
+        let at_site = self.connectors().filter(|(_, at)| at.as_str() == site);
+        let found = at_site.map(|(id, _)| id).min_by_key(|id| (*id != preferred, *id));
+        found.cloned().ok_or_else(|| Rejection::NoConnector { site: site.into() })
+    }
+
+    /// Returns the attached connectors and their sites.
+    pub(crate) fn connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
+        let attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
+        attached.filter_map(|(id, _)| Some((id, self.site_of_connector(id)?)))
+    }
+
+    /// Returns the previously attached connectors that are now detached, and their sites.
+    #[doc(alias = "detached_connectors")]
+    pub fn gone_connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
+        let gone = self.ingresses.iter().filter(|(_, nodes)| nodes.is_empty());
+        gone.filter_map(|(id, _)| Some((id, self.site_of_connector(id)?)))
+    }
+
+    /// Returns the site of a connector, which is an ingress that also acts for agents. Returns
+    /// `None` for any other principal.
+    pub fn site_of_connector(&self, id: &PrincipalId) -> Option<&SiteId> {
+        let principal = self.principals.by_key(id.as_str())?;
+        let is_connector =
+            principal.roles.contains(Role::Ingress) && principal.roles.contains(Role::Gateway);
+        principal.site.as_ref().filter(|_| is_connector)
+    }
+
+    /// Returns whether `id` is a connector of `site`.
+    pub(crate) fn is_connector_of(&self, id: &PrincipalId, site: &SiteId) -> bool {
+        self.site_of_connector(id) == Some(site)
+    }
+
+    /// Closes a failed outbound call without retrying it.
+    pub(crate) fn close_failed_outbound(
+        &mut self,
+        slot: Slot<Contact>,
+        with: Engagement,
+        why: Option<BridgeFailure>,
+    ) {
+        let unanswered = self.missed_offer(slot);
+        self.close(
+            slot,
+            match why {
+                Some(BridgeFailure::CustomerNoAnswer) => Ending::NoAnswer,
+                Some(BridgeFailure::CustomerBusy) => Ending::Busy,
+                Some(BridgeFailure::CustomerWrongNumber) => Ending::WrongNumber,
+                _ => Ending::Unreached,
+            },
+        );
+        self.suspend_agent_offers(with.agent, unanswered, why);
+    }
+
+    pub(crate) fn count_outbound(
+        &mut self,
+        queue: Slot<Queue>,
+        agent: Slot<Agent>,
+        add: impl Fn(&mut OutgoingCounters),
+    ) {
+        let (now, settings) = (self.clocks.now, &self.settings);
+        let of_queue = &mut self.queues.get_mut(queue).outgoing;
+        let of_agent = &mut self.agents.get_mut(agent).outgoing;
+        for block in [of_queue, of_agent] {
+            block.get_or_insert_with(Box::default).count(now, settings, &add);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! Visibility of a customer's earlier contacts in an agent's screen pop.
+
+use alloc::collections::BTreeSet;
+
+use super::Board;
+use crate::agent::Agent;
+use crate::channel::Channel;
+use crate::config::PastFor;
+use crate::contact::Contact;
+use crate::ids::QueueId;
+use crate::queue::Queue;
+
+/// The queues whose earlier contacts an agent may see.
+pub struct PastVisibility(Option<BTreeSet<QueueId>>);
+
+impl PastVisibility {
+    /// Returns whether earlier contacts of `queue` are visible. Those of a deleted queue are not.
+    pub fn has(&self, queue: &QueueId) -> bool {
+        self.0.as_ref().is_none_or(|queues| queues.contains(queue))
+    }
+}
+
+impl Board {
+    /// Returns the queues whose earlier contacts `agent` may see.
+    ///
+    /// `has` is the contact that the agent has or is consulted about, or `None` after a transfer.
+    /// Its queue counts as served, because agents also get contacts from other queues. This does
+    /// not apply to a preferred agent or an outbound call, where the agent may have chosen the
+    /// queue.
+    #[doc(alias = "past_visibility")]
+    pub fn past_seen(&self, agent: &Agent, current: Option<&Contact>) -> PastVisibility {
+        if self.rules < 4 {
+            return PastVisibility(None);
+        }
+        let inbound = current.filter(|contact| {
+            let with = contact.stage.engagement();
+            contact.channel != Channel::Outgoing && with.is_some_and(|with| !with.reason.preferred)
+        });
+        let came_by = inbound.map(|contact| self.queue(contact.queue).id());
+        let serves = |id: &QueueId| {
+            came_by == Some(id) || agent.queues().iter().any(|served| served.queue == *id)
+        };
+        let is_seen = |queue: &&Queue| match queue.options.past_for {
+            PastFor::Queue => serves(queue.id()),
+            PastFor::Everybody => true,
+            PastFor::Nobody => false,
+        };
+        PastVisibility(Some(
+            self.queues.iter().filter(is_seen).map(|queue| queue.id().clone()).collect(),
+        ))
+    }
+}

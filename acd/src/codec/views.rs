@@ -1,0 +1,236 @@
+//! Conversions between parts of the state and their stored form, for APIs and user interfaces.
+
+use alloc::vec::Vec;
+
+use proto::stored::v1;
+
+use super::stored::Stored;
+use crate::agent::{Presence, Session, TemporaryMove};
+use crate::alarm::Alarm;
+use crate::audit_log::AuditTrail;
+use crate::channel::{Channel, Media};
+use crate::command::Put;
+use crate::config::{
+    AgentConfig, AgentOptions, Calendar, CallbackRules, CodeEntry, NumberPlan, Overflow, Phone,
+    Provider, QueueConfig, QueueOptions, RecordingRules, Retention, ScreenPopRules, Settings,
+    SiteConfig,
+};
+use crate::contact::PastOffer;
+use crate::dedup::ClosedContact;
+use crate::drill::Drill;
+use crate::elevation::Elevation;
+use crate::erasure::Erasure;
+use crate::event::{NotReadyReason, SiteState};
+use crate::event_history::HistoryEntry;
+use crate::explain::AssignedAgent;
+use crate::identity::Certificate;
+use crate::ids::SiteId;
+use crate::island::{Island, IslandMerge};
+use crate::members::JoinToken;
+use crate::metrics::{AgentCounters, Block, OutgoingCounters, QueueCounters};
+use crate::record::{AgentRecord, Amendment, AuditRecord, ContactRecord, Outcome};
+use crate::rejection::Rejection;
+use crate::roles::Roles;
+use crate::scope::Scope;
+use crate::site::{Drain, NodeRole};
+use crate::ssh_key::SshKey;
+use crate::timetable::Timetable;
+use crate::webhook::Webhook;
+
+macro_rules! shown {
+    ($($(#[$doc:meta])* $name:ident($type:ty) -> $form:ty;)+) => {$(
+        $(#[$doc])*
+        pub fn $name(value: &$type) -> $form {
+            Stored::to_stored(value)
+        }
+    )+};
+}
+shown! {
+    /// Converts a queue's configuration to its stored form.
+    queue_config_to_stored(QueueConfig) -> v1::QueueConfig;
+    /// Converts an overflow rule to its stored form.
+    overflow_to_stored(Overflow) -> v1::Overflow;
+    /// Converts a roster entry to its stored form.
+    agent_config_to_stored(AgentConfig) -> v1::AgentConfig;
+    /// Converts a queue's options to their stored form, or `None` if all are default.
+    queue_options_to_stored(QueueOptions) -> Option<v1::QueueOptions>;
+    /// Converts an agent's options to their stored form, or `None` if all are default.
+    agent_options_to_stored(AgentOptions) -> Option<v1::AgentOptions>;
+    /// Converts a `Put` command to its stored form.
+    put_to_stored(Put) -> v1::config_command::Put;
+    /// Converts a site's configuration to its stored form.
+    site_config_to_stored(SiteConfig) -> v1::SiteConfig;
+    /// Converts a calendar to its stored form.
+    calendar_to_stored(Calendar) -> v1::Calendar;
+    /// Converts the centre's settings to their stored form.
+    settings_to_stored(Settings) -> v1::Settings;
+    /// Converts an audit entry to its stored form.
+    audit_record_to_stored(AuditRecord) -> v1::AuditRecord;
+    /// Converts the audit log's replicated state to its stored form.
+    audit_trail_to_stored(AuditTrail) -> v1::AuditTrail;
+    /// Converts a timetable to its stored form.
+    timetable_to_stored(Timetable) -> v1::Timetable;
+    /// Converts a reason or disposition code to its stored form.
+    choice_to_stored(CodeEntry) -> v1::ChoiceEntry;
+    /// Converts a webhook to its stored form, including its secret.
+    webhook_to_stored(Webhook) -> v1::Webhook;
+    /// Converts callback rules to their stored form.
+    callback_rules_to_stored(CallbackRules) -> v1::CallbackRules;
+    /// Converts recording rules to their stored form.
+    recording_rules_to_stored(RecordingRules) -> v1::RecordingRules;
+    /// Converts screen pop rules to their stored form.
+    card_rules_to_stored(ScreenPopRules) -> v1::CardRules;
+    /// Converts retention periods to their stored form.
+    retention_to_stored(Retention) -> v1::Retention;
+    /// Converts an OpenID provider to its stored form.
+    provider_to_stored(Provider) -> v1::Provider;
+    /// Converts an SSH or API key to its stored form.
+    ssh_key_to_stored(SshKey) -> v1::SshKey;
+    /// Converts a customer erasure to its stored form.
+    erasure_to_stored(Erasure) -> v1::Erasure;
+    /// Converts a scope to its stored form.
+    scope_to_stored(Scope) -> v1::Scope;
+    /// Converts a numbering plan to its stored form.
+    number_plan_to_stored(NumberPlan) -> v1::NumberPlan;
+    /// Converts a phone to its stored form.
+    phone_to_stored(Phone) -> v1::Phone;
+    /// Converts a set of roles to its stored form.
+    roles_to_stored(Roles) -> Vec<i32>;
+    /// Converts a site's state to its stored form.
+    site_state_to_stored(SiteState) -> v1::SiteState;
+    /// Converts a node role to its stored form.
+    node_role_to_stored(NodeRole) -> i32;
+    /// Converts a join token to its stored form.
+    token_to_stored(JoinToken) -> v1::JoinToken;
+    /// Converts a listed certificate to its stored form.
+    certificate_to_stored(Certificate) -> v1::Certificate;
+    /// Converts a drill to its stored form.
+    drill_to_stored(Drill) -> v1::Drill;
+    /// Converts an island to its stored form.
+    island_to_stored(Island) -> v1::Island;
+    /// Converts an island's merge status to its stored form.
+    given_back_to_stored(IslandMerge) -> v1::GivenBack;
+    /// Converts an alarm to its stored form.
+    alarm_to_stored(Alarm) -> v1::Alarm;
+    /// Converts an elevation to its stored form.
+    elevation_to_stored(Elevation) -> v1::Elevation;
+    /// Converts a drain to its stored form.
+    drain_to_stored(Drain) -> v1::Drain;
+    /// Converts an agent's presence to its stored form.
+    presence_to_stored(Presence) -> v1::Presence;
+    /// Converts a not-ready reason to its stored form.
+    not_ready_reason_to_stored(NotReadyReason) -> v1::NotReadyReason;
+    /// Converts a temporary move to its stored form.
+    temporary_move_to_stored(TemporaryMove) -> v1::TemporaryMove;
+    /// Converts a set of media to its stored form.
+    media_to_stored(Media) -> Vec<i32>;
+    /// Converts a channel to its stored form.
+    channel_to_stored(Channel) -> i32;
+    /// Converts an outcome to its stored form.
+    outcome_to_stored(Outcome) -> i32;
+    /// Converts a past offer to its stored form.
+    past_offer_to_stored(PastOffer) -> v1::PastOffer;
+    /// Converts the summary of a closed contact to its stored form.
+    closed_contact_to_stored(ClosedContact) -> v1::ClosedContact;
+    /// Converts a contact record to its stored form.
+    contact_record_to_stored(ContactRecord) -> v1::ContactRecord;
+    /// Converts a history event to its stored form.
+    moment_to_stored(HistoryEntry) -> v1::Moment;
+    /// Converts an amendment of a contact record to its stored form.
+    amendment_to_stored(Amendment) -> v1::Amendment;
+    /// Converts an agent state record to its stored form.
+    agent_record_to_stored(AgentRecord) -> v1::AgentRecord;
+    /// Converts one period's queue or site counters to their stored form.
+    queue_counters_to_stored(QueueCounters) -> v1::QueueCounters;
+    /// Converts a block of queue or site counters to its stored form.
+    queue_metrics_to_stored(Block<QueueCounters>) -> v1::QueueMetrics;
+    /// Converts one period's outbound call counters to their stored form.
+    outgoing_counters_to_stored(OutgoingCounters) -> v1::OutgoingCounters;
+    /// Converts a block of outbound call counters to its stored form.
+    outgoing_metrics_to_stored(Block<OutgoingCounters>) -> v1::OutgoingMetrics;
+    /// Converts a block of agent counters to its stored form.
+    agent_metrics_to_stored(Block<AgentCounters>) -> v1::AgentMetrics;
+}
+
+/// Converts an agent's session at `site` to its stored form.
+pub fn session_to_stored(session: &Session, site: &SiteId) -> v1::Session {
+    let Session { epoch, node, site: _ } = session;
+    v1::Session { epoch: epoch.0, node: node.0, site: site.to_stored() }
+}
+
+/// Converts a contact's engagement with an agent to its stored form.
+pub fn engagement_to_stored(with: &AssignedAgent) -> v1::Engagement {
+    let AssignedAgent { agent, site, token, offered, reason } = with;
+    v1::Engagement {
+        token: token.0,
+        agent: agent.to_stored(),
+        site: site.to_stored(),
+        offered_ms: offered.0,
+        reason: reason.to_stored(),
+    }
+}
+
+/// Validates and converts the stored form of a `Put` command.
+///
+/// # Errors
+///
+/// Fails like [`command_from_stored`](super::command_from_stored).
+pub fn put_from_stored(stored: v1::config_command::Put) -> Result<Put, Rejection> {
+    Stored::from_stored(stored, "Put")
+}
+
+/// Validates and converts the stored form of a queue's screen pop rules, for ingresses.
+///
+/// # Errors
+///
+/// Returns [`Rejection::Malformed`] or the validation error of a URL or duration.
+#[doc(alias = "screen_pop_rules_from_stored")]
+pub fn card_rules_from_stored(stored: v1::CardRules) -> Result<ScreenPopRules, Rejection> {
+    Stored::from_stored(stored, "CardRules")
+}
+
+/// Validates and converts the stored form of a numbering plan, for ingresses.
+///
+/// # Errors
+///
+/// Fails like [`NumberPlan::normalise`].
+pub fn number_plan_from_stored(stored: v1::NumberPlan) -> Result<NumberPlan, Rejection> {
+    Stored::from_stored(stored, "NumberPlan")
+}
+
+/// Converts a channel from its stored form.
+///
+/// # Errors
+///
+/// Returns [`Rejection::Malformed`] if the value is unknown.
+pub fn channel_from_stored(stored: i32) -> Result<Channel, Rejection> {
+    Stored::from_stored(stored, "channel")
+}
+
+/// Converts an outcome from its stored form.
+///
+/// # Errors
+///
+/// Returns [`Rejection::Malformed`] if the value is unknown.
+pub fn outcome_from_stored(stored: i32) -> Result<Outcome, Rejection> {
+    Stored::from_stored(stored, "outcome")
+}
+
+/// Validates and converts the stored form of an island.
+///
+/// # Errors
+///
+/// Fails if the message is malformed.
+pub fn island_from_stored(stored: v1::Island) -> Result<Island, Rejection> {
+    Stored::from_stored(stored, "Island")
+}
+
+/// Validates and converts the stored form of an island's merge status.
+///
+/// # Errors
+///
+/// Fails if the message is malformed.
+#[doc(alias = "island_merge_from_stored")]
+pub fn given_back_from_stored(stored: v1::GivenBack) -> Result<IslandMerge, Rejection> {
+    Stored::from_stored(stored, "GivenBack")
+}

@@ -1,0 +1,545 @@
+//! Per-command metadata: audit name, feature level, required roles, submission path, subject and
+//! scope handling.
+//!
+//! Version checks, authorisation, scopes, deadlines, the audit log, the node API and the CLI all
+//! use this table. A new command does not compile without a row.
+
+use super::{
+    AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, DrillCommand,
+    IdentityCommand, OperationsCommand, Put, SiteCommand, Subject, TransferTarget, WorkCommand,
+};
+use crate::config::{CodeList, Object, ScreenPopRules};
+use crate::roles::Role::{
+    self, Admin, Agent, Gateway, Ingress, Listener, Node, Operator, Supervisor, Viewer, Wallboard,
+};
+use crate::roles::{AGENT_ACTION_ROLES, CUSTOMER_ACTION_ROLES, Roles};
+use crate::time::Millis;
+
+/// The metadata of a command, independent of its sender.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CommandMetadata<'a> {
+    /// The command's name in the audit log, which matches the CLI command if there is one. `None`
+    /// if the command is not administrative and so not audited.
+    pub name: Option<&'static str>,
+    /// The feature level that introduced the command. Below this level, all nodes reject it without
+    /// a trace, as if it were unknown.
+    pub since: u32,
+    /// The roles that permit the command; any one suffices. Ownership of a contact or session is
+    /// checked by the handler.
+    pub roles: Roles,
+    /// How the command applies to principals with a scope.
+    pub limit: ScopeHandling,
+    /// How the command may be submitted.
+    pub sent_by: SentBy,
+    /// The object that the command targets.
+    pub subject: Subject<'a>,
+    /// Whether the command creates new work, which is rejected first under backpressure.
+    pub is_arrival: bool,
+    /// Whether the command advances log time, in which case it must be the first of its entry.
+    pub moves_time: bool,
+    /// Whether an elevation ([`crate::elevation`]) named by the request must be valid.
+    pub takes_elevation: bool,
+}
+
+/// How a command applies to a principal that has the required role and a scope ([`crate::scope`]).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ScopeHandling {
+    /// Always allowed, because it concerns the principal's own contacts, sessions or account.
+    Own,
+    /// Allowed for objects within the scope.
+    Within,
+    /// Rejected, because it affects the whole centre.
+    Whole,
+}
+
+/// How a command may be submitted. The string is the error message for any other path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(alias = "SubmissionPath")]
+pub enum SentBy {
+    /// By clients, over the command stream or through its RPC method.
+    Clients,
+    /// By clients, but only through its RPC method, which performs checks that the state cannot.
+    Method(&'static str),
+    /// By nodes, on their own behalf or for a client that calls another method.
+    Nodes(&'static str),
+}
+
+impl SentBy {
+    /// Returns why the command stream rejects the command, or `None` if it accepts it.
+    #[doc(alias = "stream_rejection")]
+    pub fn not_streamed(self) -> Option<&'static str> {
+        match self {
+            Self::Clients => None,
+            Self::Method(why) | Self::Nodes(why) => Some(why),
+        }
+    }
+}
+
+const LEADER_ONLY_REASON: &str = "only the leader writes this";
+const OFFLINE_BOOTSTRAP_REASON: &str = "a cluster begins offline";
+const JOIN_TOKEN_REASON: &str = "nodes join by tokens, and go when they have been retired";
+const ISLAND_API_REASON: &str = "islands begin by Islands.Begin, and end by Islands.End";
+const LIVENESS_REPORT_REASON: &str = "what is heard of sites and nodes only the leader reports";
+const ALARM_REPORT_REASON: &str = "what is wrong only the leader reports";
+
+/// Returns the metadata of a high-volume, unaudited command from an ingress, agent, gateway or
+/// node.
+fn unaudited<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
+    CommandMetadata {
+        name: None,
+        since,
+        roles,
+        limit: ScopeHandling::Own,
+        sent_by: SentBy::Clients,
+        subject: Subject::Centre,
+        is_arrival: false,
+        moves_time: false,
+        takes_elevation: true,
+    }
+}
+
+/// Returns the metadata of a command that only nodes may submit.
+fn node_only_terms<'a>(since: u32, why: &'static str) -> CommandMetadata<'a> {
+    CommandMetadata {
+        limit: ScopeHandling::Whole,
+        sent_by: SentBy::Nodes(why),
+        ..unaudited(since, Roles::of(&[Node]))
+    }
+}
+
+/// Returns the metadata of an administrative command that affects the whole centre.
+fn admin_terms<'a>(name: &'static str, since: u32, roles: &[Role]) -> CommandMetadata<'a> {
+    CommandMetadata {
+        name: Some(name),
+        limit: ScopeHandling::Whole,
+        ..unaudited(since, Roles::of(roles))
+    }
+}
+
+/// Returns the metadata of an administrative command that is allowed within a scope.
+fn administrative<'a>(name: &'static str, since: u32, roles: &[Role]) -> CommandMetadata<'a> {
+    CommandMetadata { limit: ScopeHandling::Within, ..admin_terms(name, since, roles) }
+}
+
+impl<'a> CommandMetadata<'a> {
+    /// Returns whether the command is administrative, and so audited regardless of its outcome.
+    pub fn is_administration(&self) -> bool {
+        self.name.is_some()
+    }
+
+    fn with_subject(self, subject: impl Into<Subject<'a>>) -> Self {
+        Self { subject: subject.into(), ..self }
+    }
+
+    fn via_dedicated_method(self, why: &'static str) -> Self {
+        Self { sent_by: SentBy::Method(why), ..self }
+    }
+
+    fn nodes_only(self, why: &'static str) -> Self {
+        Self { sent_by: SentBy::Nodes(why), ..self }
+    }
+
+    fn advancing_time(self) -> Self {
+        Self { moves_time: true, ..self }
+    }
+}
+
+impl Command {
+    /// Returns the command's metadata.
+    pub fn metadata(&self) -> CommandMetadata<'_> {
+        match self {
+            Self::Cluster(command) => cluster_terms(command),
+            Self::Contact(command) => contact_terms(command),
+            Self::Work(command) => work_terms(command),
+            Self::Agent(command) => of_agent(command).with_subject(command.subject()),
+            Self::Site(command) => site_terms(command).with_subject(command.subject()),
+            Self::Config(command) => config_terms(command),
+            Self::Identity(command) => identity_terms(command),
+            Self::Drill(command) => drill_terms(command),
+            Self::Duty(command) => operations_terms(command),
+        }
+    }
+
+    /// Former name of [`Self::metadata`].
+    #[deprecated(since = "0.1.5", note = "renamed to `metadata`")]
+    pub fn terms(&self) -> CommandMetadata<'_> {
+        self.metadata()
+    }
+
+    /// Returns the feature level that introduced the command.
+    pub fn since(&self) -> u32 {
+        self.metadata().since
+    }
+}
+
+fn cluster_terms(command: &ClusterCommand) -> CommandMetadata<'_> {
+    use ClusterCommand as C;
+    match command {
+        C::Tick | C::Checkpoint { .. } => node_only_terms(1, LEADER_ONLY_REASON),
+        C::TermStarted { .. } => node_only_terms(1, LEADER_ONLY_REASON).advancing_time(),
+        C::ExtendCalendar { .. } | C::ExtendDays { .. } => node_only_terms(3, LEADER_ONLY_REASON),
+        // `Recovered` is newer than level 1 but always accepted, because recovery starts from one
+        // node whose binary knows it. The cluster then moves to at least the level that introduced
+        // it, so that no binary that cannot read it joins.
+        C::Init { .. } => admin_terms("init", 1, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON),
+        C::Recovered { .. } => {
+            admin_terms("recover", 1, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
+        }
+        C::SetTime { .. } => {
+            admin_terms("set time", 1, &[Node]).nodes_only(LEADER_ONLY_REASON).advancing_time()
+        }
+        C::AdvanceTo { .. } => {
+            let terms = unaudited(1, Roles::of(&[Gateway, Operator, Node])).advancing_time();
+            CommandMetadata { limit: ScopeHandling::Whole, ..terms }
+        }
+        C::RaiseVersion { .. } => admin_terms("cluster finalize-upgrade", 1, &[Admin])
+            .nodes_only("the version of the rules is raised by Administration.FinalizeUpgrade"),
+        C::TransferLeader { .. } => admin_terms("cluster transfer-leader", 1, &[Operator, Admin])
+            .nodes_only("the lead is moved by Administration.TransferLeader"),
+        C::BackUp { .. } => admin_terms("snapshot save", 2, &[Admin])
+            .nodes_only("backups are taken by Backups.Save"),
+        C::Isolated { .. } => {
+            let terms = admin_terms("node island begin", 4, &[Node, Operator, Admin]);
+            terms.nodes_only(ISLAND_API_REASON).advancing_time()
+        }
+        C::EndIsland { site } => {
+            let terms = admin_terms("node island end", 4, &[Node, Operator, Admin]);
+            terms.nodes_only(ISLAND_API_REASON).with_subject(site)
+        }
+        C::Adopt { .. } => node_only_terms(4, "the node of an island hands it back"),
+        // Also submitted by a node that restores a backup.
+        C::Erase { .. } => admin_terms("customer erase", 3, &[Admin, Node])
+            .nodes_only("customers are erased by Administration.EraseCustomer"),
+    }
+}
+
+fn contact_terms(command: &ContactCommand) -> CommandMetadata<'_> {
+    use ContactCommand as C;
+    match command {
+        C::Enqueue(enqueue) => {
+            let terms = CommandMetadata {
+                limit: ScopeHandling::Within,
+                is_arrival: true,
+                ..unaudited(1, CUSTOMER_ACTION_ROLES)
+            };
+            terms.with_subject(&enqueue.queue)
+        }
+        C::HangUp { .. }
+        | C::Bridged { .. }
+        | C::BridgeFailed { .. }
+        | C::RequestCallback { .. }
+        | C::SetRecording { .. }
+        | C::RecordCsat { .. }
+        | C::Reattach { .. } => unaudited(1, CUSTOMER_ACTION_ROLES),
+        C::BridgeFailedBecause { .. } | C::WithdrawCallback { .. } => {
+            unaudited(3, CUSTOMER_ACTION_ROLES)
+        }
+        C::ListenerCalled { .. } | C::OnTheLine { .. } => unaudited(4, CUSTOMER_ACTION_ROLES),
+        C::Attach { .. } | C::Detach { .. } => unaudited(1, Roles::of(&[Node, Ingress, Gateway])),
+        C::Move { contact, .. } => {
+            administrative("contact move", 1, &[Supervisor]).with_subject(contact)
+        }
+        C::Remove { contact } => {
+            administrative("contact remove", 1, &[Supervisor]).with_subject(contact)
+        }
+        C::Overhear { contact, .. } => {
+            administrative("agent listen", 3, &[Supervisor]).with_subject(contact)
+        }
+        // Only a node can look up a contact's recording.
+        C::PlayRecording { contact, .. } => administrative("recording play", 3, &[Listener])
+            .nodes_only("recordings are played by Administration.PlayRecording")
+            .with_subject(contact),
+    }
+}
+
+fn work_terms(command: &WorkCommand) -> CommandMetadata<'_> {
+    use WorkCommand as W;
+    let since = match command {
+        // Older binaries cannot decode a number as the target.
+        W::Transfer { to: TransferTarget::Number(_), .. }
+        | W::Consult { to: TransferTarget::Number(_), .. }
+        | W::Conference { .. }
+        | W::Mute { .. }
+        | W::Record { .. }
+        | W::SetNotes { .. }
+        | W::CallBackAt { .. }
+        | W::EndConsult { .. } => 3,
+        W::Accept { .. }
+        | W::Decline { .. }
+        | W::Hold { .. }
+        | W::Retrieve { .. }
+        | W::End { .. }
+        | W::Complete { .. }
+        | W::SetDisposition { .. }
+        | W::Transfer { .. }
+        | W::Consult { .. } => 1,
+    };
+    unaudited(since, AGENT_ACTION_ROLES)
+}
+
+fn of_agent(command: &AgentCommand) -> CommandMetadata<'_> {
+    use AgentCommand as A;
+    match command {
+        A::LogIn { .. }
+        | A::LogOut { .. }
+        | A::Ready { .. }
+        | A::NotReady { .. }
+        | A::OpenMedium { .. } => unaudited(1, Roles::of(&[Agent, Gateway])),
+        A::UsePhone { .. } => unaudited(3, Roles::of(&[Agent, Gateway])),
+        A::Call { .. } => {
+            CommandMetadata { is_arrival: true, ..unaudited(3, Roles::of(&[Agent, Gateway])) }
+        }
+        A::PhoneInUse { .. } => unaudited(3, Roles::of(&[Gateway])),
+        A::SessionLost { .. } => unaudited(1, Roles::of(&[Node])),
+        A::SetReady { .. } => administrative("agent ready", 1, &[Supervisor]),
+        A::SetNotReady { .. } => administrative("agent not-ready", 1, &[Supervisor]),
+        A::ForceLogOut { .. } => administrative("agent log-out", 1, &[Supervisor]),
+    }
+}
+
+/// Returns the metadata of a site command. These affect all queues, so none is allowed within a
+/// scope.
+fn site_terms(command: &SiteCommand) -> CommandMetadata<'_> {
+    use SiteCommand as S;
+    match command {
+        S::Put { .. } => admin_terms("site put", 1, &[Admin, Operator]),
+        S::Delete { .. } => admin_terms("site delete", 1, &[Admin]),
+        S::AddNode { .. } => admin_terms("node add", 1, &[Admin]).nodes_only(JOIN_TOKEN_REASON),
+        S::IssueToken { .. } => admin_terms("cluster join-token", 1, &[Admin]),
+        S::IssueReplacementToken { .. } => admin_terms("cluster join-token", 5, &[Admin]),
+        S::RevokeToken { .. } => admin_terms("cluster revoke-token", 1, &[Admin]),
+        S::SetNodeRole { .. } => admin_terms("node role", 1, &[Admin]),
+        S::RetireNode { .. } => admin_terms("node remove", 1, &[Admin]),
+        S::KeepNode { .. } => admin_terms("node keep", 2, &[Admin])
+            .via_dedicated_method("nodes are kept by Administration.SteerSite"),
+        S::MoveNode { .. } => admin_terms("node address", 4, &[Admin]),
+        S::DeclareLost { .. } => admin_terms("site failover --unplanned", 1, &[Operator]),
+        S::Drain { .. } => admin_terms("site drain", 1, &[Operator]),
+        S::CancelDrain { .. } => admin_terms("site cancel-drain", 1, &[Operator]),
+        S::Return { .. } => admin_terms("site return", 1, &[Operator]),
+        S::RedeemToken { .. } => admin_terms("node join", 1, &[Node]).nodes_only(JOIN_TOKEN_REASON),
+        S::RemoveNode { .. } => node_only_terms(1, JOIN_TOKEN_REASON),
+        S::NodeLost { .. }
+        | S::Suspect { .. }
+        | S::Heard { .. }
+        | S::Lost { .. }
+        | S::CaughtUp { .. } => node_only_terms(1, LIVENESS_REPORT_REASON),
+    }
+}
+
+/// Returns the metadata of a configuration command. Scoped supervisors may close their queues and
+/// move their agents; all other configuration is centre-wide.
+fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
+    use ConfigCommand as C;
+    let steering = |name, roles| administrative(name, 1, roles);
+    let first = |name, role| admin_terms(name, 1, &[role]);
+    let third = |name, role| admin_terms(name, 3, &[role]);
+    match command {
+        C::CloseQueue { queue, .. } => {
+            steering("queue close", &[Supervisor, Operator]).with_subject(queue)
+        }
+        C::ReopenQueue { queue, .. } => {
+            steering("queue reopen", &[Supervisor, Operator]).with_subject(queue)
+        }
+        C::MoveAgent { agent, .. } => steering("agent move", &[Supervisor]).with_subject(agent),
+        C::EndMove { agent, .. } => steering("agent end-move", &[Supervisor]).with_subject(agent),
+        C::PutQueue { config, .. } => first("queue put", Supervisor).with_subject(&config.id),
+        C::DeleteQueue { queue, .. } => first("queue delete", Supervisor).with_subject(queue),
+        C::PutCalendar { config, .. } => first("calendar put", Supervisor).with_subject(&config.id),
+        C::DeleteCalendar { calendar, .. } => {
+            first("calendar delete", Supervisor).with_subject(calendar)
+        }
+        C::PutSkill { skill, .. } => first("skill put", Supervisor).with_subject(skill),
+        C::DeleteSkill { skill, .. } => first("skill delete", Supervisor).with_subject(skill),
+        C::PutAgent { config, .. } => first("agent put", Supervisor).with_subject(&config.id),
+        C::DeleteAgent { agent, .. } => first("agent delete", Supervisor).with_subject(agent),
+        C::PutPrincipal { principal, roles, .. } => {
+            admin_terms("principal put", min_level_for_roles([*roles]), &[Admin])
+                .with_subject(principal)
+        }
+        C::DeletePrincipal { principal, .. } => {
+            first("principal delete", Admin).with_subject(principal)
+        }
+        C::PutSettings { .. } => first("settings put", Admin),
+        C::Put(put) => {
+            let (name, roles, subject): (_, &[Role], _) = match &put.object {
+                Object::Site(site) => ("site put", &[Admin, Operator], (&site.config.id).into()),
+                Object::Skill(skill) => ("skill put", &[Supervisor], (&skill.id).into()),
+                Object::Calendar(calendar) => {
+                    ("calendar put", &[Supervisor], (&calendar.config.id).into())
+                }
+                Object::Queue(queue) => ("queue put", &[Supervisor], (&queue.config.id).into()),
+                Object::Agent(agent) => ("agent put", &[Supervisor], (&agent.config.id).into()),
+                Object::Choice(choice) => (
+                    put_code_audit_name(choice.config.list),
+                    &[Supervisor],
+                    (&choice.config.id).into(),
+                ),
+                Object::Principal(principal) => ("principal put", &[Admin], (&principal.id).into()),
+                Object::Settings(_) => ("settings put", &[Admin], Subject::Centre),
+            };
+            admin_terms(name, put.rules.max(Put::SINCE), roles).with_subject(subject)
+        }
+        C::PutCard { queue, rules, .. } => {
+            // A CRM integration sends customer data outside the contact centre.
+            let role = if *rules == ScreenPopRules::default() { Supervisor } else { Admin };
+            third("queue card", role).with_subject(queue)
+        }
+        C::PutScope { principal, .. } => third("principal limit", Admin).with_subject(principal),
+        C::PutRetention { .. } => third("settings keep", Admin),
+        C::PutProvider { provider, .. } => {
+            let groups = provider.iter().flat_map(|provider| &provider.roles);
+            let since = min_level_for_roles(groups.map(|group| group.roles));
+            admin_terms("settings sign-in", since.max(3), &[Admin])
+        }
+        C::PutCustomerAttributes { .. } => third("settings customer-attributes", Admin),
+        C::PutTimetable { of: None, .. } => third("timetable put", Admin),
+        C::PutTimetable { of: Some(calendar), .. } => {
+            third("timetable put", Supervisor).with_subject(calendar)
+        }
+        C::PutWebhook { config, .. } => third("webhook add", Admin).with_subject(&config.id),
+        C::DeleteWebhook { webhook, .. } => third("webhook remove", Admin).with_subject(webhook),
+        C::PutCallbacks { queue, .. } => third("queue callbacks", Supervisor).with_subject(queue),
+        C::PutRecording { queue, .. } => third("queue recording", Supervisor).with_subject(queue),
+        C::PutPhone { agent, .. } => third("agent phone", Supervisor).with_subject(agent),
+        C::PutTeams { agent, .. } => third("agent teams", Supervisor).with_subject(agent),
+        C::PutChoice { config, .. } => {
+            third(put_code_audit_name(config.list), Supervisor).with_subject(&config.id)
+        }
+        C::DeleteChoice { list, choice, .. } => {
+            let name = match list {
+                CodeList::Breaks => "break delete",
+                CodeList::Dispositions => "disposition delete",
+            };
+            third(name, Supervisor).with_subject(choice)
+        }
+        C::ReportWebhook { .. } => {
+            CommandMetadata { limit: ScopeHandling::Whole, ..unaudited(3, Roles::of(&[Gateway])) }
+        }
+    }
+}
+
+/// Returns the lowest feature level that has all of these roles. Older binaries cannot decode them.
+fn min_level_for_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
+    let since = roles.into_iter().map(|roles| match roles {
+        roles if roles.contains(Wallboard) => 4,
+        roles if roles.contains(Listener) => 3,
+        _ => 1,
+    });
+    since.max().unwrap_or(1)
+}
+
+fn put_code_audit_name(list: CodeList) -> &'static str {
+    match list {
+        CodeList::Breaks => "break put",
+        CodeList::Dispositions => "disposition put",
+    }
+}
+
+fn identity_terms(command: &IdentityCommand) -> CommandMetadata<'_> {
+    use IdentityCommand as I;
+    let (name, since, subject) = match command {
+        I::Issue { principal, instead, .. } => {
+            (if *instead { "identity rotate" } else { "identity issue" }, 2, principal.into())
+        }
+        I::Renew { principal, .. } => {
+            return admin_terms("identity renew", 5, &[Node])
+                .nodes_only("certificates are renewed by GatewayCertificates.Renew")
+                .with_subject(principal);
+        }
+        I::Revoke { principal, .. } => ("identity revoke", 2, principal.into()),
+        I::PutSshKey { principal, key, .. } if key.is_api_key() => {
+            ("identity key add", 3, principal.into())
+        }
+        I::PutSshKey { principal, .. } => ("identity ssh-key add", 3, principal.into()),
+        I::DeleteSshKey { key } if key.is_api_key() => {
+            ("identity key revoke", 3, Subject::Other(key.as_str()))
+        }
+        I::DeleteSshKey { key } => ("identity ssh-key revoke", 3, Subject::Other(key.as_str())),
+        I::Invite { principal, .. } => ("identity invite", 3, principal.into()),
+        I::DeletePassword { principal } => ("identity delete-password", 3, principal.into()),
+        // Not audited: there are several per user per minute, and the sign-in is audited. Only
+        // nodes may report the provider's response, not gateways.
+        I::Vouch { roles, limits, .. } => {
+            let all = limits.iter().map(|limit| limit.roles).chain([*roles]);
+            let why = "only nodes tell for whom the OpenID provider vouches";
+            return node_only_terms(min_level_for_roles(all).max(3), why);
+        }
+    };
+    admin_terms(name, since, &[Admin]).with_subject(subject)
+}
+
+fn drill_terms(command: &DrillCommand) -> CommandMetadata<'_> {
+    match command {
+        DrillCommand::Start { plan, .. } => admin_terms("drill run", 2, &[Operator, Admin])
+            .via_dedicated_method("drills begin by Administration.SteerDrill")
+            .with_subject(plan.site()),
+        DrillCommand::Isolate { plan, .. } => admin_terms("drill run", 4, &[Operator, Admin])
+            .via_dedicated_method("drills begin by Administration.SteerDrill")
+            .with_subject(plan.site()),
+        DrillCommand::Abort { .. } => admin_terms("drill abort", 2, &[Operator, Admin, Node]),
+        DrillCommand::End { .. } => {
+            node_only_terms(2, "that a drill is over only the leader reports")
+        }
+    }
+}
+
+fn operations_terms(command: &OperationsCommand) -> CommandMetadata<'_> {
+    use OperationsCommand as D;
+    let on_duty = |name| admin_terms(name, 2, &[Supervisor, Operator, Admin]);
+    let for_oneself = |terms| CommandMetadata { limit: ScopeHandling::Own, ..terms };
+    let for_anybody = |name| {
+        // Wallboards have no sessions and read no customer data.
+        let anybody = [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
+        for_oneself(admin_terms(name, 3, &anybody))
+    };
+    let terms = match command {
+        D::Elevate { .. } => for_oneself(on_duty("elevate")),
+        D::StepDown { .. } => for_oneself(on_duty("step down")),
+        // Shelving hides an alarm from all users, so these are centre-wide.
+        D::AcknowledgeAlarm { alarm } => on_duty("alarm acknowledge").with_subject(alarm),
+        D::ShelveAlarm { alarm, duration: Millis::ZERO } => {
+            on_duty("alarm unshelve").with_subject(alarm)
+        }
+        D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve").with_subject(alarm),
+        D::RaiseAlarm { .. } | D::ClearAlarm { .. } => node_only_terms(2, ALARM_REPORT_REASON),
+        D::SignIn { session, .. } => {
+            let terms =
+                for_anybody("sign in").nodes_only("only the SSH log-in of a node reports sign-ins");
+            match session {
+                Some(_) => terms,
+                // The use of a key. See `roles::needed_at` for earlier feature levels.
+                None => CommandMetadata { roles: terms.roles.with(Wallboard), ..terms },
+            }
+        }
+        D::SignOut { .. } => for_anybody("sign out"),
+        D::SetPassword { .. } => for_anybody("choose a password")
+            .nodes_only("passwords are chosen by SignIn.WithInvitation"),
+        D::Read { contact, customer, .. } => {
+            let terms = |name| {
+                CommandMetadata { since: 4, ..for_anybody(name) }
+                    .nodes_only("nodes tell who reads what")
+            };
+            match contact {
+                Some(contact) if *customer => terms("customer show").with_subject(contact),
+                Some(contact) => terms("contact show").with_subject(contact),
+                None => terms("report contacts"),
+            }
+        }
+        D::Access { kind, contact, .. } => {
+            let name = match (kind, contact) {
+                (super::AccessKind::Record, _) => "contact show",
+                (super::AccessKind::Customer, _) => "customer show",
+                (super::AccessKind::Search, _) => "report contacts",
+                (super::AccessKind::Export, Some(_)) => "customer export",
+                (super::AccessKind::Export, None) => "contact export",
+            };
+            let subject = contact.as_ref().map_or(Subject::Centre, Subject::Contact);
+            CommandMetadata { since: crate::rules::LEVEL_5, subject, ..for_anybody(name) }
+                .nodes_only("nodes tell who reads what")
+        }
+    };
+    // Only shelving needs an elevation, because it hides an alarm from others. Acknowledging does
+    // not, and neither does elevating.
+    CommandMetadata { takes_elevation: matches!(command, D::ShelveAlarm { .. }), ..terms }
+}

@@ -1,0 +1,256 @@
+//! Customer identity: normalises numbers and addresses so that a customer is recognised however
+//! they are written, and detects withheld ones.
+//!
+//! Normalised forms are used only for comparison. Attributes stay as the ingress sent them, except
+//! for numbers that the centre [completes](crate::config::NumberPlan).
+
+mod folding;
+mod unicode_14;
+
+use alloc::borrow::Cow;
+use alloc::format;
+use alloc::string::String;
+use core::net::IpAddr;
+
+use folding::{Case, normalise};
+
+/// Placeholders for a withheld or unknown number or address: those of telephony standards (RFC
+/// 3323, 3GPP TS 23.003), Asterisk's default caller id, and values that clients write into empty
+/// fields.
+const ANONYMOUS: [&str; 13] = [
+    "anonymous",
+    "asterisk",
+    "blocked",
+    "none",
+    "notavailable",
+    "null",
+    "private",
+    "restricted",
+    "unavailable",
+    "undefined",
+    "unknown",
+    "withheld",
+    "number withheld",
+];
+/// URI schemes that may precede an address, as in `sip:anna@example.com`.
+const SCHEMES: [&str; 5] = ["mailto", "sip", "sips", "tel", "whatsapp"];
+/// Minimum number of digits in a number with a country code. `NATIONAL_MIN` applies without one.
+const INTERNATIONAL_MIN: usize = 8;
+const NATIONAL_MIN: usize = 7;
+/// Maximum number of digits in a number (ITU-T E.164, 6.1).
+const DIGITS_MAX: usize = 15;
+
+/// Returns the form in which customer numbers, addresses and ids are compared.
+///
+/// For example, `Anna <Anna@Example.com>` becomes `anna@example.com`, and `00380 (44) 123-45-67`
+/// becomes `+380441234567`. Ids are unchanged.
+#[doc(alias = "normalise")]
+pub fn plain(written: &str) -> Cow<'_, str> {
+    let text = written.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
+    let in_brackets = text.strip_suffix('>').and_then(|text| text.rsplit_once('<'));
+    let text = in_brackets.map_or(text, |(_, address)| address);
+    let is_scheme = |before: &str| SCHEMES.iter().any(|listed| before.eq_ignore_ascii_case(listed));
+    let text = match text.split_once(':') {
+        Some((scheme, address)) if is_scheme(scheme) => address,
+        _ => text,
+    };
+    match text.split_once('@') {
+        // `+380441234567@provider.example`
+        Some((user, _)) if user.starts_with('+') => {
+            number(user).unwrap_or_else(|| Cow::Owned(text.to_ascii_lowercase()))
+        }
+        Some(_) if text.bytes().any(|byte| byte.is_ascii_uppercase()) => {
+            Cow::Owned(text.to_ascii_lowercase())
+        }
+        Some(_) => Cow::Borrowed(text),
+        None => number(text).unwrap_or(Cow::Borrowed(text)),
+    }
+}
+
+/// Returns the [plain] form, normalised so that names that look the same are equal. For example,
+/// `Анна@Приклад.укр` becomes `анна@приклад.укр`. Only addresses are case-folded.
+///
+/// Reads always use this form; replicated state does from feature level 5. The result never changes
+/// between releases.
+pub fn canonical(written: &str) -> Cow<'_, str> {
+    let name = plain(written);
+    if name.is_ascii() {
+        return name;
+    }
+    Cow::Owned(normalise(&name, if name.contains('@') { Case::Fold } else { Case::Keep }))
+}
+
+/// Strips the separators from a telephone number and puts `+` before its country code.
+///
+/// Returns `None` if `text` may be something else, such as an IP address or an id that would
+/// collide with another without its separators.
+fn number(text: &str) -> Option<Cow<'_, str>> {
+    if text.strip_prefix('+').is_some_and(|digits| has_digits(digits, INTERNATIONAL_MIN)) {
+        return Some(Cow::Borrowed(text));
+    }
+    if !text.starts_with(['+', '0', '(']) {
+        return None;
+    }
+    let digits = without_fillers(text);
+    let abroad = digits.strip_prefix('+').or_else(|| digits.strip_prefix("00"));
+    match abroad.filter(|rest| !rest.starts_with('0') && has_digits(rest, INTERNATIONAL_MIN)) {
+        Some(rest) => Some(Cow::Owned(format!("+{rest}"))),
+        // `01-12345` may be an id that differs from `011-2345`.
+        None if !text.contains(|c: char| c == '(' || is_space(c)) => None,
+        None => has_digits(&digits, NATIONAL_MIN).then_some(Cow::Owned(digits)),
+    }
+}
+
+/// Returns whether `digits` consists of `least` to `DIGITS_MAX` ASCII digits.
+fn has_digits(digits: &str, least: usize) -> bool {
+    (least..=DIGITS_MAX).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// The dialling rules of a location.
+#[derive(Clone, Copy, Debug)]
+pub struct Dialling<'a> {
+    /// The country code, without `+`.
+    pub country: &'a str,
+    /// The area code to assume for numbers without one.
+    pub area: &'a str,
+    /// The international dialling prefix, or empty if there is none.
+    pub international: &'a str,
+    /// The national (trunk) prefix, or empty if there is none.
+    pub national: &'a str,
+    /// The length of a number without its area code, or 0 if there is no local dialling.
+    pub local_digits: usize,
+}
+
+impl Dialling<'_> {
+    /// Expands a number to E.164 form, such as `+380441234567` for `044 123-45-67`. Returns `None`
+    /// for an extension or a non-number.
+    ///
+    /// The replicated state depends on the result, so changing it requires a new [feature
+    /// level](crate::rules).
+    #[doc(alias = "to_e164")]
+    pub fn complete(&self, shown: &str) -> Option<String> {
+        let Self { country, area, international, national, local_digits } = *self;
+        let digits = without_fillers(shown);
+        if let Some(rest) = digits.strip_prefix('+') {
+            return has_digits(rest, INTERNATIONAL_MIN).then_some(digits);
+        }
+        if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+            return None;
+        }
+        if let Some(rest) =
+            after_prefix(international, &digits).filter(|it| has_digits(it, INTERNATIONAL_MIN))
+        {
+            return Some(format!("+{rest}"));
+        }
+        if local_digits > 0 && digits.len() == local_digits {
+            return Some(format!("+{country}{area}{digits}"));
+        }
+        // Some trunks omit the `+`. Longer digit strings are ids.
+        if digits.starts_with(country) && has_digits(&digits, country.len() + INTERNATIONAL_MIN) {
+            return Some(format!("+{digits}"));
+        }
+        let whole = format!("{country}{}", after_prefix(national, &digits)?);
+        has_digits(&whole, INTERNATIONAL_MIN).then(|| format!("+{whole}"))
+    }
+}
+
+/// Returns the digits after a dialling prefix. No country or area code starts with 0, so such
+/// digits are an id.
+fn after_prefix<'a>(prefix: &str, digits: &'a str) -> Option<&'a str> {
+    digits.strip_prefix(prefix).filter(|rest| !prefix.is_empty() && !rest.starts_with('0'))
+}
+
+/// Returns whether `written` is a telephone number that lacks its country code or the `+`. The same
+/// number in full form counts as a different customer.
+pub fn lacks_country(written: &str) -> bool {
+    let number = plain(written);
+    (NATIONAL_MIN..=DIGITS_MAX).contains(&number.len())
+        && number.bytes().all(|byte| byte.is_ascii_digit())
+        && !is_withheld(written)
+}
+
+/// Returns whether `c` is invisible. Address books and messengers add bidirectional marks around
+/// copied numbers.
+fn is_invisible(c: char) -> bool {
+    let is_direction = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}');
+    is_direction || matches!(c, '\u{200b}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
+}
+
+/// Returns whether `c` is a space of any width, as used between digits on web pages.
+fn is_space(c: char) -> bool {
+    c.is_whitespace() && !c.is_control()
+}
+
+/// Returns whether `c` is a separator between the digits of a number.
+fn is_digit_separator(c: char) -> bool {
+    // Hyphens, dashes and the minus sign.
+    let is_dash = matches!(c, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}');
+    is_dash || matches!(c, '(' | ')' | '.' | '/') || is_space(c) || is_invisible(c)
+}
+
+/// Removes the separators from a number, along with a bracketed national prefix after the country
+/// code, as in `+380 (0)44`.
+#[doc(alias = "strip_separators")]
+pub fn without_fillers(written: &str) -> String {
+    let digits =
+        |text: &str| -> String { text.chars().filter(|c| !is_digit_separator(*c)).collect() };
+    // In Italy, the 0 is part of the number.
+    let is_country = |code: &str| {
+        let code = code.strip_prefix('+').or_else(|| code.strip_prefix("00"));
+        code.is_some_and(|code| (1..=3).contains(&code.len()) && code != "39")
+    };
+    match written.split_once("(0)").map(|(code, rest)| (digits(code), rest)) {
+        Some((code, rest)) if is_country(&code) => code + &digits(rest),
+        _ => digits(written),
+    }
+}
+
+/// Returns whether `written` is a placeholder for a withheld or unknown number or address, which
+/// many customers share.
+pub fn is_withheld(written: &str) -> bool {
+    // `<sip:anonymous@anonymous.invalid>;tag=1`
+    let written = written.rsplit_once(">;").map_or(written, |(address, _)| address);
+    let written =
+        written.rsplit_once('<').map_or(written, |(_, it)| it.trim_end().trim_end_matches('>'));
+    let name = plain(written);
+    let Some((user, host)) = name.split_once('@') else { return is_anonymous(&name) };
+    let host = host.split(';').next().unwrap_or_default();
+    let server = host.rsplit_once(':').map_or(host, |(server, _port)| server);
+    let is_address = |host: &str| host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
+    let scheme = written.trim_start().split_once(':').map_or("", |(scheme, _)| scheme);
+    let is_sip = ["sip", "sips"].iter().any(|sip| scheme.eq_ignore_ascii_case(sip));
+    // `.invalid` is reserved (RFC 2606). A PBX may also put its own host after the `@`.
+    server.ends_with(".invalid")
+        || (is_sip || is_address(host) || is_address(server)) && is_anonymous(user)
+}
+
+/// Returns whether a word or digit string means that a number is withheld.
+fn is_anonymous(name: &str) -> bool {
+    // Without the `+`, the keypad digits of a short word could be a real number or id.
+    let is_surely_typed =
+        || ["anonymous", "restricted"].iter().any(|word| is_keypad_spelling(name, word));
+    name.bytes().all(|byte| matches!(byte, b'0' | b'+'))
+        || is_surely_typed()
+        || ANONYMOUS.iter().any(|word| {
+            name.eq_ignore_ascii_case(word)
+                || name.strip_prefix('+').is_some_and(|digits| is_keypad_spelling(digits, word))
+        })
+}
+
+/// Returns whether `digits` spell `word` on a telephone keypad.
+///
+/// Some providers mark a withheld number this way, such as `+266696687`. No country has such
+/// numbers.
+fn is_keypad_spelling(digits: &str, word: &str) -> bool {
+    let key = |letter: u8| match letter {
+        b'a'..=b'c' => b'2',
+        b'd'..=b'f' => b'3',
+        b'g'..=b'i' => b'4',
+        b'j'..=b'l' => b'5',
+        b'm'..=b'o' => b'6',
+        b'p'..=b's' => b'7',
+        b't'..=b'v' => b'8',
+        _ => b'9',
+    };
+    digits.len() == word.len() && digits.bytes().eq(word.bytes().map(key))
+}

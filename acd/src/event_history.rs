@@ -1,0 +1,299 @@
+//! The history of a contact: its events with their times.
+//!
+//! The state holds the most recent events until the contact closes, when they move to its record.
+//! Earlier events are recorded in [history chunks](HistoryChunk) while the contact is live:
+//!
+//! ```text
+//! chunk │ chunk │ … │ up to 64 events in the state or in the contact's own record
+//! ```
+
+mod chunk;
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
+pub(crate) use self::chunk::HistorySlice;
+pub use self::chunk::{CarryOver, ChunkSummary, HistoryChunk, OpenWrapUp, WithAgent};
+
+/// Former name of [`ChunkSummary`].
+#[deprecated(since = "0.1.5", note = "renamed to `ChunkSummary`")]
+pub type Passages = ChunkSummary;
+
+/// Former name of [`HistoryChunk`].
+#[deprecated(since = "0.1.5", note = "renamed to `HistoryChunk`")]
+pub type Passage = HistoryChunk;
+use crate::digest::Digest;
+use crate::event::{ContactEvent, OfferEnd, OverflowCause};
+use crate::ids::{AgentId, ContactId, QueueId, SiteId};
+use crate::limits;
+use crate::time::Millis;
+
+/// A timestamped event in a contact's history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HistoryEntry {
+    /// Time since the contact arrived.
+    pub after: Millis,
+    /// The event.
+    pub what: HistoryEvent,
+}
+
+/// Former name of [`HistoryEntry`].
+#[deprecated(since = "0.1.5", note = "renamed to `HistoryEntry`")]
+pub type Moment = HistoryEntry;
+
+/// An event in a contact's history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum HistoryEvent {
+    /// The contact entered its first queue.
+    Enqueued(QueueId),
+    /// The contact overflowed to another queue.
+    Overflowed {
+        /// The destination queue.
+        to: QueueId,
+        /// Reason for the move.
+        cause: OverflowCause,
+    },
+    /// The agent transferred the contact to this queue, or did not return to a written contact.
+    Transferred(QueueId),
+    /// The contact was offered to an agent.
+    Offered {
+        /// The agent.
+        agent: AgentId,
+        /// The agent's site.
+        site: SiteId,
+    },
+    /// The offer, or the agent's part in it, failed.
+    OfferEnded(OfferEnd),
+    /// The agent started a consultation with this contact id.
+    Consulted(ContactId),
+    /// The consulted colleague joined a conference.
+    Conferred(ContactId),
+    /// This agent finished wrap-up after a transfer.
+    WrappedUp(AgentId),
+    /// The contact became a callback. Carries the cause, unless the customer requested the
+    /// callback.
+    BecameCallback(Option<OverflowCause>),
+    /// This many events are missing here, because the node does not have their history chunks.
+    LeftOut(u32),
+    /// Events elided from a history that predates history chunks. Reports need only their hold
+    /// time.
+    Shortened {
+        /// Number of elided events.
+        count: u32,
+        /// Hold time within the elided events.
+        hold: Millis,
+    },
+    /// An event without further details.
+    Plain(SimpleEvent),
+}
+#[deprecated(since = "0.1.5", note = "renamed to `HistoryEvent`")]
+pub use self::HistoryEvent as Happened;
+
+/// An event without further details.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[repr(u8)]
+pub enum SimpleEvent {
+    /// Customer and agent were connected.
+    Connected = 0,
+    /// The customer was put on hold.
+    Held = 1,
+    /// The customer was taken off hold.
+    Retrieved = 2,
+    /// The customer ended the conversation.
+    HungUp = 3,
+    /// The agent ended the conversation.
+    Ended = 4,
+    /// The agent transferred the customer to an external number.
+    PassedOut = 5,
+    /// A callback was scheduled for later.
+    Scheduled = 6,
+    /// The ingress disconnected.
+    Stranded = 7,
+    /// The ingress reconnected.
+    Resumed = 8,
+    /// The agent or ingress disconnected during the conversation.
+    Orphaned = 9,
+    /// The agent or ingress of an orphaned contact reconnected.
+    Adopted = 10,
+    /// The last agent started wrap-up.
+    WrapUp = 11,
+    /// A scheduled callback became due and started waiting.
+    Due = 12,
+}
+#[deprecated(since = "0.1.5", note = "renamed to `SimpleEvent`")]
+pub use self::SimpleEvent as Plain;
+
+impl HistoryEvent {
+    /// Returns the history event for `event`, if any.
+    pub(crate) fn of(event: &ContactEvent) -> Option<Self> {
+        use ContactEvent as E;
+        Some(match event {
+            E::Overflowed { to, cause, .. } => Self::Overflowed { to: to.clone(), cause: *cause },
+            E::Transferred { to, .. } => Self::Transferred(to.clone()),
+            E::Offered { agent, site, .. } => {
+                Self::Offered { agent: agent.clone(), site: site.clone() }
+            }
+            // The transfer has its own history event.
+            E::OfferEnded { end: OfferEnd::Transferred, .. } => return None,
+            E::OfferEnded { end, .. } => Self::OfferEnded(*end),
+            E::ConsultStarted { consult } => Self::Consulted(consult.clone()),
+            E::ConferenceStarted { consult } => Self::Conferred(consult.clone()),
+            E::WrapUpStarted { .. } => Self::Plain(SimpleEvent::WrapUp),
+            E::Connected { .. } => Self::Plain(SimpleEvent::Connected),
+            E::Held => Self::Plain(SimpleEvent::Held),
+            E::Retrieved => Self::Plain(SimpleEvent::Retrieved),
+            E::PassedOut { .. } => Self::Plain(SimpleEvent::PassedOut),
+            E::BecameCallback { cause } => Self::BecameCallback(*cause),
+            E::Scheduled { .. } => Self::Plain(SimpleEvent::Scheduled),
+            E::Stranded { .. } => Self::Plain(SimpleEvent::Stranded),
+            E::Resumed => Self::Plain(SimpleEvent::Resumed),
+            E::Orphaned { .. } => Self::Plain(SimpleEvent::Orphaned),
+            E::Adopted => Self::Plain(SimpleEvent::Adopted),
+            // Arrival, queueing and closing are implicit in every record.
+            E::Enqueued { .. } | E::Queued { .. } | E::Closed(_) => return None,
+            E::StepReached { .. } | E::PlaceChanged { .. } | E::Spilled => return None,
+            E::PreferredGivenUp { .. } | E::Accepted { .. } | E::Muted { .. } => return None,
+            E::DispositionSet { .. } | E::SubjectSet { .. } | E::ResolvedSet { .. } => return None,
+            E::RecordingSet { .. } | E::CsatReceived { .. } | E::Ring { .. } => return None,
+            E::Overheard { .. } | E::RecordingPlayed { .. } | E::NotesSet { .. } => return None,
+            E::RecordingAsked { .. } | E::ListenerCalled { .. } => return None,
+        })
+    }
+
+    fn digest(&self, out: &mut Digest) {
+        match self {
+            Self::Enqueued(queue) => out.u8(0).str(queue.as_str()),
+            Self::Overflowed { to, cause } => out.u8(1).str(to.as_str()).u8(*cause as u8),
+            Self::Transferred(to) => out.u8(2).str(to.as_str()),
+            Self::Offered { agent, site } => out.u8(3).str(agent.as_str()).str(site.as_str()),
+            Self::OfferEnded(end) => out.u8(4).u8(*end as u8),
+            Self::Consulted(consult) => out.u8(5).str(consult.as_str()),
+            Self::Conferred(consult) => out.u8(6).str(consult.as_str()),
+            Self::WrappedUp(agent) => out.u8(7).str(agent.as_str()),
+            Self::Plain(plain) => out.u8(8).u8(*plain as u8),
+            Self::BecameCallback(cause) => out.u8(9).option(*cause, |out, cause| {
+                out.u8(cause as u8);
+            }),
+            Self::LeftOut(count) => out.u8(10).u32(*count),
+            Self::Shortened { count, hold } => out.u8(11).u32(*count).u64(hold.0),
+        };
+    }
+}
+
+/// Number of history events of a contact that is answered on the first offer.
+const TYPICAL_EVENT_COUNT: usize = 6;
+
+/// The history of a live contact. Empty while the contact has only waited in its first queue.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ContactHistory {
+    /// `None` if `moments` is the whole history.
+    chunks: Option<Box<ChunkSummary>>,
+    events: Vec<HistoryEntry>,
+}
+
+/// Former name of [`ContactHistory`].
+#[deprecated(since = "0.1.5", note = "renamed to `ContactHistory`")]
+pub type Way = ContactHistory;
+
+impl ContactHistory {
+    /// Restores a history from its stored parts.
+    pub(crate) fn of(chunks: Option<ChunkSummary>, events: Vec<HistoryEntry>) -> Self {
+        Self { chunks: chunks.map(Box::new), events }
+    }
+
+    /// Returns a summary of the history chunks already recorded, if any.
+    pub fn chunk_summary(&self) -> Option<&ChunkSummary> {
+        self.chunks.as_deref()
+    }
+
+    /// Former name of [`Self::chunk_summary`].
+    #[deprecated(since = "0.1.5", note = "renamed to `chunk_summary`")]
+    pub fn passages(&self) -> Option<&ChunkSummary> {
+        self.chunk_summary()
+    }
+
+    /// Returns the events after the recorded chunks, in order.
+    pub fn entries(&self) -> &[HistoryEntry] {
+        &self.events
+    }
+
+    /// Former name of [`Self::entries`].
+    #[deprecated(since = "0.1.5", note = "renamed to `entries`")]
+    pub fn moments(&self) -> &[HistoryEntry] {
+        self.entries()
+    }
+
+    pub(crate) fn into_parts(self) -> (Option<Box<ChunkSummary>>, Vec<HistoryEntry>) {
+        (self.chunks, self.events)
+    }
+
+    /// Returns the queues that the contact visited, possibly with duplicates.
+    pub fn queues(&self) -> impl Iterator<Item = &QueueId> {
+        let passed = self.chunks.iter().flat_map(|chunks| &chunks.queues);
+        passed.chain(self.history_slice().queues())
+    }
+
+    /// Returns the agents who answered the contact, possibly with duplicates.
+    pub fn agents(&self) -> impl Iterator<Item = &AgentId> {
+        let passed = self.chunks.iter().flat_map(|chunks| &chunks.agents);
+        passed.chain(self.history_slice().agents())
+    }
+
+    /// Returns the sites of the agents to whom the contact was offered, possibly with duplicates.
+    pub fn sites(&self) -> impl Iterator<Item = &SiteId> {
+        let passed = self.chunks.iter().flat_map(|chunks| &chunks.sites);
+        passed.chain(self.history_slice().sites())
+    }
+
+    fn history_slice(&self) -> HistorySlice<'_> {
+        HistorySlice::of(self.chunks.as_deref(), &self.events)
+    }
+
+    /// Adds the history to the contact's hash. Computed on demand, because most contacts close
+    /// before they are hashed.
+    pub(crate) fn digest(&self, out: &mut Digest) {
+        // Omitted when unset, so that hashes stay compatible with releases that lack history
+        // chunks.
+        if let Some(chunks) = &self.chunks {
+            chunks.digest(out);
+        }
+        for HistoryEntry { after, what } in &self.events {
+            what.digest(out.u64(after.0));
+        }
+    }
+
+    /// Returns whether the history is full, so that its oldest events must move to a chunk.
+    pub(crate) fn is_full(&self) -> bool {
+        self.events.len() >= limits::MOMENTS_MAX
+    }
+
+    /// Removes and returns the oldest events of a full history.
+    pub(crate) fn take_oldest(&mut self) -> Vec<HistoryEntry> {
+        // Keep a wrap-up with the preceding transfer, which identifies its agent.
+        let is_wrap_up =
+            |event: &HistoryEntry| event.what == HistoryEvent::Plain(SimpleEvent::WrapUp);
+        let splits_wrap_up = self.events.get(limits::PASSAGE_MOMENTS).is_some_and(is_wrap_up);
+        let count = limits::PASSAGE_MOMENTS + usize::from(splits_wrap_up);
+        self.events.drain(..count).collect()
+    }
+
+    /// Updates the summary with a chunk that was [removed](Self::take_oldest).
+    pub(crate) fn summarise_chunk(&mut self, chunk: &HistoryChunk) {
+        self.chunks = Some(Box::new(ChunkSummary::with(self.chunks.take(), chunk)));
+    }
+
+    /// Clamps event times to at most `after`, so that the history stays ordered when a backdated
+    /// event follows.
+    pub(crate) fn clamp_to(&mut self, after: Millis) {
+        for event in &mut self.events {
+            event.after = event.after.min(after);
+        }
+    }
+
+    pub(crate) fn push(&mut self, event: HistoryEntry) {
+        if self.events.is_empty() {
+            self.events.reserve(TYPICAL_EVENT_COUNT);
+        }
+        self.events.push(event);
+    }
+}

@@ -1,0 +1,263 @@
+//! History chunks: parts of a long history that are recorded while the contact is live.
+//!
+//! Reports count a chunk when it is recorded, and the remainder when the contact closes. The state
+//! that the remainder depends on is [carried over](CarryOver).
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
+use super::{HistoryEntry, HistoryEvent, SimpleEvent};
+use crate::channel::Channel;
+use crate::config::ServiceTarget;
+use crate::contact::Origin;
+use crate::digest::Digest;
+use crate::ids::{AgentId, QueueId, SiteId};
+use crate::limits;
+use crate::record::{deduplicated, queues_on, sites_on};
+use crate::time::{LogTime, Millis};
+
+/// A chunk of a contact's history.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HistoryChunk {
+    /// Time of the contact's arrival.
+    pub arrived: LogTime,
+    /// The contact's initial channel and site.
+    pub origin: Origin,
+    /// The contact's channel when the chunk was recorded.
+    pub channel: Channel,
+    /// Whether the contact is a consultation, which reports exclude.
+    pub is_question: bool,
+    /// Number of events in earlier chunks.
+    pub earlier: u32,
+    /// The state carried over from earlier chunks.
+    pub carried: CarryOver,
+    /// The chunk's events, in order.
+    pub moments: Vec<HistoryEntry>,
+    /// The service level targets that applied, one for each of the chunk's [queues](Self::queues).
+    pub targets: Vec<ServiceTarget>,
+}
+
+impl HistoryChunk {
+    fn history_slice(&self) -> HistorySlice<'_> {
+        HistorySlice { carried: Some(&self.carried), events: &self.moments }
+    }
+
+    /// Returns the distinct queues that the contact visited, in order.
+    pub fn queues(&self) -> Vec<&QueueId> {
+        deduplicated(self.history_slice().queues())
+    }
+
+    /// Returns the distinct agents who answered the contact, in order.
+    pub fn agents(&self) -> Vec<&AgentId> {
+        deduplicated(self.history_slice().agents())
+    }
+
+    /// Returns the distinct agents with a failed offer, in order.
+    #[doc(alias = "failed_offer_agents")]
+    pub fn offered_in_vain(&self) -> Vec<&AgentId> {
+        deduplicated(self.history_slice().offered_in_vain())
+    }
+
+    /// Returns the distinct sites that count the contact.
+    pub fn sites(&self) -> Vec<&SiteId> {
+        deduplicated([&self.origin.site].into_iter().chain(self.history_slice().sites()))
+    }
+
+    /// Returns the service level target that applied in `queue`.
+    pub(crate) fn target(&self, queue: &QueueId) -> Option<ServiceTarget> {
+        let at = self.queues().iter().position(|other| *other == queue)?;
+        self.targets.get(at).copied()
+    }
+}
+
+/// A summary of a contact's history chunks, stored in the contact and its record.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChunkSummary {
+    /// Total number of events in the chunks.
+    pub moments: u32,
+    /// The first [`limits::PASSED_MAX`] distinct queues that the contact visited.
+    pub queues: Vec<QueueId>,
+    /// The distinct agents who answered the contact, limited like `queues`.
+    pub agents: Vec<AgentId>,
+    /// The distinct sites of the agents to whom the contact was offered, limited like `queues`.
+    pub sites: Vec<SiteId>,
+    /// The state carried over to the rest of the history.
+    pub carried: CarryOver,
+}
+
+impl ChunkSummary {
+    /// Returns the summary `before`, extended by the next chunk.
+    pub(super) fn with(before: Option<Box<Self>>, chunk: &HistoryChunk) -> Self {
+        let (mut queues, mut agents, mut sites) = match before {
+            Some(before) => (before.queues, before.agents, before.sites),
+            None => (Vec::new(), Vec::new(), Vec::new()),
+        };
+        let part = chunk.history_slice();
+        extend_unique(&mut queues, part.queues());
+        extend_unique(&mut agents, part.agents());
+        extend_unique(&mut sites, part.sites());
+        let moments = chunk.earlier.saturating_add(chunk.moments.len() as u32);
+        Self { moments, queues, agents, sites, carried: chunk.carry_over() }
+    }
+
+    pub(super) fn digest(&self, out: &mut Digest) {
+        let Self { moments, queues, agents, sites, carried } = self;
+        out.u32(*moments);
+        out.list(queues.iter(), |out, id| {
+            out.str(id.as_str());
+        });
+        out.list(agents.iter(), |out, id| {
+            out.str(id.as_str());
+        });
+        out.list(sites.iter(), |out, id| {
+            out.str(id.as_str());
+        });
+        carried.digest(out);
+    }
+}
+
+/// Appends the ids not yet in `known`, up to the limit.
+fn extend_unique<'a, T: Clone + PartialEq + 'a>(
+    existing: &mut Vec<T>,
+    more: impl Iterator<Item = &'a T>,
+) {
+    for id in more {
+        if existing.len() < limits::PASSED_MAX && !existing.contains(id) {
+            existing.push(id.clone());
+        }
+    }
+}
+
+/// The state of a contact at a chunk boundary, as needed by reports. Times are relative to the
+/// contact's arrival.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CarryOver {
+    /// The queue in which the contact was waiting, or from which it was answered.
+    pub queue: QueueId,
+    /// Time at which the contact entered that queue.
+    pub entered: Millis,
+    /// Whether the contact was an outbound call that had not been transferred.
+    pub is_call: bool,
+    /// The offer or conversation in progress.
+    pub with: Option<WithAgent>,
+    /// Wrap-ups in progress after transfers.
+    pub wrap_ups: Vec<OpenWrapUp>,
+}
+
+/// An offer, or the conversation that followed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WithAgent {
+    /// The agent.
+    pub agent: AgentId,
+    /// The agent's site.
+    pub site: SiteId,
+    /// Time of the answer.
+    pub answered: Option<Millis>,
+    /// Start of the current hold.
+    pub held: Option<Millis>,
+    /// Hold time before the current hold.
+    pub hold: Millis,
+    /// End of the conversation.
+    pub over: Option<Millis>,
+}
+
+/// An agent's wrap-up after a transfer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OpenWrapUp {
+    /// The agent.
+    pub agent: AgentId,
+    /// The agent's site.
+    pub site: SiteId,
+    /// The queue from which the agent had answered.
+    pub queue: QueueId,
+    /// Start of the wrap-up.
+    pub since: Millis,
+    /// Whether the conversation was an outbound call.
+    pub has_called: bool,
+}
+
+impl CarryOver {
+    /// Creates the state of a contact that has just arrived.
+    pub(crate) fn at_arrival(queue: QueueId, channel: Channel) -> Self {
+        let is_call = channel == Channel::Outgoing;
+        Self { queue, entered: Millis::ZERO, is_call, with: None, wrap_ups: Vec::new() }
+    }
+
+    fn digest(&self, out: &mut Digest) {
+        let Self { queue, entered, is_call, with, wrap_ups } = self;
+        out.str(queue.as_str()).u64(entered.0).u8(u8::from(*is_call));
+        out.option(with.as_ref(), |out, with| {
+            let WithAgent { agent, site, answered, held, hold, over } = with;
+            out.str(agent.as_str()).str(site.as_str()).u64(hold.0);
+            for time in [answered, held, over] {
+                out.option(*time, |out, time| {
+                    out.u64(time.0);
+                });
+            }
+        });
+        out.list(wrap_ups.iter(), |out, wrap_up| {
+            let OpenWrapUp { agent, site, queue, since, has_called } = wrap_up;
+            out.str(agent.as_str()).str(site.as_str()).str(queue.as_str());
+            out.u64(since.0).u8(u8::from(*has_called));
+        });
+    }
+}
+
+/// A run of consecutive events, with the state carried over from earlier events.
+#[derive(Clone, Copy)]
+pub(crate) struct HistorySlice<'a> {
+    /// `None` at the start of the history.
+    carried: Option<&'a CarryOver>,
+    events: &'a [HistoryEntry],
+}
+
+impl<'a> HistorySlice<'a> {
+    /// Returns the last part of a history.
+    pub fn of(chunks: Option<&'a ChunkSummary>, events: &'a [HistoryEntry]) -> Self {
+        Self { carried: chunks.map(|chunks| &chunks.carried), events }
+    }
+
+    /// Returns the offer or conversation in progress at the start of this part.
+    fn engagement(self) -> Option<&'a WithAgent> {
+        self.carried?.with.as_ref()
+    }
+
+    pub fn queues(self) -> impl Iterator<Item = &'a QueueId> {
+        let first = self.carried.map(|carried| &carried.queue);
+        first.into_iter().chain(queues_on(self.events))
+    }
+
+    pub fn sites(self) -> impl Iterator<Item = &'a SiteId> {
+        let first = self.engagement().map(|with| &with.site);
+        first.into_iter().chain(sites_on(self.events))
+    }
+
+    /// Returns the agents who answered.
+    pub fn agents(self) -> impl Iterator<Item = &'a AgentId> {
+        let with = self.engagement();
+        let first = with.filter(|with| with.answered.is_some()).map(|with| &with.agent);
+        let mut offered = with.map(|with| &with.agent);
+        let others = self.events.iter().filter_map(move |event| match &event.what {
+            HistoryEvent::Offered { agent, .. } => {
+                offered = Some(agent);
+                None
+            }
+            HistoryEvent::Plain(SimpleEvent::Connected) => offered,
+            _ => None,
+        });
+        first.into_iter().chain(others)
+    }
+
+    /// Returns the agents with a failed offer.
+    pub fn offered_in_vain(self) -> impl Iterator<Item = &'a AgentId> {
+        let mut offered = self.engagement().map(|with| &with.agent);
+        self.events.iter().filter_map(move |event| match &event.what {
+            HistoryEvent::Offered { agent, .. } => {
+                offered = Some(agent);
+                None
+            }
+            HistoryEvent::OfferEnded(_) => offered.take(),
+            _ => None,
+        })
+    }
+}

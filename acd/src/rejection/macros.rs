@@ -1,0 +1,99 @@
+//! Derives codes, message templates and template values from the list of rejections.
+
+use alloc::{
+    string::{String, ToString},
+    vec::Vec,
+};
+use core::fmt;
+
+/// Declares the rejections. Each variant is preceded by its message template and followed by its
+/// code.
+macro_rules! refusals {
+    (
+        $(#[$about:meta])+
+        pub enum Rejection {$(
+            $(#[doc = $doc:tt])+
+            #[error($sentence:tt $(, $value:ident = .$of:ident)*)]
+            $name:ident $({$(
+                $(#[doc = $field_doc:tt])+
+                $field:ident: $type:ty,
+            )+})? = $code:tt,
+        )+}
+    ) => {
+        $(#[$about])+
+        pub enum Rejection {
+            $(
+                $(#[doc = $doc])+
+                #[error($sentence $(, $value = .$of)*)]
+                $name $({$(
+                    $(#[doc = $field_doc])+
+                    $field: $type,
+                )+})?,
+            )+
+            /// A rejection in serialised form, such as the stored first reply to a request.
+            #[error("{message}")]
+            FirstAnswer {
+                /// Code of the original rejection.
+                code: Box<str>,
+                /// Message of the original rejection.
+                message: Box<str>,
+            },
+        }
+
+        impl Rejection {
+            /// Returns the message template for `code`, with named placeholders in braces. Returns
+            /// `None` if the code is unknown or has a free-form message.
+            pub fn sentence(code: &str) -> Option<&'static str> {
+                Self::sentences().find(|(known, _)| *known == code).map(|(_, sentence)| sentence)
+            }
+
+            /// Returns every code that has a message template, with that template.
+            pub fn sentences() -> impl Iterator<Item = (&'static str, &'static str)> {
+                const ALL: &[(&str, &str)] = &[$(($code, $sentence)),+];
+                ALL.iter().copied().filter(|(_, sentence)| *sentence != FREE_FORM_TEMPLATE)
+            }
+
+            /// Returns the stable, machine-readable code, as listed in the error reference.
+            pub fn code(&self) -> &str {
+                match self {
+                    $(Self::$name { .. } => $code,)+
+                    Self::FirstAnswer { code, .. } => code,
+                }
+            }
+
+            /// Returns the template values by name. Empty for a serialised or free-form rejection.
+            pub fn values(&self) -> Vec<(&'static str, String)> {
+                match self {
+                    $(Self::$name $({ $($field),+ })? => named($sentence, &[
+                        $($((stringify!($field), $field as &dyn fmt::Display),)+)?
+                        $((stringify!($value), $of as &dyn fmt::Display),)*
+                    ]),)+
+                    Self::FirstAnswer { .. } => Vec::new(),
+                }
+            }
+        }
+
+        /// Invokes a macro with all rejection codes, each followed by a semicolon.
+        #[macro_export]
+        macro_rules! refusal_codes {
+            ($to:ident) => { $to! { $($code;)+ } };
+        }
+    };
+}
+pub(super) use refusals;
+
+/// The template of rejections with a free-form message, which have no template values.
+pub(super) const FREE_FORM_TEMPLATE: &str = "{why}";
+
+/// Returns the values in `all` that the template `sentence` refers to.
+pub(super) fn named(
+    sentence: &'static str,
+    all: &[(&'static str, &dyn fmt::Display)],
+) -> Vec<(&'static str, String)> {
+    if sentence == FREE_FORM_TEMPLATE {
+        return Vec::new();
+    }
+    let names = sentence.split('{').skip(1).filter_map(|part| part.split([':', '}']).next());
+    let found = names.filter_map(|name| all.iter().find(|(key, _)| *key == name));
+    found.map(|(name, value)| (*name, value.to_string())).collect()
+}

@@ -1,0 +1,395 @@
+//! Interval statistics, accumulated live by quarter hour.
+//!
+//! ```text
+//! contact closed, agent state ended → `IntervalStats` in the state → a record, at the first entry of the next quarter hour
+//! ```
+//!
+//! The statistics are replicated state, so all replicas write identical records, using the service
+//! level targets in force at the time. An event from an earlier quarter hour counts in that quarter
+//! hour, regardless of when its contact closed.
+
+use ecow::EcoString;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use super::counts::{Attribution, StatsAccumulator};
+use super::keyed_counters::{Counted, Hashed};
+use super::late::is_late;
+use super::{AgentTime, Subject, Sums};
+use crate::agent::digest_state;
+use crate::channel::Channel;
+use crate::chunks::Chunks;
+use crate::config::ServiceTarget;
+use crate::digest::Digest;
+use crate::event_history::HistoryChunk;
+use crate::ids::{AgentId, QueueId};
+use crate::limits;
+use crate::metrics::{Counters, OutgoingCounters, QueueCounters, interval_start};
+use crate::record::{AgentRecord, ContactRecord};
+use crate::time::{LogTime, Millis};
+
+/// Interval statistics accumulated since a given time.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct IntervalStats {
+    /// Start of accumulation, or 0 if not started. Contacts closed earlier are in an earlier
+    /// `IntervalStats` or predate interval statistics.
+    pub since: LogTime,
+    /// Contact counters.
+    pub rows: Counted<StatsKey, Sums>,
+    /// Completed agent states, in order.
+    pub states: Chunks<AgentRecord>,
+    /// Agent time by activity, keyed by quarter-hour start and agent.
+    pub times: Counted<(LogTime, AgentId), AgentTime>,
+}
+
+/// The key of a row of interval statistics.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct StatsKey {
+    /// Start of the quarter hour.
+    pub quarter: LogTime,
+    /// Whether the row is for a queue, an agent or a site.
+    pub subject: Subject,
+    /// Id of the subject.
+    pub id: EcoString,
+    /// The contacts' channel at closing, or when a history chunk was recorded.
+    pub channel: Channel,
+}
+
+impl Hashed for StatsKey {
+    fn hash(&self) -> u64 {
+        hash_row(self.quarter, self.subject, &self.id, self.channel)
+    }
+}
+
+fn hash_row(quarter: LogTime, subject: Subject, id: &str, channel: Channel) -> u64 {
+    let seed = quarter.0 << 16 | (subject as u64) << 8 | channel as u64;
+    xxh3_64_with_seed(id.as_bytes(), seed)
+}
+
+impl Hashed for (LogTime, AgentId) {
+    fn hash(&self) -> u64 {
+        hash_time(self.0, &self.1)
+    }
+}
+
+fn hash_time(quarter: LogTime, agent: &AgentId) -> u64 {
+    xxh3_64_with_seed(agent.as_str().as_bytes(), quarter.0)
+}
+
+/// Adds one contact to a `IntervalStats`.
+struct StatsAdder<'a, T> {
+    stats: &'a mut IntervalStats,
+    channel: Channel,
+    targets: T,
+    /// Cached positions of the queue, agent and site rows last updated. Most contacts update the
+    /// same rows twice: on answer and on close.
+    rows: [u32; 3],
+    separates_closed: bool,
+}
+
+impl IntervalStats {
+    /// Creates empty statistics that count from `since`.
+    pub fn since(since: LogTime) -> Self {
+        Self { since, ..Self::default() }
+    }
+
+    /// Returns `true` if nothing has been counted.
+    pub fn is_empty(&self) -> bool {
+        self.rows.is_empty() && self.states.is_empty() && self.times.is_empty()
+    }
+
+    /// Returns whether the statistics are due to be written: they are not empty, and either the
+    /// next quarter hour has begun or they have reached the size limit.
+    pub(crate) fn is_due(&self, now: LogTime) -> bool {
+        let is_large = self.rows.len() + self.states.len() + self.times.len() >= limits::TALLY_MAX;
+        let is_later = interval_start(now) > interval_start(self.since);
+        !self.is_empty() && (is_later || is_large && now > self.since)
+    }
+
+    /// Splits the statistics into four possibly empty parts, so that a reader needs only one:
+    /// agents, queues and sites, and the [late](super::LATE_AFTER) data of each.
+    pub(crate) fn split(&self, written: LogTime) -> [Self; 4] {
+        let Self { since, rows, states, times } = self;
+        [(true, false), (false, false), (true, true), (false, true)].map(|(agents, late)| {
+            let is_in =
+                |of_agents: bool, at: LogTime| of_agents == agents && is_late(at, written) == late;
+            let is_row_in = |key: &StatsKey| is_in(key.subject == Subject::Agent, key.quarter);
+            let rows = rows.iter().filter(|(key, _)| is_row_in(key));
+            let states = states.iter().filter(|state| is_in(true, state.began));
+            let times = times.iter().filter(|((quarter, _), _)| is_in(true, *quarter));
+            Self {
+                since: *since,
+                rows: rows.map(|(key, sums)| (key.clone(), *sums)).collect(),
+                states: states.cloned().collect(),
+                times: times.map(|(key, time)| (key.clone(), *time)).collect(),
+            }
+        })
+    }
+
+    /// Returns whether any of the data is [late](super::LATE_AFTER) if written at `written`.
+    pub fn is_late(&self, written: LogTime) -> bool {
+        let rows = self.rows.iter().map(|(key, _)| key.quarter);
+        let times = self.times.iter().map(|((quarter, _), _)| *quarter);
+        let states = self.states.iter().map(|state| state.began);
+        rows.chain(times).chain(states).any(|at| is_late(at, written))
+    }
+
+    /// Returns whether this part holds agent data rather than queue and site data.
+    #[doc(alias = "has_agent_data")]
+    pub fn is_of_agents(&self) -> bool {
+        !self.states.is_empty()
+            || !self.times.is_empty()
+            || self.rows.iter().any(|(key, _)| key.subject == Subject::Agent)
+    }
+
+    /// Adds a closed contact. `targets` supplies each queue's service level target.
+    pub fn add_contact(
+        &mut self,
+        record: &ContactRecord,
+        targets: impl Fn(&QueueId) -> ServiceTarget,
+    ) {
+        self.add_contact_with(record, targets, true);
+    }
+
+    /// Like `add_contact`. `separates_closed` selects whether [arrivals at a closed
+    /// queue](QueueCounters::closed) are counted separately.
+    pub(crate) fn add_contact_with(
+        &mut self,
+        record: &ContactRecord,
+        targets: impl Fn(&QueueId) -> ServiceTarget,
+        knows_closed: bool,
+    ) {
+        // A contact closed at the moment of the upgrade predates interval statistics.
+        if self.since <= record.closed {
+            let mut adding = StatsAdder::new(self, record.channel, targets);
+            adding.separates_closed = knows_closed;
+            adding.count_contact(record);
+        }
+    }
+
+    /// Adds a contact that closed before `since`, using the service level targets in its record.
+    pub(crate) fn add_earlier_contact(&mut self, record: &ContactRecord) {
+        let targets = |_: &QueueId| ServiceTarget::NONE;
+        StatsAdder::new(self, record.channel, targets).count_contact(record);
+    }
+
+    /// Adds a history chunk that was recorded before `since`.
+    pub(crate) fn add_earlier_chunk(&mut self, chunk: &HistoryChunk) {
+        let targets = |_: &QueueId| ServiceTarget::NONE;
+        StatsAdder::new(self, chunk.channel, targets).count_passage(chunk);
+    }
+
+    /// Adds the agent times of `other`.
+    pub(crate) fn add_times(&mut self, other: &Self) {
+        for (key, time) in other.times.iter() {
+            self.times.of(key.hash(), |existing| existing == key, || key.clone()).merge(*time);
+        }
+    }
+
+    /// Adds a history chunk of a live contact at the time it is recorded.
+    #[doc(alias = "add_history_chunk")]
+    pub fn add_passage(&mut self, chunk: &HistoryChunk, recorded: LogTime) {
+        self.add_chunk_with(chunk, recorded, true);
+    }
+
+    /// Like `add_passage`. `separates_closed` selects whether [arrivals at a closed
+    /// queue](QueueCounters::closed) are counted separately.
+    pub(crate) fn add_chunk_with(
+        &mut self,
+        chunk: &HistoryChunk,
+        recorded: LogTime,
+        knows_closed: bool,
+    ) {
+        if self.since <= recorded {
+            let targets = |_: &QueueId| ServiceTarget::NONE;
+            let mut adding = StatsAdder::new(self, chunk.channel, targets);
+            adding.separates_closed = knows_closed;
+            adding.count_passage(chunk);
+        }
+    }
+
+    /// Adds a wrap-up after a transfer that ended after the contact closed.
+    pub(crate) fn add_wrap_up(
+        &mut self,
+        attribution: Attribution<'_>,
+        channel: Channel,
+        spent: Millis,
+    ) {
+        if self.since <= attribution.at {
+            let targets = |_: &QueueId| ServiceTarget::NONE;
+            StatsAdder::new(self, channel, targets).count(attribution, |c| c.add_wrap_up(spent));
+        }
+    }
+
+    /// Like `add_wrap_up`, for an outbound call.
+    pub(crate) fn add_outbound_wrap_up(
+        &mut self,
+        attribution: Attribution<'_>,
+        channel: Channel,
+        spent: Millis,
+    ) {
+        if self.since <= attribution.at {
+            let targets = |_: &QueueId| ServiceTarget::NONE;
+            StatsAdder::new(self, channel, targets)
+                .count_outgoing(attribution, |c| c.add_wrap_up(spent));
+        }
+    }
+
+    /// Adds a completed agent state.
+    pub fn add_state(&mut self, record: &AgentRecord) {
+        if self.since <= record.ended {
+            self.states.push(record.clone());
+        }
+    }
+
+    /// Adds an agent's time by activity, ending at `now`.
+    ///
+    /// `known` caches the position of the agent's last row, possibly in another `IntervalStats`. It saves a
+    /// lookup while the row stays the same, and is updated otherwise.
+    pub(crate) fn add_time(
+        &mut self,
+        agent: &AgentId,
+        now: LogTime,
+        time: AgentTime,
+        existing: &mut u32,
+    ) {
+        if self.since <= now {
+            let quarter = interval_start(now);
+            let is_match = |(at, id): &(LogTime, AgentId)| *at == quarter && id == agent;
+            if !self.times.key_matches_at(*existing, is_match) {
+                let key = || (quarter, agent.clone());
+                *existing = self.times.position(hash_time(quarter, agent), is_match, key);
+            }
+            self.times.at(*existing).merge(time);
+        }
+    }
+
+    /// Returns the contribution to the state hash. This is 0 before accumulation starts, for hash
+    /// compatibility.
+    pub(crate) fn hash(&self, digest: &mut Digest) -> u128 {
+        if self.since == LogTime(0) {
+            return 0;
+        }
+        digest.start(STATS_HASH_TAG);
+        digest.u64(self.since.0).u32(self.states.len() as u32);
+        self.states.iter().for_each(|state| digest_record(digest, state));
+        let mut sum = digest.finish();
+        for ((quarter, agent), AgentTime { handling, available }) in self.times.iter() {
+            digest.start(STATS_HASH_TAG);
+            digest
+                .u64(quarter.0)
+                .u8(AGENT_TIME_TAG)
+                .str(agent.as_str())
+                .u64(handling.0)
+                .u64(available.0);
+            sum = sum.wrapping_add(digest.finish());
+        }
+        for (StatsKey { quarter, subject, id, channel }, sums) in self.rows.iter() {
+            digest.start(STATS_HASH_TAG);
+            digest.u64(quarter.0).u8(*subject as u8).str(id).u8(*channel as u8);
+            let Sums { contacts, outgoing } = sums;
+            contacts.digest(digest);
+            outgoing.digest(digest);
+            sum = sum.wrapping_add(digest.finish());
+        }
+        sum
+    }
+}
+
+/// Hash domain tag for interval statistics.
+const STATS_HASH_TAG: u8 = 16;
+/// Hash tag for agent times, in the position where counter rows have their subject.
+const AGENT_TIME_TAG: u8 = u8::MAX;
+
+fn digest_record(out: &mut Digest, record: &AgentRecord) {
+    let AgentRecord { agent, site, state, began, ended, set_by } = record;
+    out.str(agent.as_str()).str(site.as_str()).u64(began.0).u64(ended.0);
+    digest_state(out, state);
+    out.option(set_by.as_ref(), |out, who| {
+        out.str(who.as_str());
+    });
+}
+
+impl<'a, T> StatsAdder<'a, T> {
+    fn new(stats: &'a mut IntervalStats, channel: Channel, targets: T) -> Self {
+        Self { stats, channel, targets, rows: [u32::MAX; 3], separates_closed: true }
+    }
+
+    fn add(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut Sums)) {
+        let subjects = [
+            Some((Subject::Queue, attribution.queue.as_str())),
+            attribution.agent.map(|agent| (Subject::Agent, agent.as_str())),
+            attribution.site.map(|site| (Subject::Site, site.as_str())),
+        ];
+        let quarter = interval_start(attribution.at);
+        for (subject, id) in subjects.into_iter().flatten() {
+            let row = self.row(quarter, subject, id);
+            add(self.stats.rows.at(row));
+        }
+    }
+
+    fn row(&mut self, quarter: LogTime, subject: Subject, id: &str) -> u32 {
+        let channel = self.channel;
+        let is_match = |key: &StatsKey| {
+            key.id == id
+                && key.quarter == quarter
+                && key.subject == subject
+                && key.channel == channel
+        };
+        let row = &mut self.rows[subject as usize];
+        if !self.stats.rows.key_matches_at(*row, is_match) {
+            let key = || StatsKey { quarter, subject, id: id.into(), channel };
+            *row = self.stats.rows.position(hash_row(quarter, subject, id, channel), is_match, key);
+        }
+        *row
+    }
+}
+
+impl<T: Fn(&QueueId) -> ServiceTarget> StatsAccumulator for StatsAdder<'_, T> {
+    fn knows_closed(&self) -> bool {
+        self.separates_closed
+    }
+
+    fn target(&self, queue: &QueueId) -> ServiceTarget {
+        (self.targets)(queue)
+    }
+
+    fn count(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut QueueCounters)) {
+        self.add(attribution, |sums| add(&mut sums.contacts));
+    }
+
+    fn count_outgoing(
+        &mut self,
+        attribution: Attribution<'_>,
+        add: impl Fn(&mut OutgoingCounters),
+    ) {
+        self.add(attribution, |sums| add(&mut sums.outgoing));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::collections::BTreeMap;
+
+    use super::*;
+
+    #[test]
+    fn agent_time_is_attributed_correctly_with_stale_position() {
+        let agents = ["anna", "borys", "olena"].map(|id| AgentId::new(id).unwrap());
+        let (mut stats, mut plain) = (IntervalStats::default(), BTreeMap::new());
+        let mut existing = [0, 7, u32::MAX];
+        for minute in 0..100_u64 {
+            let now = LogTime(Millis::minutes(minute).0);
+            for (agent, existing) in agents.iter().zip(&mut existing) {
+                let time = AgentTime { handling: Millis(minute), available: Millis(1) };
+                stats.add_time(agent, now, time, existing);
+                let spent: &mut AgentTime =
+                    plain.entry((interval_start(now), agent.clone())).or_default();
+                spent.merge(time);
+            }
+            // Periodically give each agent another agent's cached position.
+            existing.rotate_left(usize::from(minute.is_multiple_of(4)));
+        }
+        assert_eq!(plain.len(), 21);
+        assert!(stats.times.sorted().into_iter().eq(&plain));
+    }
+}

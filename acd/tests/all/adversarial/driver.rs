@@ -1,0 +1,161 @@
+//! Feeds the same entries to a centre, its twin and the reference model, and compares their output
+//! and state.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use acd::Centre;
+use acd::command::Submission;
+use acd::event::Event;
+use acd::ids::{ContactId, OfferToken};
+use acd::reply::Reply;
+use acd::time::LogTime;
+
+use super::compare;
+use super::coverage::Coverage;
+use crate::model::{Model, Outcome};
+
+/// Entries between two restores.
+const RESTORE_INTERVAL: u64 = 7;
+
+/// Number of entries printed when a sequence fails.
+const TRACE_ENTRIES_SHOWN: usize = 40;
+
+pub struct Driver {
+    pub centre: Centre,
+    /// A second centre fed the same entries, to detect non-determinism.
+    replica: Centre,
+    pub model: Model,
+    pub index: u64,
+    /// The timestamp of the next entry.
+    pub timestamp: LogTime,
+    /// Approximate time between entries, in ms.
+    pub pace: u64,
+    /// All past submissions, kept for retries.
+    pub past_submissions: Vec<Submission>,
+    /// Tokens of all past offers.
+    pub tokens: Vec<(ContactId, OfferToken)>,
+    /// Number of contact ids allocated.
+    pub contact_count: u64,
+    pub coverage: Coverage,
+    /// The entries so far.
+    trace: Vec<(LogTime, Vec<Submission>)>,
+}
+
+impl Driver {
+    pub fn new(timestamp: LogTime) -> Self {
+        Self {
+            centre: Centre::new(),
+            replica: Centre::new(),
+            model: Model::default(),
+            index: 0,
+            timestamp,
+            pace: 1_000,
+            past_submissions: Vec::new(),
+            tokens: Vec::new(),
+            contact_count: 0,
+            coverage: Coverage::default(),
+            trace: Vec::new(),
+        }
+    }
+
+    /// Applies one entry to all three. An error describes the difference and the entries that led
+    /// to it.
+    pub fn apply_entry(&mut self, submissions: Vec<Submission>) -> Result<Vec<Outcome>, String> {
+        self.trace.push((self.timestamp, submissions.clone()));
+        let result = catch_unwind(AssertUnwindSafe(|| self.apply(&submissions)));
+        let result = result.unwrap_or_else(|panic| {
+            let text = panic.downcast_ref::<String>().cloned();
+            let text = text.or(panic.downcast_ref::<&str>().map(|s| (*s).to_owned()));
+            Err(format!("panic: {}", text.unwrap_or_default()))
+        });
+        self.past_submissions.extend(submissions);
+        result.map_err(|what| format!("{what}\nafter:\n{}", self.format_trace()))
+    }
+
+    /// Formats the most recent entries.
+    fn format_trace(&self) -> String {
+        let mut text = String::new();
+        let from = self.trace.len().saturating_sub(TRACE_ENTRIES_SHOWN);
+        for (index, (stamp, submissions)) in self.trace.iter().enumerate().skip(from) {
+            text += &format!("{} at {}:\n", index + 1, stamp.0);
+            for Submission { principal, request, command, .. } in submissions {
+                text += &format!("    {principal}: {command:?} {request:?}\n");
+            }
+        }
+        text
+    }
+
+    fn apply(&mut self, submissions: &[Submission]) -> Result<Vec<Outcome>, String> {
+        self.index += 1;
+        let mut events = Vec::new();
+        let outcomes = feed(&mut self.centre, self.index, self.timestamp, submissions, &mut events);
+        let again = &mut Vec::new();
+        feed(&mut self.replica, self.index, self.timestamp, submissions, again);
+
+        self.model.begin(self.index, self.timestamp);
+        let expected: Vec<Outcome> =
+            submissions.iter().map(|s| self.model.execute(s.clone())).collect();
+        self.model.end();
+        let expected_events = std::mem::take(&mut self.model.events);
+
+        for (number, (is, should)) in outcomes.iter().zip(&expected).enumerate() {
+            compare::outcomes(is, should).map_err(|e| format!("command {number}: {e}"))?;
+            if let Ok(Reply::Checkpoint { hash }) = is {
+                self.model.checkpoint = Some((self.index, *hash));
+            }
+        }
+        compare::events(&events, &expected_events)?;
+        compare::states(&self.centre, &self.model)?;
+        if *again != events {
+            return Err("a second centre told something else".into());
+        }
+        self.coverage.record_entry(submissions, &outcomes, &events);
+        self.tokens.extend(offers(&events));
+        self.restore()?;
+        Ok(outcomes)
+    }
+
+    /// Periodically compares the centre with its twin and replaces it with a copy restored from a
+    /// snapshot, which must behave identically from then on. The twin is never replaced. Both are
+    /// checked in full.
+    fn restore(&mut self) -> Result<(), String> {
+        if !self.index.is_multiple_of(RESTORE_INTERVAL) {
+            return Ok(());
+        }
+        if self.replica.state_hash() != self.centre.state_hash() {
+            return Err("a second centre came to another state".into());
+        }
+        self.replica.check_invariants()?;
+        let mut bytes = Vec::new();
+        self.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
+        let restored = Centre::restore(&bytes).map_err(|r| format!("not restored: {r}"))?;
+        restored.check_invariants()?;
+        if restored.next_deadline() != self.centre.next_deadline() {
+            return Err("the restored centre has another next deadline".into());
+        }
+        self.centre = restored;
+        Ok(())
+    }
+}
+
+fn feed(
+    centre: &mut Centre,
+    index: u64,
+    stamp: LogTime,
+    submissions: &[Submission],
+    events: &mut Vec<Event>,
+) -> Vec<Outcome> {
+    centre.begin(index, stamp);
+    let outcomes = submissions.iter().map(|s| centre.execute(s.clone(), events)).collect();
+    centre.end(events);
+    outcomes
+}
+
+fn offers(events: &[Event]) -> impl Iterator<Item = (ContactId, OfferToken)> {
+    events.iter().filter_map(|event| match event {
+        Event::Contact { contact, what: acd::event::ContactEvent::Offered { token, .. } } => {
+            Some((contact.clone(), *token))
+        }
+        _ => None,
+    })
+}

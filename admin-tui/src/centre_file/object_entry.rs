@@ -1,0 +1,297 @@
+//! The complete file entry of an object in a running centre, used to compare and display
+//! configurations.
+
+use acd::codec::put_from_stored;
+use acd::config::{CodeList, Object};
+use acd::limits;
+use acd::rejection::Rejection;
+use language::tr;
+use proto::stored::v1 as stored;
+use serde::ser::{Error as _, Serialize, Serializer};
+use stored::config_command::{self as config, put};
+use toml::{Table, Value};
+
+use super::{
+    AgentEntry, BreakEntry, CalendarEntry, DispositionEntry, Duration, PrincipalEntry, QueueEntry,
+    SettingsEntry, SiteEntry, SkillEntry,
+};
+
+/// Tables whose entries are independent and so treated as separate fields. Any other table is a
+/// single value.
+const FLATTENED_TABLES: [&str; 7] =
+    ["capacity", "head_starts", "interruptible_by", "names", "queues", "skills", "target"];
+
+/// Fields that hold a duration, or a table of them.
+pub(super) const DURATION_FIELDS: [&str; 14] = [
+    "after",
+    "connect_timeout",
+    "cool_down",
+    "handle_max",
+    "head_start",
+    "head_starts",
+    "lookup_within",
+    "offer_timeout",
+    "preferred_wait",
+    "short_abandon",
+    "spill_after",
+    "wait_max",
+    "within",
+    "wrap_up",
+];
+
+/// An object in its file form. In JSON, durations become milliseconds: `wrap_up = "30s"` becomes
+/// `"wrap_up_ms": 30000`.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ObjectEntry(Table);
+
+impl ObjectEntry {
+    /// Converts an object. Returns `None` if it cannot be serialised.
+    pub(crate) fn of(object: &Object) -> Option<Self> {
+        // Every validated object can be serialised. Only the roles `node` and `agent` lack
+        // keywords, and those are never assigned manually.
+        Table::try_from(Entry::of(object)).ok().map(Self)
+    }
+
+    /// Returns each field with its value as TOML, except the id and the lists of instants, which
+    /// can have thousands of entries.
+    pub(crate) fn fields(&self) -> Vec<(String, String)> {
+        let mut fields = Vec::new();
+        for (name, value) in &self.0 {
+            match value {
+                Value::Table(table) if FLATTENED_TABLES.contains(&&**name) => {
+                    flatten(&mut fields, name, table);
+                }
+                Value::Array(steps) if name == "step" => {
+                    for (step, at) in steps.iter().zip(1..) {
+                        if let Value::Table(step) = step {
+                            flatten(&mut fields, &format!("step {at}"), step);
+                        }
+                    }
+                }
+                _ if name == "id" || name == "open" || name == "day_starts" => {}
+                value => fields.push((name.clone(), value.to_string())),
+            }
+        }
+        fields
+    }
+}
+
+/// Appends the entries of `table` under dotted names, recursing into `skills`.
+fn flatten(fields: &mut Vec<(String, String)>, name: &str, table: &Table) {
+    for (key, value) in table {
+        let name = format!("{name}.{key}");
+        match value {
+            Value::Table(table) if key == "skills" => flatten(fields, &name, table),
+            value => fields.push((name, value.to_string())),
+        }
+    }
+}
+
+/// A file entry of any kind.
+#[derive(serde::Serialize)]
+#[serde(untagged)]
+enum Entry {
+    Site(SiteEntry),
+    Skill(SkillEntry),
+    Calendar(CalendarEntry),
+    Queue(Box<QueueEntry>),
+    Agent(AgentEntry),
+    Break(BreakEntry),
+    Disposition(DispositionEntry),
+    Principal(PrincipalEntry),
+    Settings(Box<SettingsEntry>),
+}
+
+impl Entry {
+    fn of(object: &Object) -> Self {
+        match object {
+            Object::Site(site) => Self::Site(SiteEntry::from_whole(site)),
+            Object::Skill(skill) => Self::Skill(SkillEntry::from_whole(skill)),
+            Object::Calendar(calendar) => Self::Calendar(CalendarEntry::from_whole(calendar)),
+            Object::Queue(queue) => Self::Queue(Box::new(QueueEntry::from_whole(queue))),
+            Object::Agent(agent) => Self::Agent(AgentEntry::from_whole(agent)),
+            Object::Choice(choice) => match choice.config.list {
+                CodeList::Breaks => Self::Break(BreakEntry::from_whole(choice)),
+                CodeList::Dispositions => Self::Disposition(DispositionEntry::from_whole(choice)),
+            },
+            Object::Principal(who) => Self::Principal(PrincipalEntry::from_whole(who)),
+            Object::Settings(settings) => {
+                Self::Settings(Box::new(SettingsEntry::from_whole(settings)))
+            }
+        }
+    }
+}
+
+/// Returns a queue in file form, without the settings that its status does not include.
+pub(crate) fn queue_file_form(
+    config: stored::QueueConfig,
+    options: Option<stored::QueueOptions>,
+) -> Result<ObjectEntry, Rejection> {
+    let config = Some(config);
+    let queue = stored::WholeQueue { config, options, ..Default::default() };
+    let mut written = entry_of_object(put::Object::Queue(queue))?;
+    written.0.remove("callbacks");
+    Ok(written)
+}
+
+/// Returns an agent in file form, without phone and teams.
+pub(crate) fn agent_file_form(
+    config: stored::AgentConfig,
+    options: Option<stored::AgentOptions>,
+) -> Result<ObjectEntry, Rejection> {
+    let config = Some(config);
+    entry_of_object(put::Object::Agent(stored::WholeAgent {
+        config,
+        options,
+        ..Default::default()
+    }))
+}
+
+fn entry_of_object(object: put::Object) -> Result<ObjectEntry, Rejection> {
+    let feature_level = limits::CLUSTER_VERSION_MAX;
+    let put = put_from_stored(config::Put {
+        rules: feature_level,
+        expected: None,
+        object: Some(object),
+    })?;
+    ObjectEntry::of(&put.object)
+        .ok_or(Rejection::InvalidConfig { what: tr!("config-object-not-serialisable") })
+}
+
+impl Serialize for ObjectEntry {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let json = in_milliseconds(&Value::Table(self.0.clone())).map_err(S::Error::custom)?;
+        json.serialize(serializer)
+    }
+}
+
+/// Converts a value to JSON, with durations in milliseconds.
+fn in_milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
+    Ok(match value {
+        Value::Table(table) => {
+            let mut fields = serde_json::Map::new();
+            for (name, value) in table {
+                if DURATION_FIELDS.contains(&&**name) {
+                    fields.insert(format!("{name}_ms"), milliseconds(value)?);
+                } else {
+                    fields.insert(name.clone(), in_milliseconds(value)?);
+                }
+            }
+            fields.into()
+        }
+        Value::Array(list) => {
+            list.iter().map(in_milliseconds).collect::<Result<Vec<_>, _>>()?.into()
+        }
+        other => serde_json::to_value(other)?,
+    })
+}
+
+/// Converts a duration, or a table of durations, to milliseconds. Keywords such as `strict` are
+/// kept.
+fn milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
+    Ok(match value {
+        Value::String(text) => match text.parse::<Duration>() {
+            Ok(duration) => duration.0.0.into(),
+            Err(_) => text.clone().into(),
+        },
+        Value::Table(table) => {
+            let mut fields = serde_json::Map::new();
+            for (name, value) in table {
+                fields.insert(name.clone(), milliseconds(value)?);
+            }
+            fields.into()
+        }
+        other => serde_json::to_value(other)?,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use acd::config::{WholeCalendar, WholeSettings};
+    use acd::time::LogTime;
+
+    use super::*;
+    use crate::centre_file::CentreFile;
+
+    const FILE: &str = include_str!("../../../docs/centre-file.md");
+
+    fn objects() -> Vec<Object> {
+        let toml = FILE.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next());
+        let example = CentreFile::parse(toml.expect("an example")).expect("valid");
+        example.to_objects(LogTime(1_801_476_000_000)).expect("checked")
+    }
+
+    fn queue(id: &str) -> ObjectEntry {
+        let is = |object: &&Object| matches!(object, Object::Queue(queue) if queue.config.id.as_str() == id);
+        ObjectEntry::of(objects().iter().rfind(is).expect("a queue"))
+            .expect("the value can be written")
+    }
+
+    #[test]
+    fn objects_round_trip_through_entries() {
+        for object in objects() {
+            let again: Object = match Entry::of(&object) {
+                Entry::Site(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Skill(entry) => entry.to_whole().into(),
+                Entry::Calendar(entry) => {
+                    // The rules that extend the hours are reported separately.
+                    let Object::Calendar(calendar) = &object else { panic!("{object:?}") };
+                    let config = super::super::compile(&entry, LogTime(0)).expect("checked");
+                    WholeCalendar { config, ..(**calendar).clone() }.into()
+                }
+                Entry::Queue(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Agent(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Break(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Disposition(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Principal(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Settings(entry) => {
+                    let Object::Settings(settings) = &object else { panic!("{object:?}") };
+                    let days = settings.days.clone();
+                    WholeSettings { days, ..entry.to_whole(None).expect("checked") }.into()
+                }
+            };
+            assert_eq!(again, object);
+            assert!(ObjectEntry::of(&object).is_some());
+        }
+    }
+
+    #[test]
+    fn fields_are_named_as_in_the_file() {
+        let fields = queue("billing").fields();
+        let value = |name: &str| {
+            let found = fields.iter().find(|(field, _)| field == name);
+            found.map(|(_, value)| value.as_str())
+        };
+        assert_eq!(
+            value("wrap_up"),
+            Some("\"30s\""),
+            "defaults omitted from the file are included"
+        );
+        assert_eq!(value("target.within"), Some("\"15s\""));
+        assert_eq!(value("head_starts.9"), Some("\"strict\""));
+        assert_eq!(value("step 1.skills.english"), Some("7"));
+        assert_eq!(value("step 2.extra_queues"), Some("[\"general\"]"));
+        assert_eq!(
+            value("site_policy"),
+            Some("{ local-first = { spill_after = \"30s\" } }"),
+            "one value, not a table of fields"
+        );
+        assert_eq!(value("overflow"), Some("{ queue = \"general\" }"));
+        assert_eq!(value("id"), None);
+    }
+
+    #[test]
+    fn json_has_durations_in_milliseconds() {
+        let json = serde_json::to_value(queue("billing")).expect("JSON");
+        assert_eq!(json["wrap_up_ms"], 30_000);
+        assert_eq!(json["target"]["within_ms"], 15_000);
+        assert_eq!(json["head_starts_ms"]["2"], 90_000);
+        assert_eq!(json["head_starts_ms"]["9"], "strict");
+        assert_eq!(json["step"][1]["after_ms"], 20_000);
+        assert_eq!(json["site_policy"]["local-first"]["spill_after_ms"], 30_000);
+        assert_eq!(
+            (&json["wrap_up"], &json["name"]),
+            (&serde_json::Value::Null, &"Billing".into())
+        );
+    }
+}

@@ -1,0 +1,58 @@
+//! Output arguments of commands. [`proto::files`] has the conventions.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use proto::files::{self, Output};
+
+use crate::failure::{CommandOutput, Failure};
+use crate::terminal::Terminal;
+
+/// An output argument that is being written. A regular file is unchanged unless this is published.
+pub(super) struct OutputFile {
+    path: PathBuf,
+    output: Output,
+}
+
+impl OutputFile {
+    pub fn create(path: &Path) -> Result<Self, Failure> {
+        let output = Output::create(path).map_err(|error| Failure::unwritable(path, &error))?;
+        Ok(Self { path: path.to_owned(), output })
+    }
+
+    pub fn output(&self) -> &Output {
+        &self.output
+    }
+
+    pub fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        self.output.write_all(bytes).map_err(|error| self.failed(error))
+    }
+
+    /// Converts a write error into a failure that names the file.
+    pub fn failed(&self, error: io::Error) -> Failure {
+        Failure::unwritable(&self.path, &error)
+    }
+
+    /// See [`Output::read_back`].
+    pub fn read_back(&mut self) -> Result<File, Failure> {
+        self.output.read_back().map_err(|error| self.failed(error))
+    }
+
+    /// Makes the content durable under the target's name.
+    pub fn publish(self) -> Result<(), Failure> {
+        self.output.commit().map_err(|error| Failure::unwritable(&self.path, &error))
+    }
+}
+
+/// Moves a command's summary to standard error if its data went to standard output.
+pub(super) fn keep_stdout_for_data(
+    path: &Path,
+    mut answer: CommandOutput,
+    terminal: &mut dyn Terminal,
+) -> CommandOutput {
+    if files::is_stdout(path) && !answer.text.is_empty() {
+        terminal.say(std::mem::take(&mut answer.text).trim_end());
+    }
+    answer
+}

@@ -1,0 +1,361 @@
+//! `quorumcall report queues`, `agents` and `sites`.
+
+use acd::metrics::Ratio;
+use acd::report::RepeatCounters;
+use acd::time::Millis;
+use clap::Args;
+use language::tr;
+use proto::api::v1 as api;
+use proto::stored::v1 as stored;
+use serde::Serialize;
+
+use super::row::{self, Row};
+use super::{CentreClock, FileArgs, TimeArgs, parse_interval};
+use crate::connection::ClusterConnection;
+use crate::failure::Failure;
+use crate::labels;
+use crate::options::{Options, ReadArgs};
+use crate::output::{
+    Cell, Column, ColumnType, Freshness, Heading, OutgoingCounters, Printable, Sheet, Table,
+    duration, left, percent, right,
+};
+use crate::terminal::Terminal;
+use crate::values::parse_channel;
+
+/// Arguments of `quorumcall report queues`.
+#[derive(Debug, Args)]
+pub struct QueuesArgs {
+    /// Report repeat contacts and first-contact resolution instead, with a window of this many days
+    /// after an answered contact (7 if omitted).
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), num_args = 0..=1, default_missing_value = "7", conflicts_with = "calls")]
+    pub repeats: Option<u32>,
+    /// Options common to all reports.
+    #[command(flatten)]
+    pub numbers: StatsArgs,
+}
+
+/// Arguments of `quorumcall report queues`, `agents` and `sites`.
+#[derive(Debug, Args)]
+pub struct StatsArgs {
+    /// Report period, in whole 15-minute intervals.
+    #[command(flatten)]
+    pub time: TimeArgs,
+    /// Interval covered by each row, such as 30m, day or week.
+    #[arg(long, value_name = "DURATION", value_parser = parse_interval)]
+    pub by: Option<Millis>,
+    /// Compare with the same period this many days earlier (7 if omitted).
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=400), num_args = 0..=1, default_missing_value = "7")]
+    pub compare: Option<u32>,
+    /// Report agents' outbound calls to customers instead.
+    #[arg(long)]
+    pub calls: bool,
+    /// Only contacts on this channel when they ended.
+    #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
+    pub channel: Option<stored::Channel>,
+    /// File output options.
+    #[command(flatten)]
+    pub file: FileArgs,
+    /// Read options.
+    #[command(flatten)]
+    pub read: ReadArgs,
+}
+
+pub(super) fn run(
+    options: &Options,
+    subject: api::ReportSubject,
+    args: &StatsArgs,
+    repeat_days: Option<u32>,
+    terminal: &mut dyn Terminal,
+) -> Result<String, Failure> {
+    let conversation = ClusterConnection::open(options)?;
+    let clock = CentreClock::of(&conversation, args.read)?;
+    let (from_ms, to_ms) = clock.range(&args.time);
+    let request = api::GetReportRequest {
+        linearizable: args.read.linearizable,
+        subject: subject.into(),
+        from_ms,
+        to_ms,
+        interval_ms: args.by.map(|by| by.0),
+        channel: args.channel.map(Into::into),
+        earlier_days: args.compare,
+        repeat_days,
+    };
+    let answer = conversation.read(request)?;
+    let report = StatsReport {
+        freshness: Freshness::of(answer.freshness)?,
+        incomplete: answer.incomplete,
+        rows: answer.rows.into_iter().map(|row| Row::of(row, true)).collect(),
+        of_agents: subject == api::ReportSubject::Agents,
+        has_intervals: args.by.is_some(),
+        compared_with: args.compare,
+        repeat_days,
+        of_calls: args.calls,
+        behind: drill_down_command(subject, args, repeat_days),
+        clock,
+    };
+    let sheet = || report.sheet(from_ms);
+    args.file.emit(options, &report, sheet, report.warning(), terminal)
+}
+
+/// Returns the command line that lists the contacts behind a figure in the report.
+fn drill_down_command(
+    subject: api::ReportSubject,
+    args: &StatsArgs,
+    repeat_days: Option<u32>,
+) -> String {
+    let (subject_name, number) = match subject {
+        api::ReportSubject::Agents => ("agent", "answered"),
+        api::ReportSubject::Sites => ("site", "abandoned"),
+        _ => ("queue", "abandoned"),
+    };
+    let number = if args.calls { "called" } else { number };
+    let number = repeat_days
+        .map_or_else(|| number.to_owned(), |days| format!("repeat --repeat-days {days}"));
+    let channel = args.channel.map(|channel| format!(" --channel {}", labels::channel(channel)));
+    let channel = channel.unwrap_or_default();
+    format!("quorumcall report contacts --{subject_name} ID --counted-as {number}{channel}")
+}
+
+#[derive(Debug, Serialize)]
+struct StatsReport {
+    freshness: Freshness,
+    /// Whether the responding node may be missing records for the period.
+    incomplete: bool,
+    rows: Vec<Row>,
+    #[serde(skip)]
+    of_agents: bool,
+    #[serde(skip)]
+    has_intervals: bool,
+    /// The offset of the comparison period, in days.
+    #[serde(skip)]
+    compared_with: Option<u32>,
+    #[serde(skip)]
+    repeat_days: Option<u32>,
+    /// Whether the table shows outbound calls.
+    #[serde(skip)]
+    of_calls: bool,
+    /// The command line that lists the contacts behind a figure.
+    #[serde(skip)]
+    behind: String,
+    #[serde(skip)]
+    clock: CentreClock,
+}
+
+impl StatsReport {
+    fn contacts_table(&self) -> String {
+        let columns = [
+            left("FROM"),
+            left("ID"),
+            right("OFFERED"),
+            right("ANSWERED"),
+            right("WITHIN SL"),
+            right("ABANDONED"),
+            right("OTHER"),
+            right("WAIT"),
+            right("MAX WAIT"),
+            right("AHT"),
+            right("TRANSFERS"),
+        ];
+        let cells = |row: &Row| {
+            let sums = row.contacts.sums();
+            let otherwise = sums.offered.saturating_sub(sums.answered + sums.abandoned);
+            let mean = |ratio: Ratio| ratio.scaled(1).map(duration);
+            [
+                self.start(row),
+                row.id.clone(),
+                sums.offered.to_string(),
+                sums.answered.to_string(),
+                percent(sums.service_level().negative),
+                sums.abandoned.to_string(),
+                otherwise.to_string(),
+                mean(sums.asa_ms()).unwrap_or_default(),
+                duration(sums.wait_max_ms),
+                mean(sums.aht_ms()).unwrap_or_default(),
+                sums.transferred.to_string(),
+            ]
+        };
+        self.build_table(columns, cells).text("no activity in this period")
+    }
+
+    fn repeats_table(&self) -> String {
+        let columns = [
+            left("FROM"),
+            left("ID"),
+            right("REPEATS"),
+            right("FIRST CONTACTS"),
+            right("RESOLVED"),
+            right("FCR"),
+            right("PENDING"),
+            right("UNKNOWN"),
+        ];
+        let cells = |row: &Row| {
+            let sums = row::repeats(row);
+            let RepeatCounters { repeats, first_contacts, resolved, undecided, unknown } = sums;
+            [
+                self.start(row),
+                row.id.clone(),
+                repeats.to_string(),
+                first_contacts.to_string(),
+                resolved.to_string(),
+                percent(sums.resolution()),
+                undecided.to_string(),
+                unknown.to_string(),
+            ]
+        };
+        self.build_table(columns, cells).text("no activity in this period")
+    }
+
+    fn calls(&self) -> String {
+        let columns = [left("FROM"), left("ID"), right("DIALLED"), right("REACHED"), right("TALK")];
+        let cells = |row: &Row| {
+            let OutgoingCounters { calls, reached, talk_ms, .. } = row.outgoing;
+            let start = self.start(row);
+            [start, row.id.clone(), calls.to_string(), reached.to_string(), duration(talk_ms)]
+        };
+        self.build_table(columns, cells).text("no activity in this period")
+    }
+
+    fn agents_table(&self) -> String {
+        let columns = [
+            left("FROM"),
+            left("AGENT"),
+            right("ANSWERED"),
+            right("TRANSFERS"),
+            right("DECLINED"),
+            right("MISSED (RONA)"),
+            right("TALK"),
+            right("HOLD"),
+            right("WRAP-UP"),
+            right("READY"),
+            right("OCCUPANCY"),
+            left("NOT READY"),
+        ];
+        let cells = |row: &Row| {
+            let sums = row.contacts.sums();
+            [
+                self.start(row),
+                row.id.clone(),
+                sums.answered.to_string(),
+                sums.transferred.to_string(),
+                sums.declined.to_string(),
+                sums.rona.to_string(),
+                duration(sums.talk_ms),
+                duration(sums.hold_ms),
+                duration(sums.wrap_up_ms),
+                duration(row.ready_ms),
+                percent(row.time().occupancy()),
+                row::reasons(row),
+            ]
+        };
+        self.build_table(columns, cells).text("no agent activity in this period")
+    }
+
+    /// Builds the table. The first two cells identify a row; the others are followed by the
+    /// comparison period's figure in brackets, if there is one.
+    fn build_table<const N: usize>(
+        &self,
+        columns: [Column; N],
+        cells: impl Fn(&Row) -> [String; N],
+    ) -> Table<N> {
+        let nothing = Row::of(api::ReportRow::default(), true);
+        let mut table = Table::new(columns);
+        for row in &self.rows {
+            let mut now = cells(row);
+            if self.compared_with.is_some() {
+                let before = cells(row.earlier.as_deref().unwrap_or(&nothing));
+                for (cell, before) in now.iter_mut().zip(before).skip(2) {
+                    let before = if before.is_empty() { "–" } else { &before };
+                    *cell = format!("{cell} ({before})").trim_start().to_owned();
+                }
+            }
+            table.row(now);
+        }
+        table
+    }
+
+    fn start(&self, row: &Row) -> String {
+        if self.has_intervals {
+            self.clock.text(row.from_ms)
+        } else {
+            tr!("report-row-total").into()
+        }
+    }
+
+    /// Builds the spreadsheet, with all counters.
+    fn sheet(&self, from_ms: u64) -> Sheet {
+        let mut numbers = row::contact_columns();
+        if self.of_agents {
+            numbers.extend(row::agent_columns(&self.rows));
+        }
+        if self.repeat_days.is_some() {
+            numbers.extend(row::repeat_columns());
+        }
+        // Append newer columns, so that existing ones keep their positions.
+        let groups = [numbers, row::service_level_columns(), row::outbound_columns()];
+        let mut columns =
+            vec![Heading::new("from", ColumnType::Time), Heading::new("id", ColumnType::Text)];
+        for group in &groups {
+            columns.extend(group.iter().map(|column| column.heading.clone()));
+            if self.compared_with.is_some() {
+                columns.extend(group.iter().map(|column| {
+                    let Heading { name, kind } = &column.heading;
+                    Heading::new(format!("earlier_{name}"), *kind)
+                }));
+            }
+        }
+        let nothing = Row::of(api::ReportRow::default(), true);
+        let cells = |row: &Row| {
+            let from = if self.has_intervals { row.from_ms } else { from_ms };
+            let mut cells = vec![Cell::Time(from), Cell::Text(row.id.clone())];
+            let earlier = row.earlier.as_deref().unwrap_or(&nothing);
+            for group in &groups {
+                cells.extend(group.iter().map(|column| column.cell(row)));
+                if self.compared_with.is_some() {
+                    cells.extend(group.iter().map(|column| column.cell(earlier)));
+                }
+            }
+            cells
+        };
+        let rows = self.rows.iter().map(cells).collect();
+        Sheet {
+            columns,
+            rows,
+            zone: self.clock.zone.time_zone().clone(),
+            incomplete: self.incomplete,
+        }
+    }
+
+    fn warning(&self) -> Option<&'static str> {
+        crate::output::incomplete_warning(self.incomplete)
+    }
+}
+
+impl Printable for StatsReport {
+    fn table(&self) -> String {
+        let rows = match (self.of_agents, self.repeat_days) {
+            _ if self.of_calls => self.calls(),
+            (true, _) => self.agents_table(),
+            (false, Some(_)) => self.repeats_table(),
+            (false, None) => self.contacts_table(),
+        };
+        let mut text = rows + "\n";
+        if let Some(warning) = self.warning() {
+            text += warning;
+            text.push('\n');
+        }
+        if let Some(days) = self.compared_with {
+            text += &tr!("report-comparison-note", days);
+            text.push('\n');
+        }
+        let calls = self.rows.iter().map(|row| u64::from(row.outgoing.calls)).sum::<u64>();
+        if calls > 0 && !self.of_calls {
+            text += &tr!("report-outbound-calls-note", calls);
+            text.push('\n');
+        }
+        if !self.rows.is_empty() {
+            text += &tr!("report-drill-down-hint", command = self.behind);
+            text.push('\n');
+        }
+        text + &self.clock.zone_footer() + &self.freshness.footer()
+    }
+}

@@ -1,0 +1,127 @@
+//! Executes site operations.
+
+use std::io::Write;
+
+use acd::time::Millis;
+use language::{fixed, tr};
+use serde::Serialize;
+
+use super::SitePlanArgs;
+use super::impact::{self, ImpactReport};
+use super::plan::{SiteAction, SitePlan};
+use super::wait;
+use crate::cli::audit::attribute_stale_plan;
+use crate::cli::consent::Confirmation;
+use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::cli::outcome::Outcome;
+use crate::cli::plan::{Plan, stale_plan};
+use crate::cli::preview::Preview;
+use crate::cli::status::read_cluster_linearizable;
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::options::Options;
+use crate::output::{Printable, plain};
+use crate::terminal::Terminal;
+
+/// The feature level from which other sites take over the callbacks of a site that is declared
+/// lost. From this level, a site that is already lost can therefore still be declared lost.
+const CALLBACK_TAKEOVER_LEVEL: u32 = 3;
+
+/// The shortest possible deadline.
+const DEADLINE_MIN: Millis = Millis(1);
+
+/// A plan and its outcome.
+#[derive(Debug, Serialize)]
+struct SiteOperationReport {
+    plan: SitePlan,
+    outcome: Outcome,
+    /// The site's current state, if known.
+    state: Option<&'static str>,
+}
+
+impl Printable for SiteOperationReport {
+    fn table(&self) -> String {
+        let state = self.state.map(|state| tr!("site-check-state", state = fixed(state)));
+        let state = state.map(|state| format!("; {state}")).unwrap_or_default();
+        format!("{}: {}{state}\n", self.plan.name(), self.outcome.describe())
+    }
+}
+
+/// Plans, confirms and executes a change. If `wait` is set, waits until the site is drained.
+pub(super) fn run_action(
+    options: &Options,
+    args: &SitePlanArgs,
+    action: SiteAction,
+    wait: bool,
+    terminal: &mut dyn Terminal,
+    out: &mut dyn Write,
+) -> Result<CommandOutput, Failure> {
+    let SitePlanArgs { site, expected, consent } = args;
+    let conversation = ClusterConnection::open(options)?;
+    let (freshness, found) = impact::read(&conversation, site, true)?;
+    let leaves_callbacks = action == SiteAction::DeclareLost
+        && read_cluster_linearizable(&conversation)?.version >= CALLBACK_TAKEOVER_LEVEL;
+    // Preview the deadline as if it were now, since future calls are unknown.
+    let command = action.with_deadline(DEADLINE_MIN).command(site.clone(), found.revision);
+    let forecast = Preview::after(&conversation, [&command], DEADLINE_MIN);
+    let plan = SitePlan::new(site, action, freshness, found, leaves_callbacks, forecast.as_ref());
+    let stale = stale_plan(&tr!("site-named", site), plan.revision, *expected);
+    let proposal = Proposal {
+        text: plan.text(),
+        failed_precondition: stale.or_else(|| plan.failed_precondition()),
+        confirmation: Confirmation::Name { name: site.to_string(), action: action.verb_phrase() },
+        needs_reason: action.needs_reason(),
+        report: SiteOperationReport { plan, outcome: Outcome::planned(), state: None },
+    };
+    let flow = ChangeFlow { options, consent, terminal, out };
+    flow.execute(proposal, |report, reason, terminal| {
+        let command = action.command(site.clone(), report.plan.revision);
+        let sent = SentCommand::command(&conversation, &command, reason.as_ref())?;
+        report.outcome = sent.outcome();
+        let mut failure = sent.failure(&report.plan);
+        match &mut failure {
+            Some(failure) if failure.code == ErrorCode::StalePlan => {
+                // Best effort: the plan is stale even if this read fails.
+                if let Ok((_, now)) = impact::read(&conversation, site, true) {
+                    failure.why = plain(&describe_changes(&report.plan.impact, &now)).into_owned();
+                }
+                attribute_stale_plan(
+                    failure,
+                    &conversation,
+                    &command,
+                    report.plan.freshness.now_ms,
+                );
+            }
+            Some(_) => {}
+            None if wait => match wait::wait_until_drained(&conversation, site, terminal) {
+                Ok(()) => report.state = Some("drained"),
+                Err(ended) => failure = Some(ended),
+            },
+            // The change succeeded, so a failed read only omits the state.
+            None => {
+                let now = impact::read(&conversation, site, true);
+                report.state = now.ok().map(|(_, now)| now.state);
+            }
+        }
+        Ok(failure)
+    })
+}
+
+/// Describes what changed since the plan was made.
+fn describe_changes(then: &ImpactReport, now: &ImpactReport) -> String {
+    let mut all = vec![tr!("site-diff-revision", before = then.revision, now = now.revision)];
+    if then.state != now.state {
+        let (before, now) = (fixed(then.state), fixed(now.state));
+        all.push(tr!("site-diff-state", before, now));
+    }
+    match (then.drain.is_some(), now.drain.is_some()) {
+        (false, true) => all.push(tr!("site-diff-drain-started").into()),
+        (true, false) => all.push(tr!("site-drain-ended").into()),
+        _ => {}
+    }
+    if all.len() == 1 {
+        let reason = tr!("site-diff-other");
+        all.push(reason.into());
+    }
+    all.join("; ")
+}

@@ -1,0 +1,125 @@
+//! A command's connection to a cluster.
+
+use std::future::Future;
+use std::time::Duration;
+
+use acd::ids::PrincipalId;
+use client::{Client, Identity, Question, is_current};
+use language::tr;
+use proto::api::v1 as api;
+use tokio::runtime::{Builder, Runtime};
+use tokio::task::JoinHandle;
+use tokio::time::timeout;
+
+use crate::access::{Access, addresses};
+use crate::failure::{ErrorCode, Failure};
+use crate::options::{IslandConnection, Options};
+
+/// How long node discovery may outlast the command.
+const DISCOVERY_TIMEOUT: Duration = Duration::from_millis(300);
+
+/// A blocking connection to the cluster named by the options, for one request at a time.
+///
+/// A background thread keeps the connections alive while waiting for user input.
+pub(crate) struct ClusterConnection {
+    runtime: Runtime,
+    client: Client,
+    identity: Identity,
+    endpoints: Vec<String>,
+    /// Whether the options specify endpoints explicitly.
+    explicit_endpoints: bool,
+    /// Background node discovery, so that a later command can fail over if its site is down. `None`
+    /// if the nodes are already known or were given explicitly.
+    discovery: Option<JoinHandle<Option<api::ClusterStatus>>>,
+}
+
+impl ClusterConnection {
+    /// Prepares the connection without contacting any node.
+    pub(crate) fn open(options: &Options) -> Result<Self, Failure> {
+        let (identity, Access { endpoints, .. }) = options.load_identity()?;
+        let (identity, endpoints) = match &options.island {
+            Some(IslandConnection { endpoint, epoch }) => {
+                (identity.on_island(*epoch), vec![endpoint.clone()])
+            }
+            None => (identity, endpoints),
+        };
+        let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build().map_err(
+            |error| {
+                Failure::new(
+                    ErrorCode::System,
+                    tr!("cli-start-failed"),
+                    tr!("thread-spawn-failed-cause", error),
+                    tr!("thread-spawn-failed-remedy"),
+                )
+            },
+        )?;
+        let client = {
+            let _inside = runtime.enter();
+            let open = if options.island.is_some() { Client::only_at } else { Client::new };
+            open(&identity, &endpoints, options.timeout)?.with_elevation(options.elevation)
+        };
+        let explicit_endpoints = !endpoints.is_empty();
+        let learns = !explicit_endpoints && options.visit.is_none() && !options.knows_nodes;
+        let discovery = learns.then(|| runtime.spawn(discover_nodes(client.clone())));
+        let endpoints = if explicit_endpoints { endpoints } else { identity.endpoints.clone() };
+        Ok(Self { runtime, client, identity, endpoints, explicit_endpoints, discovery })
+    }
+
+    pub(crate) fn principal(&self) -> &PrincipalId {
+        &self.identity.principal
+    }
+
+    pub(crate) fn identity(&self) -> &Identity {
+        &self.identity
+    }
+
+    /// Returns the node addresses specified by the options.
+    pub(crate) fn endpoints(&self) -> &[String] {
+        &self.endpoints
+    }
+
+    /// Returns the node addresses to put in a newly issued identity: the explicit endpoints if
+    /// given, otherwise all nodes.
+    ///
+    /// The operator's own identity may list a single node, which would be a single point of failure
+    /// for the new identity.
+    pub(crate) fn identity_endpoints(&self) -> Vec<String> {
+        if self.explicit_endpoints {
+            return self.endpoints.clone();
+        }
+        if let Some(cluster) = self.runtime.block_on(discover_nodes(self.client.clone())) {
+            self.identity.remember(&addresses(&cluster));
+        }
+        self.identity.nodes()
+    }
+
+    /// Runs a query and waits for the response.
+    pub(crate) fn read<Q: Question>(&self, query: Q) -> Result<Q::Answer, Failure> {
+        Ok(self.runtime.block_on(self.client.ask(query))?)
+    }
+
+    /// Sends a request and waits for the result.
+    pub(crate) fn request<T, E, F>(&self, request: impl FnOnce(Client) -> F) -> Result<T, Failure>
+    where
+        F: Future<Output = Result<T, E>>,
+        Failure: From<E>,
+    {
+        Ok(self.runtime.block_on(async { request(self.client.clone()).await })?)
+    }
+}
+
+impl Drop for ClusterConnection {
+    fn drop(&mut self) {
+        let Some(learning) = self.discovery.take() else { return };
+        let named = self.runtime.block_on(async { timeout(DISCOVERY_TIMEOUT, learning).await });
+        if let Ok(Ok(Some(cluster))) = named {
+            self.identity.remember(&addresses(&cluster));
+        }
+    }
+}
+
+/// Fetches the cluster's nodes, or `None` if no node has a current view.
+async fn discover_nodes(client: Client) -> Option<api::ClusterStatus> {
+    let request = api::GetClusterRequest { linearizable: false };
+    client.ask(request).await.ok().filter(is_current)?.cluster
+}

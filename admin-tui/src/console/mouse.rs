@@ -1,0 +1,150 @@
+//! Mouse handling: selecting, opening and marking rows, and scrolling.
+
+use std::time::Duration;
+
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+
+use super::actions::CursorMove;
+use super::key::KeyPress;
+use super::key_handling::{is_prompt_visible, on_key};
+use super::list::{ListState, column_at};
+use super::marks;
+use super::model::Model;
+use super::navigation::{go, move_cursor, open, sort_by};
+use super::update::{Effect, read_history};
+use super::view;
+use super::views::View;
+
+/// Rows per wheel step.
+const WHEEL_ROWS: isize = 3;
+/// Two clicks within this time are a double click.
+const DOUBLE_CLICK_WINDOW: Duration = Duration::from_millis(400);
+
+/// A mouse action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum MouseAction {
+    /// A click at this column and line.
+    Click(u16, u16),
+    /// Ctrl-click: marks the row on this line.
+    Mark(u16),
+    /// Alt-click: marks the range up to the row on this line.
+    MarkRange(u16),
+    /// Scrolls down by this many rows, or up if negative.
+    Wheel(isize),
+}
+
+impl MouseAction {
+    /// Converts a terminal event. Returns `None` for events that the console does not use.
+    pub(crate) fn of(event: &MouseEvent) -> Option<Self> {
+        let has_modifier = |key| event.modifiers.contains(key);
+        match event.kind {
+            MouseEventKind::Down(MouseButton::Left) if has_modifier(KeyModifiers::CONTROL) => {
+                Some(Self::Mark(event.row))
+            }
+            MouseEventKind::Down(MouseButton::Left) if has_modifier(KeyModifiers::ALT) => {
+                Some(Self::MarkRange(event.row))
+            }
+            MouseEventKind::Down(MouseButton::Left) => Some(Self::Click(event.column, event.row)),
+            MouseEventKind::ScrollDown => Some(Self::Wheel(WHEEL_ROWS)),
+            MouseEventKind::ScrollUp => Some(Self::Wheel(-WHEEL_ROWS)),
+            _ => None,
+        }
+    }
+}
+
+/// Handles a mouse action. The mouse is ignored while the operator is typing.
+pub(super) fn on_mouse(model: &mut Model, pointed: MouseAction, effects: &mut Vec<Effect>) {
+    if view::is_too_small(model.size) || model.input.is_some() {
+        return;
+    }
+    match pointed {
+        // Scroll the plan, which can be longer than its window.
+        MouseAction::Wheel(rows) if is_prompt_visible(model) => {
+            let key = if rows > 0 { KeyPress::Down } else { KeyPress::Up };
+            (0..rows.abs()).for_each(|_| on_key(model, key, effects));
+        }
+        MouseAction::Wheel(rows) => move_cursor(model, CursorMove::Rows(rows)),
+        // Only keys can answer a prompt.
+        _ if is_prompt_visible(model) => {}
+        MouseAction::Mark(_) | MouseAction::MarkRange(_) if *model.view() != View::Agents => {}
+        MouseAction::Mark(y) => {
+            if select_row(model, y).is_some() {
+                marks::mark(model);
+            }
+        }
+        MouseAction::MarkRange(y) => {
+            if select_row(model, y).is_some() {
+                marks::mark_range(model);
+            }
+        }
+        // The second click of a double click was meant for the previous view.
+        MouseAction::Click(..)
+            if model.now.saturating_sub(model.view_opened_at) < DOUBLE_CLICK_WINDOW => {}
+        MouseAction::Click(x, y) if *model.view() == View::Wallboard => {
+            match view::list_at(model, x, y) {
+                // Events have no list of their own, so open the object that the event concerns.
+                Some((View::Wallboard, row)) => {
+                    let object = row.and_then(|id| view::detail_view(model, &View::Wallboard, &id));
+                    if let Some(object) = object {
+                        open(model, object, effects);
+                    }
+                }
+                Some((view, selected)) => {
+                    go(model, view, effects);
+                    model.set_list_state(ListState {
+                        selected,
+                        is_new: true,
+                        ..model.list_state()
+                    });
+                }
+                None => {}
+            }
+        }
+        MouseAction::Click(x, y) if *model.view() == View::Timeline => {
+            match view::cell_at(model.size, x, y) {
+                Some(cell) => {
+                    let now_ms = model.now_ms();
+                    model.timeline.go_to_cell(cell, now_ms);
+                    read_history(model, effects);
+                }
+                None => click_row(model, (x, y), effects),
+            }
+        }
+        MouseAction::Click(x, y) => click_row(model, (x, y), effects),
+    }
+}
+
+/// Selects the clicked row, or opens it if already selected. A click on a heading sorts by that
+/// column.
+fn click_row(model: &mut Model, (x, y): (u16, u16), effects: &mut Vec<Effect>) {
+    let area = view::list_area(model);
+    if y == area.y {
+        let listing = view::listing(model, model.view(), &model.list_state());
+        let column = listing.and_then(|listing| column_at(&listing, area.width, x));
+        if let Some(column) = column {
+            sort_by(model, column);
+        }
+    } else if select_row(model, y) == Some(true) {
+        on_key(model, KeyPress::Enter, effects);
+    }
+}
+
+/// Selects the row on line `y` and returns whether it was already selected, or `None` if there is
+/// no row.
+fn select_row(model: &mut Model, y: u16) -> Option<bool> {
+    let mut place = model.list_state();
+    let listing = view::listing(model, model.view(), &place)?;
+    // The headings take the first line.
+    let area = view::list_area(model);
+    let line = y.checked_sub(area.y + 1)?;
+    let at = place.top + usize::from(line);
+    if at >= listing.total || y >= area.y + area.height {
+        return None;
+    }
+    let was_selected = at == place.at && place.is_selection_loaded(&listing);
+    let height = usize::from(area.height).saturating_sub(1);
+    place.move_by(at as isize - place.at as isize, &listing, height);
+    drop(listing);
+    model.set_list_state(place);
+    Some(was_selected)
+}

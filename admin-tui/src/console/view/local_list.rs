@@ -1,0 +1,109 @@
+//! Fully loaded lists, which the console filters and sorts locally.
+
+use acd::metrics::Ratio;
+use language::{CollationKey, Language, SearchTerm, fold};
+use unicode_width::UnicodeWidthStr;
+
+use crate::console::list::{Cell, Column, ListState, Listing};
+use crate::console::model::Model;
+use crate::console::views::View;
+use crate::output::{duration, percent, round_for_display};
+
+/// A list's columns, for English and for languages with longer words.
+pub(super) type Columns = [&'static [Column]; 2];
+
+/// Placeholder shown when the filter matches nothing.
+pub(super) const NO_MATCH: &str = "nothing matches the filter";
+
+/// Extra cells that words and durations need outside English: `12m 23s` becomes `12мин 23с`.
+pub(super) const EXTRA_WIDTH: u16 = 2;
+
+/// Returns the extra cells needed in the current language.
+pub(super) fn extra_width() -> u16 {
+    if Language::current() == Language::English { 0 } else { EXTRA_WIDTH }
+}
+
+/// Returns the columns for the current language.
+pub(super) fn localised_columns([english, others]: Columns) -> &'static [Column] {
+    if extra_width() == 0 { english } else { others }
+}
+
+/// Formats a ratio for a 7-cell column.
+pub(super) fn ratio_text(ratio: Ratio) -> String {
+    or_dash(ratio.per_mille(), &percent(ratio), 7).to_owned()
+}
+
+/// Returns `text`, or a dash if there is no value and the placeholder text does not fit.
+pub(super) fn or_dash(value: Option<u64>, text: &str, width: usize) -> &str {
+    if value.is_none() && text.width() > width { "—" } else { text }
+}
+
+/// Formats a running duration. Long-lived views update it in coarse steps, since they may run over
+/// slow links.
+pub(super) fn elapsed_text(model: &Model, ms: u64) -> String {
+    let stays_open = matches!(model.view(), View::Wallboard | View::WallDisplay | View::Timeline);
+    duration(if stays_open { round_for_display(ms) } else { ms })
+}
+
+/// A sort order not tied to a column: worst first.
+pub(super) const WORST_FIRST: usize = usize::MAX;
+
+/// A sort key.
+#[derive(Clone, Debug)]
+pub(super) enum SortKey {
+    Number(u64),
+    Text(String),
+}
+
+/// The definition of a fully loaded list.
+pub(super) struct ListSpec<T: 'static> {
+    pub columns: Columns,
+    pub empty_text: &'static str,
+    pub id: fn(&T) -> String,
+    /// Text that the filter searches in addition to the cells.
+    pub search_text: fn(&T) -> String,
+    /// The sortable columns.
+    pub sortable_columns: &'static [usize],
+    /// Returns a row's sort key for a column.
+    pub sort_key: fn(&T, usize) -> SortKey,
+}
+
+impl<T> ListSpec<T> {
+    /// Returns the matching rows, sorted. Without a filter, `cells` is called only for visible
+    /// rows.
+    pub(super) fn list<'a>(
+        &self,
+        items: impl IntoIterator<Item = &'a T>,
+        place: &ListState,
+        cells: impl Fn(&'a T) -> Vec<Cell<'a>> + 'a,
+    ) -> Listing<'a> {
+        let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
+        let is_wanted = |item: &'a T| {
+            let mut text = (self.search_text)(item);
+            cells(item).iter().for_each(|cell| text.extend(["\n", &*cell.text]));
+            let text = fold(&text);
+            wanted.iter().all(|word| word.is_in(&text))
+        };
+        let matches = |item: &&'a T| wanted.is_empty() || is_wanted(item);
+        let mut rows: Vec<&T> = items.into_iter().filter(matches).collect();
+        if place.sort_column > 0 {
+            rows.sort_by_cached_key(|item| match (self.sort_key)(item, place.sort_column) {
+                SortKey::Number(number) => (None, number),
+                SortKey::Text(text) => (Some(CollationKey::new(&text)), 0),
+            });
+        }
+        if place.descending {
+            rows.reverse();
+        }
+        Listing {
+            columns: localised_columns(self.columns),
+            ids: rows.iter().map(|item| (self.id)(item)).collect(),
+            skipped: 0,
+            total: rows.len(),
+            row: Box::new(move |at| cells(rows[at])),
+            empty_text: if place.filter.is_empty() { self.empty_text } else { NO_MATCH },
+            order: (place.sort_column, place.descending),
+            sortable_columns: self.sortable_columns,
+        }
+    }
+}

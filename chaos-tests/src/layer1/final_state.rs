@@ -1,0 +1,69 @@
+//! Collects the final state of the nodes for the checks.
+
+use node::storage::records::{ErasedCustomers, UnrecordedContacts};
+
+use crate::cluster::Cluster;
+use crate::history::{FinalNode, FinalRecords, contacts_of};
+use crate::sim::faults::FaultTarget;
+
+/// Returns whether all members follow the same leader, have applied the same entries, and have all
+/// records.
+pub(super) fn nodes_agree(cluster: &Cluster) -> bool {
+    let Some(leader) = cluster.leader() else { return false };
+    let applied = |node| cluster.node(node).map(|n| n.state().last_applied());
+    let has_records = |node| cluster.node(node).is_some_and(|n| n.records().missing().is_empty());
+    cluster.members().into_iter().all(|node| {
+        cluster.leader_of(node) == Some(leader)
+            && applied(node) == applied(leader)
+            && has_records(node)
+    })
+}
+
+pub(super) fn inspect_node(cluster: &Cluster, number: u64) -> FinalNode {
+    let node = cluster.node(number).expect("every node is running after the faults end");
+    let unrecorded = node.state().unrecorded();
+    let view = node.state().view();
+    let erased = ErasedCustomers::by(view.centre());
+    FinalNode {
+        node: number,
+        leader: cluster.leader_of(number),
+        applied: node.state().last_applied(),
+        hash: view.centre().state_hash(),
+        contacts: contacts_of(view.centre()),
+        purged: cluster.log(number).purged().map(|purged| purged.index),
+        records: Some(records_of(cluster, number, &erased, &unrecorded)),
+    }
+}
+
+/// Reads the records from a node's disk rather than its memory.
+///
+/// Nodes process erasures only once a minute, so this first completes any that are pending or were
+/// interrupted by a crash.
+fn records_of(
+    cluster: &Cluster,
+    number: u64,
+    erased: &ErasedCustomers,
+    unrecorded: &UnrecordedContacts,
+) -> FinalRecords {
+    let store = match cluster.records(number) {
+        Ok(store) => store,
+        Err(error) => {
+            return FinalRecords { damaged: Some(error.to_string()), ..Default::default() };
+        }
+    };
+    while store.erase_step(erased, || unrecorded.clone()).is_ok_and(|is_more| is_more) {}
+    let (covered_to, has_erased) = (store.covered_to(), store.is_erasure_complete(erased));
+    let mut found = FinalRecords { covered_to, has_erased, ..Default::default() };
+    let segments = store.segments();
+    found.missing = store.missing();
+    if let Some(first) = segments.first().map(|segment| segment.from).filter(|first| *first > 0) {
+        found.missing.insert(0, 0..=first - 1);
+    }
+    for segment in segments {
+        match store.records(segment.from..=segment.to) {
+            Ok(mut records) => found.records.append(&mut records),
+            Err(error) => found.damaged = Some(error.to_string()),
+        }
+    }
+    found
+}

@@ -1,0 +1,165 @@
+//! Distinguishes unresponsive nodes from nodes that are working on a slow response.
+//!
+//! A hung process or a partitioned site looks the same as a slow node. A node that has not
+//! responded yet is therefore sent a health probe. If the probe also goes unanswered, all other
+//! nodes are probed, and the first to respond gets the call:
+//!
+//! ```text
+//! call ──200 ms──▶ probe the node ──200 ms──▶ probe the others ──▶ first to respond
+//! ```
+//!
+//! Hedged requests (Dean and Barroso, "The Tail at Scale") would call a second node immediately.
+//! That saves some time, but makes several nodes compute each long report just when they are busy.
+//!
+//! Over a slow link, a live node may appear unresponsive. The last node of a round has no
+//! alternatives and gets its full time, unless an earlier node has responded. If that earlier node
+//! answers a probe first, its response is used.
+
+use std::error::Error as _;
+use std::future::pending;
+use std::pin::pin;
+use std::time::Duration;
+
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
+use proto::grpc::health::v1::HealthCheckRequest;
+use proto::grpc::health::v1::health_client::HealthClient;
+use tokio::time::{sleep, timeout};
+use tonic::transport::Channel;
+
+use super::slow_nodes;
+
+/// Time to wait for a call's response before probing the node.
+pub(super) const PROBE_DELAY: Duration = Duration::from_millis(200);
+/// Time to wait for the probe before probing the other nodes.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
+/// Interval between probes of a live node.
+const PROBE_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Completes when the given node is unresponsive and one of `others` is alive, and returns that
+/// node's index in `others`.
+///
+/// The first probe is sent after `patience`. Later calls try the unresponsive node last. Never
+/// completes while the node is alive, or if `others` is empty.
+pub async fn until_silent(
+    (endpoint, node): &(String, Channel),
+    others: &[&(String, Channel)],
+    probe_delay: Duration,
+) -> usize {
+    let node_at = |place: usize| match place.checked_sub(1) {
+        None => node.clone(),
+        Some(other) => others[other].1.clone(),
+    };
+    let other =
+        first_responsive_alternative(probe_delay, others.len(), |place| probe_node(node_at(place)))
+            .await;
+    slow_nodes::mark_slow(endpoint);
+    other
+}
+
+/// Completes when `node` responds to a probe. Never completes if the node is unreachable, in which
+/// case the call itself fails too.
+async fn probe_node(node: Channel) {
+    let response = HealthClient::new(node).check(HealthCheckRequest::default()).await;
+    // An error response is also a sign of life. Only connection errors have a source.
+    if response.is_err_and(|status| status.source().is_some()) {
+        pending::<()>().await;
+    }
+}
+
+/// Implements `until_silent`. `probe_node` probes a node by index: 0 is the node that has the call,
+/// followed by the others.
+async fn first_responsive_alternative<F: Future<Output = ()>>(
+    probe_delay: Duration,
+    others: usize,
+    probe: impl Fn(usize) -> F,
+) -> usize {
+    if others == 0 {
+        return pending().await;
+    }
+    let mut pause = probe_delay;
+    loop {
+        sleep(pause).await;
+        pause = PROBE_INTERVAL;
+        let mut own = pin!(probe(0));
+        if timeout(PROBE_TIMEOUT, &mut own).await.is_ok() {
+            continue;
+        }
+        let place = |place: usize| {
+            let alive = probe(place);
+            async move {
+                alive.await;
+                place - 1
+            }
+        };
+        let mut first: FuturesUnordered<_> = (1..=others).map(place).collect();
+        tokio::select! {
+            biased;
+            () = own => {}
+            Some(other) = first.next() => return other,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::Instant;
+
+    use super::*;
+
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    #[tokio::test(start_paused = true)]
+    async fn unresponsive_node_loses_call_to_first_live_node() {
+        let started = Instant::now();
+        // The next node hangs too.
+        let probe = |place| async move {
+            match place {
+                2 => sleep(Duration::from_millis(80)).await,
+                3 => sleep(Duration::from_millis(20)).await,
+                _ => pending().await,
+            }
+        };
+        assert_eq!(first_responsive_alternative(PROBE_DELAY, 3, probe).await, 2);
+        assert!(started.elapsed() < Duration::from_millis(500), "{:?}", started.elapsed());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn node_that_hangs_later_loses_call_within_one_second() {
+        let started = Instant::now();
+        // The node answers the first probe.
+        let probe = |place: usize| async move {
+            if place == 0 && started.elapsed() > 2 * PROBE_DELAY {
+                pending::<()>().await;
+            }
+        };
+        assert_eq!(first_responsive_alternative(PROBE_DELAY, 1, probe).await, 0);
+        assert!(
+            started.elapsed() < PROBE_DELAY + Duration::from_secs(1),
+            "{:?}",
+            started.elapsed()
+        );
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn busy_node_keeps_its_call() {
+        let probe = |place| async move { assert_eq!(place, 0, "no other node is probed") };
+        assert!(
+            timeout(MINUTE, first_responsive_alternative(PROBE_DELAY, 3, probe)).await.is_err()
+        );
+        // Over a slow link all probes are slow, and the current node was probed first.
+        let is_far = |_| sleep(Duration::from_millis(900));
+        assert!(
+            timeout(MINUTE, first_responsive_alternative(PROBE_DELAY, 3, is_far)).await.is_err()
+        );
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn last_node_keeps_its_call() {
+        assert!(
+            timeout(MINUTE, first_responsive_alternative(PROBE_DELAY, 0, |_| pending()))
+                .await
+                .is_err()
+        );
+    }
+}

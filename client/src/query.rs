@@ -1,0 +1,109 @@
+//! Read-only queries, each mapped to its gRPC method.
+
+use proto::api::v1 as api;
+use proto::api::v1::history_client::HistoryClient;
+use proto::api::v1::identities_client::IdentitiesClient;
+use proto::api::v1::reads_client::ReadsClient;
+use proto::api::v1::seat_client::SeatClient;
+use proto::api::v1::sign_in_client::SignInClient;
+use tonic::transport::Channel;
+
+use super::bearer::on_behalf_of;
+use super::{ANSWER_BYTES_MAX, Bearer, Client, ClientError};
+
+/// A read-only query.
+pub trait Question {
+    /// The response type.
+    type Answer;
+
+    /// Sends the query to each node in turn, on behalf of `owner` if given.
+    fn put(
+        self,
+        client: &Client,
+        owner: Option<&Bearer>,
+    ) -> impl Future<Output = Result<Self::Answer, ClientError>> + Send;
+}
+
+impl Client {
+    /// Sends a query to each node in turn until one returns a current response, like
+    /// [`read_fresh`](Self::read_fresh). For a response type without freshness, the first response
+    /// is returned.
+    pub async fn ask<Q: Question>(&self, query: Q) -> Result<Q::Answer, ClientError> {
+        query.put(self, None).await
+    }
+
+    /// Like [`ask`](Self::ask), on behalf of the owner of a key or session.
+    #[doc(alias = "query_as")]
+    pub async fn ask_for<Q: Question>(
+        &self,
+        owner: &Bearer,
+        query: Q,
+    ) -> Result<Q::Answer, ClientError> {
+        query.put(self, Some(owner)).await
+    }
+}
+
+macro_rules! questions {
+    ($($client:ident, $read:ident { $($method:ident($question:ident) -> $answer:ident,)+ })+) => {
+        $($(impl Question for api::$question {
+            type Answer = api::$answer;
+
+            async fn put(
+                self,
+                client: &Client,
+                owner: Option<&Bearer>,
+            ) -> Result<Self::Answer, ClientError> {
+                let ask = |channel: Channel| {
+                    let node = $client::new(channel);
+                    let request = on_behalf_of(owner, self.clone());
+                    async move {
+                        node.max_decoding_message_size(ANSWER_BYTES_MAX).$method(request).await
+                    }
+                };
+                client.$read(ask).await
+            }
+        })+)+
+    };
+}
+
+questions! {
+    ReadsClient, read_fresh {
+        explain_contact(ExplainContactRequest) -> ExplainContactResponse,
+        get_agent(GetAgentRequest) -> GetAgentResponse,
+        get_cluster(GetClusterRequest) -> GetClusterResponse,
+        get_contact(GetContactRequest) -> GetContactResponse,
+        get_drill(GetDrillRequest) -> GetDrillResponse,
+        get_report(GetReportRequest) -> GetReportResponse,
+        get_site_impact(GetSiteImpactRequest) -> GetSiteImpactResponse,
+        list_agent_states(ListAgentStatesRequest) -> ListAgentStatesResponse,
+        list_agents(ListAgentsRequest) -> ListAgentsResponse,
+        list_audit(ListAuditRequest) -> ListAuditResponse,
+        list_contacts(ListContactsRequest) -> ListContactsResponse,
+        list_drills(ListDrillsRequest) -> ListDrillsResponse,
+        list_erasures(ListErasuresRequest) -> ListErasuresResponse,
+        list_queues(ListQueuesRequest) -> ListQueuesResponse,
+        list_records(ListRecordsRequest) -> ListRecordsResponse,
+        list_webhooks(ListWebhooksRequest) -> ListWebhooksResponse,
+        preview(PreviewRequest) -> PreviewResponse,
+    }
+    IdentitiesClient, read_fresh {
+        list(ListIdentitiesRequest) -> ListIdentitiesResponse,
+    }
+    ReadsClient, read {
+        get_rules(GetRulesRequest) -> GetRulesResponse,
+    }
+    HistoryClient, read {
+        get_screen(GetScreenRequest) -> GetScreenResponse,
+    }
+    SeatClient, read {
+        get_card(GetCardRequest) -> Card,
+        get_day(GetDayRequest) -> Day,
+        get_names(GetNamesRequest) -> Names,
+        get_returned(GetReturnedRequest) -> Returned,
+        list_targets(ListTargetsRequest) -> Targets,
+    }
+    SignInClient, read {
+        get_person(GetPersonRequest) -> Person,
+        get_provider(GetProviderRequest) -> GetProviderResponse,
+    }
+}

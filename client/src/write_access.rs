@@ -1,0 +1,45 @@
+//! Write access (elevation), which a console requests before making changes.
+
+use acd::codec::reply_to_stored;
+use acd::command::OperationsCommand;
+use acd::ids::Seq;
+use acd::time::Millis;
+use proto::stored::v1 as stored;
+use stored::reply::Reply;
+use tonic::Code;
+
+use super::{Client, ClientError};
+
+impl Client {
+    /// Requests write access for this principal, for between 1 minute and 8 hours. Pass the result
+    /// to [`under`](Self::under) to get a client that uses it.
+    pub async fn elevate(
+        &self,
+        duration: Millis,
+        reason: &str,
+    ) -> Result<stored::Elevation, ClientError> {
+        let elevate = OperationsCommand::Elevate { duration }.into();
+        let committed = self.administer(&elevate, Some(reason)).await?;
+        match reply_to_stored(&committed.reply).reply {
+            Some(Reply::Elevated(elevation)) => Ok(elevation),
+            _ => {
+                let message =
+                    "the command was applied, but the reply contains no write access grant"
+                        .to_owned();
+                Err(ClientError::Failed { code: Code::Internal, message })
+            }
+        }
+    }
+
+    /// Drops write access early. An elevation that has already ended is rejected as `unknown`.
+    pub async fn drop_elevation(&self, number: u64) -> Result<(), ClientError> {
+        let step_down = OperationsCommand::StepDown { elevation: Seq(number) }.into();
+        self.administer(&step_down, None).await.map(drop)
+    }
+
+    /// Former name of [`Self::drop_elevation`].
+    #[deprecated(since = "0.1.5", note = "renamed to `drop_elevation`")]
+    pub async fn step_down(&self, number: u64) -> Result<(), ClientError> {
+        self.drop_elevation(number).await
+    }
+}

@@ -1,0 +1,91 @@
+//! Outbound calls by agents. Once the agent's phone is up, they proceed like callbacks.
+
+use std::sync::Arc;
+
+use proto::stored::v1 as stored;
+
+use super::customer::Customer;
+use super::leg::{AcceptStage, Leg, LegStage};
+use super::{Arrival, Call, CallAction, CallContext, CallKind};
+use crate::ari::cause::BUSY;
+use crate::ari::{Channel, Request};
+use crate::numbers::{is_callback_number, is_dialable};
+
+/// How an agent started an outbound call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum OutboundOrigin {
+    /// From the desktop: the agent's phone rings first.
+    Desktop,
+    /// By dialling the number on the phone.
+    Phone,
+}
+
+impl Call {
+    /// Creates an outbound call started from the desktop.
+    pub fn desktop_outbound(shared: Arc<CallContext>, contact: &str) -> Self {
+        let mut call = Self::restore_callback(shared, contact);
+        call.kind = CallKind::Outbound(OutboundOrigin::Desktop);
+        call
+    }
+
+    /// Creates an outbound call dialled on an agent's phone, which hears ringback until the
+    /// customer answers.
+    pub fn phone_outbound(
+        shared: Arc<CallContext>,
+        line: &Channel,
+        agent: &str,
+        queue: &str,
+        number: &str,
+    ) -> Self {
+        let mut call = Self::desktop_outbound(shared, &line.id);
+        call.kind = CallKind::Outbound(OutboundOrigin::Phone);
+        let (queue, number) = (queue.to_owned(), number.to_owned());
+        call.arrival = Arrival { queue, number, ..Arrival::default() };
+        call.actions.push(CallAction::OwnChannel(line.id.clone()));
+        // Have Asterisk leave the phone's transfers to the connector, as on channels that the
+        // connector creates.
+        call.request(Request::set_variable(&line.id, "PJSIP_TRANSFER_HANDLING()", "ari-only"));
+        let endpoint = line.phone().unwrap_or_default().to_owned();
+        let leg = Leg { endpoint, ..Leg::new(0, agent, &line.id) };
+        call.standby_leg =
+            Some(Leg { acceptance: AcceptStage::Confirmed, stage: LegStage::Dialling, ..leg });
+        call
+    }
+
+    /// Ends an outbound call that the cluster rejected or did not respond to. In the latter case
+    /// the cluster may still have the contact.
+    pub fn on_outbound_rejected(&mut self) {
+        if let Some(phone) = self.standby_leg.take() {
+            self.hang_up_leg(phone, BUSY);
+        }
+        self.kind = CallKind::Inbound;
+        self.report_hang_up();
+    }
+
+    /// Returns whether the dialling phone hung up before the customer was called.
+    pub(super) fn is_outbound_abandoned(&self) -> bool {
+        let is_waited_for = self.leg.is_some() || self.standby_leg.is_some();
+        self.kind == CallKind::Outbound(OutboundOrigin::Phone)
+            && self.customer == Customer::Absent
+            && !is_waited_for
+    }
+
+    /// Returns whether `number` may be dialled. Callbacks are more restricted than outbound calls,
+    /// since caller ID can be spoofed.
+    pub(super) fn can_dial(&self, number: &str) -> bool {
+        match self.kind {
+            CallKind::Outbound(_) => is_dialable(number),
+            _ => is_callback_number(number),
+        }
+    }
+}
+
+/// Returns the Q.850 cause that shows a failure on the dialling phone.
+pub(super) fn hang_up_cause(why: stored::BridgeFailure) -> u32 {
+    match why {
+        stored::BridgeFailure::CustomerBusy => BUSY,
+        stored::BridgeFailure::CustomerWrongNumber => 1,
+        stored::BridgeFailure::CustomerNoAnswer => 19,
+        _ => 34,
+    }
+}

@@ -1,0 +1,108 @@
+//! Monitoring and playback by phone. The requester waits until the connector reports to the cluster
+//! whether their phone rings.
+
+use proto::stored::v1 as stored;
+use proto::stored::v1::contact_command::{Command, ListenerCalled};
+
+use crate::ari::LISTENER;
+use crate::ari::cause::BUSY;
+
+/// A user who has asked to listen to a contact or its recording.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListenRequester {
+    contact: String,
+    phone: stored::Phone,
+    /// Whether the phone is on another site's PBX.
+    is_remote: bool,
+    awaited_report: PhoneReport,
+}
+
+/// The phone status that may still need reporting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum PhoneReport {
+    /// Any outcome: the phone has not rung yet.
+    Any,
+    /// Only busy: the phone rings at another site, whose connector may still find it in use.
+    Busy,
+    Nothing,
+}
+
+impl ListenRequester {
+    /// Creates the listener state for a connector at the site `city`.
+    pub fn new(contact: &str, phone: stored::Phone, site: &str) -> Self {
+        let is_remote = phone.site != site && !phone.name.starts_with('+');
+        Self { contact: contact.to_owned(), phone, is_remote, awaited_report: PhoneReport::Any }
+    }
+
+    /// Returns the variables for the channel to the listener's phone, which displays `shown`.
+    pub fn variables(&self, shown: String) -> Vec<(&'static str, String)> {
+        let header = ("PJSIP_HEADER(add,X-QC-Token)", LISTENER.to_owned());
+        let header = Some(header).filter(|_| self.is_remote);
+        [("CONNECTEDLINE(all)", shown)].into_iter().chain(header).collect()
+    }
+
+    /// Handles the phone ringing and returns the report to submit. Returns `None` if an outcome was
+    /// already reported, or if the phone is at another site, where the call may still be rejected
+    /// and success needs no report.
+    pub fn on_ringing(&mut self) -> Option<Command> {
+        if !self.is_remote {
+            return self.report(stored::ListenerPhone::Rings);
+        }
+        if self.awaited_report == PhoneReport::Any {
+            self.awaited_report = PhoneReport::Busy;
+        }
+        None
+    }
+
+    /// Returns the command that reports `outcome`, or `None` if an outcome was already reported.
+    pub fn report(&mut self, outcome: stored::ListenerPhone) -> Option<Command> {
+        if std::mem::replace(&mut self.awaited_report, PhoneReport::Nothing) == PhoneReport::Nothing
+        {
+            return None;
+        }
+        let (contact, phone) = (self.contact.clone(), Some(self.phone.clone()));
+        Some(Command::ListenerCalled(ListenerCalled { contact, phone, outcome: outcome.into() }))
+    }
+
+    /// Handles the end of the phone's channel. Returns the failure to report, or `None` if the
+    /// phone rang.
+    pub fn on_channel_ended(&mut self, cause: u32) -> Option<Command> {
+        match (cause, self.awaited_report) {
+            (BUSY, _) => self.report(stored::ListenerPhone::Busy),
+            (_, PhoneReport::Any) => self.report(stored::ListenerPhone::Unreachable),
+            _ => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ari::cause::NORMAL;
+
+    #[test]
+    fn remote_phone_may_report_busy_after_ringing() {
+        let requester = |site: &str| {
+            let phone = stored::Phone { name: "lena".into(), site: site.into() };
+            ListenRequester::new("pbx1-1.0", phone, "kyiv")
+        };
+        let outcome_of = |command: Option<Command>| match command {
+            Some(Command::ListenerCalled(called)) => Some(called.outcome()),
+            _ => None,
+        };
+        let (mut near, mut remote) = (requester("kyiv"), requester("lviv"));
+        assert_eq!(outcome_of(near.on_ringing()), Some(stored::ListenerPhone::Rings));
+        assert_eq!((near.on_channel_ended(BUSY), remote.on_ringing()), (None, None));
+        let mut reported = remote.clone();
+        assert_eq!(reported.on_channel_ended(NORMAL), None, "the phone has already rung");
+        assert_eq!(outcome_of(remote.on_channel_ended(BUSY)), Some(stored::ListenerPhone::Busy));
+        assert_eq!(
+            outcome_of(requester("lviv").on_channel_ended(NORMAL)),
+            Some(stored::ListenerPhone::Unreachable)
+        );
+        assert_eq!(
+            (near.variables(String::new()).len(), remote.variables(String::new()).len()),
+            (1, 2)
+        );
+    }
+}

@@ -1,0 +1,179 @@
+//! Feature codes and DTMF input from agents and callers: ready, break, rating.
+
+use std::time::Duration;
+
+use proto::stored::v1 as stored;
+use proto::stored::v1::ChoiceList;
+use proto::stored::v1::agent_command::{Command, NotReady};
+use proto::stored::v1::contact_command::{Command as ContactCommand, RecordCsat};
+use tokio::time::{Instant, timeout};
+
+use super::errands::BackgroundResult;
+use super::{Connector, Scheduled};
+use crate::ari::cause::BUSY;
+use crate::ari::{Channel, Request};
+use crate::directory::{Directory, LoginKind};
+use crate::phone_agents::{Disposition, KeypadRequest, REQUEST_TIMEOUT};
+
+/// How long the channel stays up for the confirmation tone.
+const TONE_DURATION: Duration = Duration::from_millis(700);
+/// The confirmation tone.
+const CONFIRMATION_TONE: &str = "tone:440/400";
+
+/// The request behind an agent's feature code.
+enum FeatureCode {
+    Resolved(KeypadRequest),
+    /// A break, with its code and the fallback reason from `gateway.toml`.
+    Break(String, Option<String>),
+    /// The end of wrap-up, with a disposition code.
+    EndWrapUp(String),
+}
+
+impl FeatureCode {
+    /// Resolves the code. Returns `None` if it is not defined.
+    async fn resolve(self, directory: &Directory) -> Option<KeypadRequest> {
+        let choices = |list, key: String| async move {
+            let found = directory.codes_for_key(list, &key).await;
+            let found = found.inspect_err(|error| tracing::warn!(%error, key, "failed to look up the dialled reason or disposition code"));
+            found.unwrap_or_default()
+        };
+        match self {
+            Self::Resolved(request) => Some(request),
+            Self::Break(key, own) => {
+                let found = choices(ChoiceList::Breaks, key).await.into_iter().next();
+                let reason = found.map(|choice| choice.id).or(own);
+                Some(KeypadRequest::Break(reason.unwrap_or_else(|| "break".to_owned())))
+            }
+            Self::EndWrapUp(key) => {
+                let found = choices(ChoiceList::Dispositions, key).await.into_iter();
+                let found =
+                    found.map(|stored::Choice { id, queues, .. }| Disposition { id, queues });
+                let found: Vec<_> = found.collect();
+                (!found.is_empty()).then_some(KeypadRequest::EndWrapUp(found))
+            }
+        }
+    }
+}
+
+impl Connector {
+    /// Handles a feature code from an agent's phone: `Stasis(quorumcall,duty,VERB,PHONE[,KEY])`.
+    pub(super) fn on_feature_code(&mut self, args: &[String], channel: &Channel) {
+        if !self.unowned.feature_codes.insert(channel.id.clone()) {
+            return; // Already found by reconciliation.
+        }
+        let key = args.get(3).cloned().unwrap_or_default();
+        let request = match args.get(1).map(String::as_str) {
+            Some("ready") => FeatureCode::Resolved(KeypadRequest::Ready),
+            Some("pause") => {
+                let own = self.context.config.breaks.get(&key).cloned();
+                FeatureCode::Break(key.clone(), own)
+            }
+            Some("done") if key.is_empty() => {
+                FeatureCode::Resolved(KeypadRequest::EndWrapUp(Vec::new()))
+            }
+            Some("done") => FeatureCode::EndWrapUp(key.clone()),
+            Some("out") => FeatureCode::Resolved(KeypadRequest::LogOut),
+            verb => {
+                tracing::error!(
+                    verb,
+                    "unknown key action in the dial plan; expected ready, pause, done or out"
+                );
+                return self.request(Request::hang_up(&channel.id, BUSY));
+            }
+        };
+        let phone = args.get(2).filter(|phone| !phone.is_empty()).cloned();
+        let Some(phone) = phone.or_else(|| channel.phone().map(str::to_owned)) else {
+            return self.request(Request::hang_up(&channel.id, BUSY));
+        };
+        // When hot-desking, agents identify themselves by the name of their own phone on the
+        // roster.
+        let is_ready = matches!(request, FeatureCode::Resolved(KeypadRequest::Ready));
+        let own = Some(key).filter(|own| is_ready && !own.is_empty());
+        let (cluster, line) = (self.cluster.clone(), channel.id.clone());
+        let site = self.context.config.site.as_str().to_owned();
+        let is_here = self.phones.agents.agent_at(&phone).is_some();
+        let occupant = self.agent_of(&phone);
+        let found = async move {
+            let directory = &cluster.directory;
+            let agent = match own {
+                Some(own) => directory.hot_desking_agent(&own, &site).await,
+                None => occupant.await,
+            };
+            let agent = agent
+                .inspect_err(|error| tracing::warn!(%error, "failed to look up the phone's agent"));
+            let (agent, request) = (agent.ok()??, request.resolve(directory).await?);
+            if let KeypadRequest::Break(reason) = &request
+                && !is_here
+            {
+                // A break keeps an open desktop session. Only logging in on the phone alone
+                // replaces it.
+                let login = directory.login_kind(&agent).await;
+                let login = login.inspect_err(
+                    |error| tracing::warn!(%error, "failed to look up the agent's session"),
+                );
+                if let LoginKind::Desktop(epoch) = login.ok()?? {
+                    let not_ready = NotReady { agent, epoch, reason: reason.clone() };
+                    let done = cluster.submit(Command::NotReady(not_ready)).await;
+                    let done = done.inspect_err(
+                        |error| tracing::warn!(%error, "failed to start the agent's break"),
+                    );
+                    return Some(BackgroundResult::FeatureCodeOutcome {
+                        line,
+                        succeeded: done.is_ok(),
+                    });
+                }
+            }
+            Some(BackgroundResult::FeatureCode { agent, phone, line: Some(line), request })
+        };
+        let refused =
+            BackgroundResult::FeatureCodeOutcome { line: channel.id.clone(), succeeded: false };
+        self.spawn_request(async move {
+            let found = timeout(REQUEST_TIMEOUT, found).await.ok().flatten();
+            Some(found.unwrap_or(refused))
+        });
+    }
+
+    /// Executes a feature code once the agent is known.
+    pub(super) fn execute_feature_code(
+        &mut self,
+        agent: &str,
+        phone: String,
+        line: Option<String>,
+        request: KeypadRequest,
+    ) {
+        let site = self.context.config.site.as_str().to_owned();
+        let phone = stored::Phone { name: phone, site };
+        let is_taken = self.phones.agents.submit(agent, phone, request, line.clone());
+        if let Some(line) = line.filter(|_| !is_taken) {
+            self.answer_feature_code(line, false);
+        }
+    }
+
+    /// Confirms a feature code with a tone, or rejects it with busy.
+    pub(super) fn answer_feature_code(&mut self, line: String, is_done: bool) {
+        if !self.unowned.feature_codes.contains(&line) {
+            return; // The phone has hung up.
+        }
+        if !is_done {
+            return self.request(Request::hang_up(&line, BUSY));
+        }
+        self.request(Request::answer(&line));
+        self.request(Request::play(
+            &line,
+            &format!("qc-key-{line}"),
+            &[CONFIRMATION_TONE.to_owned()],
+        ));
+        self.timeline.schedule(Instant::now() + TONE_DURATION, Scheduled::HangUp(line));
+    }
+
+    /// Handles a customer's rating from 1 (worst) to 5 (best):
+    /// `Stasis(quorumcall,csat,CONTACT,KEY)`.
+    pub(super) fn on_csat_rating(&mut self, args: &[String], channel: &Channel) {
+        let key = args.get(2).and_then(|key| key.parse::<u32>().ok());
+        if let (Some(contact), Some(key @ 1..=5)) = (args.get(1), key) {
+            let (contact, score) = (contact.clone(), (key - 1) * 25);
+            self.submit(ContactCommand::RecordCsat(RecordCsat { contact, score }));
+        }
+        self.request(Request::return_to_dialplan(&channel.id));
+    }
+}

@@ -1,0 +1,221 @@
+//! Recovers customers whose agent's channel ended while no connector was running.
+//!
+//! Usually the agent hung up and the conversation is over. But the agent may have consulted a
+//! colleague, and the phone may have asked Asterisk for an attended transfer
+//! ([`super::transfers`]). To complete it, Asterisk puts a channel of its own into the application
+//! after half a second. Without a connector this fails (`stasis_app_exec` in `res/res_stasis.c`),
+//! and both of the phone's channels are hung up.
+//!
+//! Asterisk does not remember whom the agent called. While the phone has a second call, its target
+//! is therefore stored in a variable on the customer's channel, so that the next connector can
+//! complete the transfer.
+
+use std::collections::HashSet;
+
+use proto::api::v1::ContactStatus;
+use proto::stored::v1::transfer_target::Target;
+
+use super::Connector;
+use super::errands::BackgroundResult;
+use crate::ari::{Channel, Request, is_customer_channel, phone_of};
+use crate::call::{Call, Inventory};
+
+/// The variable on the customer's channel. `7,202,borys` means that the agent of offer 7 dialled
+/// 202 and the phone `borys` answered. The last two fields are empty if the second call was
+/// inbound.
+const SECOND_CALL_VARIABLE: &str = "QC_ASKED";
+/// The Asterisk variable that holds the peer of a dialled call.
+const DIALLED_PEER_VARIABLE: &str = "DIALEDPEERNAME";
+/// The application that Asterisk shows on a called phone's channel.
+const DIALLED_APPLICATION: &str = "AppDial";
+
+/// A second call on an agent's phone, besides the one with the customer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct SecondCall {
+    /// The dialled number.
+    to: String,
+    /// The phone or trunk that answered.
+    answered_by: Option<String>,
+}
+
+impl SecondCall {
+    /// Parses the variable. Returns `None` if the agent of this offer had no second call.
+    fn parse(saved: &str, token: u64) -> Option<Self> {
+        let (of, call) = saved.split_once(',')?;
+        let (to, answered_by) = call.split_once(',').filter(|_| of == token.to_string())?;
+        let answered_by =
+            Some(answered_by.to_owned()).filter(|answered_by| !answered_by.is_empty());
+        Some(Self { to: to.to_owned(), answered_by })
+    }
+}
+
+/// What to do with a customer whose agent's channel ended unobserved.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum OrphanAction {
+    /// The conversation is over, or the phone has yet to ring.
+    End,
+    /// The customer was on hold, and returns to this queue.
+    Requeue(String),
+    /// The agent was transferring the customer. The queue is the fallback.
+    Transfer(SecondCall, String),
+}
+
+impl OrphanAction {
+    fn new(live: Option<ContactStatus>, token: u64, saved: Option<&str>) -> Self {
+        let has_customer = |live: &ContactStatus| {
+            let is_live = matches!(live.stage.as_str(), "connected" | "held");
+            is_live && live.with.as_ref().is_some_and(|with| with.token == token)
+        };
+        let Some(live) = live.filter(has_customer) else { return Self::End };
+        match saved.and_then(|saved| SecondCall::parse(saved, token)) {
+            Some(second) => Self::Transfer(second, live.queue),
+            None if live.stage == "held" => Self::Requeue(live.queue),
+            None => Self::End,
+        }
+    }
+}
+
+impl Connector {
+    /// Returns the customer's call if `line` is a second call on its agent's phone.
+    fn primary_call_for(&self, line: &Channel) -> Option<&Call> {
+        let phone = line.phone().filter(|_| !is_customer_channel(line))?;
+        let is_at =
+            |call: &&Call| call.agent_phone() == Some(phone) && !call.owns_channel(&line.id);
+        self.calls.values().find(is_at)
+    }
+
+    /// Records a phone's answered second call, if its agent has a customer.
+    pub(super) fn record_second_call(&mut self, line: &Channel) {
+        let Some(call) = self.primary_call_for(line) else { return };
+        let (Some(customer), Some((agent, token))) = (call.line(), call.agent()) else { return };
+        // After a restart, a trunk to another site is indistinguishable from a phone.
+        let (agent, there) = (agent.to_owned(), self.agent_of(line.phone().unwrap_or_default()));
+        let was_called = line.dialplan.app_name == DIALLED_APPLICATION;
+        let to = if was_called { String::new() } else { line.dialplan.exten.clone() };
+        let answered_by =
+            self.read_variable(&line.id, Request::get_variable(&line.id, DIALLED_PEER_VARIABLE));
+        let line = line.id.clone();
+        self.spawn_request(async move {
+            if there.await.ok().flatten() != Some(agent) {
+                return None;
+            }
+            let answered_by = answered_by.await.unwrap_or_default();
+            let saved = format!("{token},{to},{}", phone_of(&answered_by).unwrap_or_default());
+            Some(BackgroundResult::SecondCall { line, customer, saved })
+        });
+    }
+
+    /// Stores the second call's target once it is known, unless that call has already ended.
+    pub(super) fn store_second_call_target(&mut self, line: &str, customer: &str, saved: &str) {
+        if self.phones.other_calls.has_channel(line) || self.owners.get(line).is_some() {
+            self.request(Request::set_variable(customer, SECOND_CALL_VARIABLE, saved));
+        }
+    }
+
+    /// Clears the stored second call when its channel ends, since the agent may return to the
+    /// customer.
+    pub(super) fn clear_second_call(&mut self, line: &Channel) {
+        if let Some(customer) = self.primary_call_for(line).and_then(Call::line) {
+            self.request(Request::set_variable(&customer, SECOND_CALL_VARIABLE, ""));
+        }
+    }
+
+    /// Clears the stored second calls that ended unobserved.
+    pub(super) fn clear_ended_second_calls(&mut self, there: &Inventory) {
+        let others = there.channels.values().filter(|line| !is_customer_channel(line));
+        let phones: HashSet<&str> = others.filter_map(Channel::phone).collect();
+        let has_one = |call: &&Call| call.agent_phone().is_some_and(|at| !phones.contains(at));
+        let customers: Vec<_> =
+            self.calls.values().filter(has_one).filter_map(Call::line).collect();
+        for customer in customers {
+            self.request(Request::set_variable(&customer, SECOND_CALL_VARIABLE, ""));
+        }
+    }
+
+    /// Looks up what to do with a customer whose agent has no channel.
+    pub(super) fn look_up_agentless_handling(&mut self, contact: &str, token: u64) {
+        let line = self.calls.get(contact).and_then(Call::line);
+        let saved = line.map(|line| {
+            self.read_variable(&line, Request::get_variable(&line, SECOND_CALL_VARIABLE))
+        });
+        let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
+        self.spawn_request(async move {
+            // If the lookup fails, assume that the agent hung up.
+            let live = directory.contact(&contact, true).await.unwrap_or_default();
+            let saved = match saved {
+                Some(saved) => saved.await,
+                None => None,
+            };
+            let action = OrphanAction::new(live, token, saved.as_deref());
+            Some(BackgroundResult::Orphan { contact, token, action })
+        });
+    }
+
+    pub(super) fn recover_orphan(
+        &mut self,
+        contact: String,
+        token: u64,
+        orphan_action: OrphanAction,
+    ) {
+        let to = match orphan_action {
+            OrphanAction::End => None,
+            OrphanAction::Requeue(queue) => Some(Target::Queue(queue)),
+            OrphanAction::Transfer(SecondCall { to, answered_by }, queue) => {
+                let found = self.resolve_target(&to, answered_by);
+                return self.spawn_request(async move {
+                    // Fall back to the queue rather than risk an unintended external transfer.
+                    let to = found.await.ok().flatten().or(Some(Target::Queue(queue)));
+                    Some(BackgroundResult::TransferTarget { contact, token, to })
+                });
+            }
+        };
+        self.with_call(&contact, |call| call.on_agentless_customer(token, to));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::stored::v1 as stored;
+
+    use super::*;
+
+    #[test]
+    fn customer_without_agent_is_transferred_or_requeued() {
+        let orphan_action = |stage: &str, token: u64, saved: Option<&str>| {
+            let with = Some(stored::Engagement { token: 7, ..Default::default() });
+            let (queue, stage) = ("sales".into(), stage.into());
+            OrphanAction::new(
+                Some(ContactStatus { queue, stage, with, ..Default::default() }),
+                token,
+                saved,
+            )
+        };
+        assert_eq!(orphan_action("connected", 7, None), OrphanAction::End, "the agent has hung up");
+        assert_eq!(orphan_action("held", 7, Some("")), OrphanAction::Requeue("sales".into()));
+        let second = |to: &str, answered_by: Option<&str>| {
+            let second = SecondCall { to: to.into(), answered_by: answered_by.map(str::to_owned) };
+            OrphanAction::Transfer(second, "sales".into())
+        };
+        assert_eq!(
+            orphan_action("connected", 7, Some("7,202,borys")),
+            second("202", Some("borys"))
+        );
+        assert_eq!(orphan_action("held", 7, Some("7,600,")), second("600", None));
+        assert_eq!(
+            orphan_action("connected", 7, Some("6,202,borys")),
+            OrphanAction::End,
+            "it was an earlier agent who hung up"
+        );
+        assert_eq!(
+            orphan_action("held", 6, None),
+            OrphanAction::End,
+            "another agent has the customer"
+        );
+        assert_eq!(
+            orphan_action("offered", 7, None),
+            OrphanAction::End,
+            "the phone has not rung yet"
+        );
+        assert_eq!(OrphanAction::new(None, 7, None), OrphanAction::End);
+    }
+}

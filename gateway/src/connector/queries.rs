@@ -1,0 +1,126 @@
+//! Awaitable queries to Asterisk: whether a phone or number exists, and the values of variables.
+
+use std::collections::HashMap;
+
+use serde_json::Value;
+use tokio::sync::oneshot;
+
+use super::Connector;
+use crate::ari::Request;
+
+/// The pending queries.
+#[derive(Debug, Default)]
+pub(super) struct PendingQueries {
+    /// Response senders, by request number.
+    open: HashMap<u64, oneshot::Sender<QueryResponse>>,
+}
+
+/// The response to a query.
+#[derive(Debug)]
+struct QueryResponse {
+    is_found: bool,
+    /// The value of a variable.
+    value: Option<String>,
+}
+
+impl QueryResponse {
+    fn is_true(&self) -> bool {
+        self.is_found && self.value.as_deref() != Some("0")
+    }
+}
+
+impl PendingQueries {
+    /// Returns a future for the response to request `number`, which yields `None` if there will be
+    /// no response.
+    fn register(
+        &mut self,
+        number: u64,
+    ) -> impl Future<Output = Option<QueryResponse>> + Send + use<> {
+        let (tells, receiver) = oneshot::channel();
+        self.open.insert(number, tells);
+        async move { receiver.await.ok() }
+    }
+
+    /// Delivers a response to its pending query. Returns `false` if there is no such query.
+    pub fn deliver(&mut self, number: u64, status: u16, body: &str) -> bool {
+        let Some(sender) = self.open.remove(&number) else { return false };
+        let response: Value = serde_json::from_str(body).unwrap_or_default();
+        let value = response["value"].as_str().map(str::to_owned);
+        // The receiver may have been dropped.
+        let _ = sender.send(QueryResponse { is_found: status == 200, value });
+        true
+    }
+
+    /// Cancels the pending queries, which will not be answered after a reconnection.
+    pub fn on_asterisk_lost(&mut self) {
+        self.open.clear();
+    }
+}
+
+impl Connector {
+    /// Queries whether something exists in Asterisk. No response counts as `false`.
+    pub(super) fn query_exists(
+        &mut self,
+        about: &str,
+        request: Request,
+    ) -> impl Future<Output = bool> + Send + use<> {
+        let answer = self.query_bool(about, request);
+        async move { answer.await.unwrap_or(false) }
+    }
+
+    /// Sends a yes-or-no query. Yields `None` if the connection is lost first.
+    pub(super) fn query_bool(
+        &mut self,
+        about: &str,
+        request: Request,
+    ) -> impl Future<Output = Option<bool>> + Send + use<> {
+        let response = self.query_asterisk(about, request);
+        async move { Some(response.await?.is_true()) }
+    }
+
+    /// Reads a variable. Yields `None` if it is empty or the connection is lost first.
+    pub(super) fn read_variable(
+        &mut self,
+        about: &str,
+        request: Request,
+    ) -> impl Future<Output = Option<String>> + Send + use<> {
+        let response = self.query_asterisk(about, request);
+        async move { response.await?.value.filter(|value| !value.is_empty()) }
+    }
+
+    fn query_asterisk(
+        &mut self,
+        about: &str,
+        request: Request,
+    ) -> impl Future<Output = Option<QueryResponse>> + Send + use<> {
+        let number = self.asterisk.link.request(about, request);
+        self.asterisk.queries.register(number)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn phone_or_number_exists_unless_asterisk_denies_it() {
+        for (status, body, has_it) in [
+            (200, r#"{"value":"1"}"#, true),
+            (200, r#"{"value":"0"}"#, false),
+            // The function is not loaded, so the result is unknown.
+            (200, r#"{"value":""}"#, true),
+            (200, r#"{"technology":"PJSIP","resource":"anna","state":"online"}"#, true),
+            (404, r#"{"message":"Endpoint not found"}"#, false),
+        ] {
+            let mut inquiries = PendingQueries::default();
+            let answer = inquiries.register(7);
+            assert!(inquiries.deliver(7, status, body));
+            assert_eq!(answer.await.map(|response| response.is_true()), Some(has_it), "{body}");
+        }
+        // A lost connection is not a negative response either.
+        let mut inquiries = PendingQueries::default();
+        let answer = inquiries.register(7);
+        inquiries.on_asterisk_lost();
+        assert!(answer.await.is_none());
+    }
+}

@@ -1,0 +1,174 @@
+//! Playback of recordings: rings the listener's phone and plays the parts in sequence.
+
+use std::collections::HashMap;
+
+use proto::stored::v1::ListenerPhone;
+use proto::stored::v1::contact_command::Command;
+use proto::stored::v1::contact_event::RecordingPlayed;
+
+use super::Connector;
+use super::errands::BackgroundResult;
+use crate::ari::cause::NORMAL;
+use crate::ari::{Channel, Request};
+use crate::call::ListenRequester;
+
+/// The channels used for playback.
+#[derive(Default)]
+pub(super) struct PlaybackChannels {
+    requests: HashMap<String, PlaybackRequest>,
+    /// The channel being created, by request number.
+    creating: HashMap<u64, String>,
+    id_counter: u32,
+}
+
+struct PlaybackRequest {
+    /// The recording to play. Empty once playback has started.
+    recording: String,
+    requester: ListenRequester,
+}
+
+impl PlaybackChannels {
+    /// Registers a playback and returns the id of its channel.
+    fn add(&mut self, started_at: u32, recording: String, requester: ListenRequester) -> String {
+        self.id_counter += 1;
+        // The start time keeps the id distinct from those of previous connectors.
+        let line = format!("qc-player-{started_at}-{}", self.id_counter);
+        self.requests.insert(line.clone(), PlaybackRequest { recording, requester });
+        line
+    }
+
+    pub fn contains(&self, line: &str) -> bool {
+        self.requests.contains_key(line)
+    }
+
+    /// Drops all playbacks after Asterisk was unreachable, since the end of a channel or of the
+    /// last part may have been missed.
+    pub fn on_asterisk_lost(&mut self) {
+        self.requests.clear();
+        self.creating.clear();
+    }
+}
+
+impl Connector {
+    /// Rings the phone of a user who has requested a recording.
+    pub(super) fn play_recording(&mut self, contact: &str, played: RecordingPlayed) {
+        let Some(phone) = played.phone else { return };
+        let config = &self.context.config;
+        let site = config.site.as_str();
+        let mut requester = ListenRequester::new(contact, phone.clone(), site);
+        if self.is_local_phone_busy(&phone) {
+            return self.submit_phone_report(requester.report(ListenerPhone::Busy));
+        }
+        let place = played.recording.strip_prefix(site).and_then(|rest| rest.strip_prefix(':'));
+        let endpoint = config.phones.endpoint(site, &phone.name, &phone.site);
+        let (Some(place), Some(endpoint)) = (place, endpoint) else {
+            let (phone, recording) = (phone.name, played.recording);
+            tracing::warn!(
+                phone,
+                recording,
+                "cannot play recording: it is not stored at this site, or there is no route to \
+                 the phone"
+            );
+            return self.submit_phone_report(requester.report(ListenerPhone::Unreachable));
+        };
+        let variables = requester.variables("Recording <0>".to_owned());
+        let line = self.unowned.playbacks.add(self.context.started_at, place.to_owned(), requester);
+        let application = config.asterisk.application.clone();
+        let request = Request::create(&line, &endpoint, &application, "player", None, &variables);
+        let number = self.asterisk.link.request(&line, request);
+        self.unowned.playbacks.creating.insert(number, line);
+    }
+
+    /// Handles the response to creating a playback channel, and reports a failure to the listener.
+    /// Returns `false` for any other response.
+    pub(super) fn on_player_response(&mut self, number: u64, status: u16) -> bool {
+        let Some(line) = self.unowned.playbacks.creating.remove(&number) else { return false };
+        if !(200..300).contains(&status)
+            && let Some(mut wanted) = self.unowned.playbacks.requests.remove(&line)
+        {
+            self.submit_phone_report(wanted.requester.report(ListenerPhone::Unreachable));
+        }
+        true
+    }
+
+    /// Handles a listener's phone starting to ring.
+    pub(super) fn on_player_ringing(&mut self, line: &str) {
+        let player = self.unowned.playbacks.requests.get_mut(line);
+        let report = player.and_then(|wanted| wanted.requester.on_ringing());
+        self.submit_phone_report(report);
+    }
+
+    /// Handles the end of a listener's channel.
+    pub(super) fn on_player_ended(&mut self, line: &str, cause: u32) {
+        let player = self.unowned.playbacks.requests.remove(line);
+        self.submit_phone_report(
+            player.and_then(|mut wanted| wanted.requester.on_channel_ended(cause)),
+        );
+    }
+
+    /// Submits the report on a listener's phone, if any.
+    pub(super) fn submit_phone_report(&mut self, report: Option<Command>) {
+        if let Some(report) = report {
+            self.submit(report);
+        }
+    }
+
+    /// Rings the phone once its channel exists.
+    pub(super) fn on_player_started(&mut self, channel: &Channel) {
+        let ring_for = self.context.config.phones.agent_ring_timeout;
+        self.request(match self.unowned.playbacks.contains(&channel.id) {
+            true => Request::dial(&channel.id, ring_for),
+            // The channel belonged to a previous connector.
+            false => Request::hang_up(&channel.id, NORMAL),
+        });
+    }
+
+    /// Looks up the recording's parts once the phone is answered.
+    pub(super) fn on_player_answered(&mut self, line: &str) {
+        let Some(wanted) = self.unowned.playbacks.requests.get_mut(line) else { return };
+        let place = std::mem::take(&mut wanted.recording);
+        if place.is_empty() {
+            return; // Duplicate event.
+        }
+        let (recordings, line) = (self.context.config.recordings.clone(), line.to_owned());
+        self.spawn_request(async move {
+            let found = tokio::task::spawn_blocking(move || recordings.parts(&place)).await;
+            Some(BackgroundResult::PlaybackParts { line, parts: found.unwrap_or_default() })
+        });
+    }
+
+    /// Plays the parts, and then ends the call.
+    pub(super) fn play_parts(&mut self, line: &str, parts: &[String]) {
+        if parts.is_empty() {
+            tracing::warn!(line, "the recording no longer exists");
+            return self.request(Request::hang_up(line, NORMAL));
+        }
+        let media: Vec<String> = parts.iter().map(|part| format!("recording:{part}")).collect();
+        self.request(Request::play(line, line, &media));
+    }
+
+    /// Hangs up after a playback, whose id is that of its channel.
+    pub(super) fn on_recording_played(&mut self, playback: &str) {
+        if self.unowned.playbacks.contains(playback) {
+            self.request(Request::hang_up(playback, NORMAL));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lost_asterisk_drops_playbacks_and_ids_stay_unique() {
+        let mut players = PlaybackChannels::default();
+        let add = |players: &mut PlaybackChannels| {
+            let requester = ListenRequester::new("pbx1-1.0", Default::default(), "kyiv");
+            players.add(1_000, "2026-12-21/pbx1-1.0".to_owned(), requester)
+        };
+        let line = add(&mut players);
+        players.on_asterisk_lost();
+        assert!(!players.contains(&line));
+        assert_ne!(add(&mut players), line);
+    }
+}

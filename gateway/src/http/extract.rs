@@ -1,0 +1,72 @@
+//! Parsing of request headers and bodies.
+
+use client::ApiKey;
+use http_body_util::{BodyExt, LengthLimitError, Limited};
+use hyper::StatusCode;
+use hyper::body::{Bytes, Incoming};
+use hyper::header::{AUTHORIZATION, HeaderMap};
+use jiff::Timestamp;
+use tokio::time::timeout;
+
+use super::limits;
+use super::problem::Problem;
+
+/// A byte-order mark, which some clients write before JSON. Parsers may ignore it (RFC 8259,
+/// section 8.1).
+const BOM: &[u8] = "\u{feff}".as_bytes();
+
+/// Returns a header's value, if present.
+pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, Problem> {
+    let text = headers.get(name).map(|value| value.to_str()).transpose();
+    text.map_err(|_| Problem::bad_request(format!("header {name} contains non-ASCII characters")))
+}
+
+/// Returns a request's bearer API key (RFC 6750).
+pub(super) fn api_key(headers: &HeaderMap) -> Result<ApiKey, Problem> {
+    let refused = |code, why| Problem::new(StatusCode::UNAUTHORIZED, code, why);
+    let Some(header) = headers.get(AUTHORIZATION) else {
+        return Err(refused("key-missing", "an API key is required: `Authorization: Bearer qc_…`"));
+    };
+    let bearer = header.to_str().ok().and_then(|header| header.split_once(' '));
+    let secret = bearer.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
+    let key = secret.and_then(|(_, secret)| ApiKey::parse(secret.trim()));
+    key.ok_or_else(|| refused("key-not-good", "malformed API key: API keys begin with qc_"))
+}
+
+/// Returns a request's idempotency key (draft-ietf-httpapi-idempotency-key-header), quoted or not.
+/// Requests with the same key count as one.
+pub(super) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
+    let key = text(headers, "idempotency-key")?.map(|key| key.trim().trim_matches('"'));
+    Ok(key.filter(|key| !key.is_empty()))
+}
+
+/// Parses a timestamp into log time.
+pub(super) fn parse_time(text: &str) -> Result<u64, Problem> {
+    let at = text.parse::<Timestamp>().map_err(|_| {
+        Problem::bad_request(format!(
+            "{text:?} is not a valid timestamp: use the format 2026-12-21T18:30:00Z"
+        ))
+    })?;
+    // Log time cannot represent times before 1970.
+    Ok(u64::try_from(at.as_millisecond()).unwrap_or(0))
+}
+
+pub(super) async fn read_body(body: Incoming) -> Result<Bytes, Problem> {
+    let whole = Limited::new(body, limits::BODY_BYTES_MAX).collect();
+    match timeout(limits::BODY_TIMEOUT, whole).await {
+        Ok(Ok(body)) => {
+            let body = body.to_bytes();
+            Ok(if body.starts_with(BOM) { body.slice(BOM.len()..) } else { body })
+        }
+        Ok(Err(error)) if error.is::<LengthLimitError>() => {
+            let why = format!("the request body must not exceed {} bytes", limits::BODY_BYTES_MAX);
+            Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "body-too-large", why))
+        }
+        Ok(Err(_)) => Err(Problem::bad_request("the request body is incomplete")),
+        Err(_) => Err(Problem::new(
+            StatusCode::REQUEST_TIMEOUT,
+            "bad-request",
+            "timed out reading the request body",
+        )),
+    }
+}

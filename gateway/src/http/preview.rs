@@ -1,0 +1,126 @@
+//! Previews of supervisor actions for the web app. A node runs the command on a copy of the state.
+
+use client::counters::AgentCounts;
+use hyper::Response;
+use proto::api::v1 as api;
+use proto::api::v1::answer::Answer;
+use proto::api::v1::preview_response::fate::State;
+use proto::api::v1::preview_response::{AgentFate, Fate, Newcomers, Staffing};
+use proto::stored::v1 as stored;
+use proto::stored::v1::any_command::Command as Group;
+use proto::stored::v1::config_command::{self, CloseQueue, EndMove, ReopenQueue};
+use proto::stored::v1::contact_command::{self, Move, Remove};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::administration::{wrap_config_command, wrap_contact_command};
+use super::centre::Wanted;
+use super::extract::parse_time;
+use super::problem::Problem;
+use super::request_context::RequestContext;
+use super::responses::{Body, ok};
+use super::supervision::{Grades, move_command};
+use super::views::{self, WhenClosed};
+
+/// A supervisor action to preview.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub(super) enum PreviewAction {
+    Move { contact: String, queue: String },
+    Remove { contact: String },
+    Close { queue: String, until: String, flush: bool },
+    Reopen { queue: String },
+    MoveAgent { agent: String, queues: Grades, home_site: String, for_ms: Option<u64> },
+    EndMove { agent: String },
+    SteerAgent { agent: String, state: Wanted },
+}
+
+impl PreviewAction {
+    fn into_command(self) -> Result<Group, Problem> {
+        let expected = None;
+        Ok(match self {
+            Self::Move { contact, queue: to } => {
+                wrap_contact_command(contact_command::Command::Move(Move { contact, to }))
+            }
+            Self::Remove { contact } => {
+                wrap_contact_command(contact_command::Command::Remove(Remove { contact }))
+            }
+            Self::Close { queue, until, flush } => {
+                let until_ms = parse_time(&until)?;
+                let close = CloseQueue { queue, until_ms, flush, expected };
+                wrap_config_command(config_command::Command::CloseQueue(close))
+            }
+            Self::Reopen { queue } => {
+                wrap_config_command(config_command::Command::ReopenQueue(ReopenQueue {
+                    queue,
+                    expected,
+                }))
+            }
+            Self::MoveAgent { agent, queues, home_site, for_ms } => {
+                wrap_config_command(move_command(agent, queues, Some(home_site), for_ms, expected))
+            }
+            Self::EndMove { agent } => {
+                wrap_config_command(config_command::Command::EndMove(EndMove { agent, expected }))
+            }
+            Self::SteerAgent { agent, state } => {
+                // The reason does not affect the preview.
+                let command = Some(state.command(agent, "?".to_owned()));
+                Group::Agent(stored::AgentCommand { command })
+            }
+        })
+    }
+}
+
+impl RequestContext {
+    /// Previews an action's effect on customers, queues and agents. An invalid action gets the same
+    /// rejection as the real one.
+    pub async fn preview(&self, what: PreviewAction) -> Result<Response<Body>, Problem> {
+        let commands = vec![stored::AnyCommand { command: Some(what.into_command()?) }];
+        let request = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
+        let api::PreviewResponse { answers, fates: effects, staffing, agents, newcomers, .. } =
+            self.query(request).await?;
+        let answer = answers.into_iter().next().and_then(|answer| answer.answer);
+        if let Some(Answer::Refused(refused)) = answer {
+            return Err(refused.into());
+        }
+        let effects: Vec<_> = effects.into_iter().map(contact_effect).collect();
+        let queues: Vec<_> = staffing.into_iter().map(queue).collect();
+        let agents: Vec<_> = agents.into_iter().map(agent).collect();
+        let newcomers: Vec<_> = newcomers.into_iter().map(arrivals_effect).collect();
+        Ok(ok(
+            &json!({ "fates": effects, "queues": queues, "agents": agents, "newcomers": newcomers }),
+        ))
+    }
+}
+
+fn contact_effect(effect: Fate) -> Value {
+    let Fate { queue, callback, state, contacts, first } = effect;
+    let state = match state {
+        Some(State::Stage(stage)) => stage,
+        Some(State::Outcome(outcome)) => {
+            views::outcome(stored::Outcome::try_from(outcome).unwrap_or_default())
+        }
+        None => String::new(),
+    };
+    json!({
+        "queue": queue, "callback": callback, "state": state, "contacts": contacts, "first": first,
+    })
+}
+
+fn arrivals_effect(newcomers: Newcomers) -> Value {
+    let channels: Vec<_> = newcomers.channels().map(views::channel).collect();
+    let Newcomers { queue, fate: effect, .. } = newcomers;
+    json!({ "queue": queue, "channels": channels, "fate": WhenClosed::from(effect) })
+}
+
+fn agent(effect: AgentFate) -> Value {
+    let AgentFate { agent, presence, once_free, left } = effect;
+    json!({ "agent": agent, "presence": presence, "once_free": once_free, "left": left })
+}
+
+/// Returns a queue's logged-in agents before and after the action.
+fn queue(staffing: Staffing) -> Value {
+    let Staffing { queue, before, after } = staffing;
+    let logged_in = |agents: Option<api::AgentCounts>| AgentCounts::of(agents).logged_in();
+    json!({ "queue": queue, "agents_now": logged_in(before), "agents_then": logged_in(after) })
+}

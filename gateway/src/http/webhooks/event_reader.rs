@@ -1,0 +1,289 @@
+//! Reads a webhook's events from the cluster, starting at its cursor.
+
+use std::collections::{BTreeSet, HashMap};
+use std::time::Duration;
+
+use acd::limits::CONTACTS_MAX;
+use client::ClientError;
+use client::watch::{Watch, WatchEntry};
+use client::webhook::names;
+use proto::api::v1 as api;
+use proto::api::v1::watch_request::Kind;
+use proto::stored::v1 as stored;
+use tokio::sync::mpsc;
+use tokio::time::{sleep, timeout};
+
+use super::lanes::PendingEvent;
+use super::receiver::message_id;
+use crate::http::events::cloud_events;
+use crate::http::limits::RequestClass;
+use crate::http::watch_source::{WatchAttempt, WatchSource};
+
+/// Timeout for the delivery to make room for an entry. Unread events fill the connection that all
+/// clients share.
+const SEND_TIMEOUT: Duration = Duration::from_secs(1);
+/// Delay before the nodes are tried again.
+const RETRY_DELAY: Duration = Duration::from_millis(500);
+
+/// The events of one log entry.
+pub(super) struct EntryEvents {
+    pub token: api::Token,
+    /// The entry's log time.
+    pub stamp_ms: u64,
+    /// The entry's events for this receiver.
+    pub events: Vec<PendingEvent>,
+    /// Whether earlier events for this receiver are no longer retained.
+    pub has_gap: bool,
+}
+
+pub(super) struct Reader {
+    source: WatchSource,
+    /// The event types to send. Empty for all.
+    event_types: Vec<String>,
+    /// The queues whose contacts are sent. Empty for all.
+    queues: BTreeSet<String>,
+    /// Whether each contact is, or was, in one of those queues.
+    in_scope: HashMap<String, bool>,
+}
+
+impl Reader {
+    /// Creates a reader for the events that a webhook subscribes to.
+    pub fn new(mut source: WatchSource, config: &stored::WebhookConfig) -> Self {
+        let (event_types, queues) =
+            (config.events.clone(), config.queues.iter().cloned().collect());
+        let wants = |of: &str| {
+            event_types.is_empty() || event_types.iter().any(|name| name.starts_with(of))
+        };
+        // Cluster events occur even at night, and keep the cursor moving.
+        let kinds = [("contact", Kind::Contact), ("agent", Kind::Agent), ("", Kind::Cluster)];
+        let kinds = kinds.into_iter().filter(|kind| wants(kind.0));
+        source.kinds = kinds.map(|(_, kind)| kind).collect();
+        Self { source, event_types, queues, in_scope: HashMap::new() }
+    }
+
+    /// Reads until the delivery closes the channel.
+    pub async fn run(mut self, after: api::Token, reads: mpsc::Sender<EntryEvents>) {
+        let (mut after, mut is_torn) = (Some(after), false);
+        loop {
+            match self.source.try_watch(after).await {
+                Ok(WatchAttempt::Established(watch)) => {
+                    let Some(last) = self.follow(*watch, &mut is_torn, &reads).await else {
+                        return;
+                    };
+                    after = Some(last);
+                }
+                Ok(WatchAttempt::Expired(first)) => (after, is_torn) = (first, true),
+                Ok(WatchAttempt::Unavailable) => {}
+                Err(error) => tracing::warn!(%error, "failed to read events for webhook"),
+            }
+            sleep(RETRY_DELAY).await;
+        }
+    }
+
+    /// Reads from one node. Returns the cursor of the last entry passed on, or `None` if the
+    /// channel is closed.
+    async fn follow(
+        &mut self,
+        mut watch: Watch,
+        has_gap: &mut bool,
+        reads: &mpsc::Sender<EntryEvents>,
+    ) -> Option<api::Token> {
+        let mut last = watch.token();
+        while let Ok(happened) = watch.next().await {
+            let token = watch.token();
+            let events = match self.matching_events(&happened, last, token).await {
+                Ok(events) => events,
+                Err(error) => {
+                    tracing::debug!(%error, "failed to look up the contact's queue");
+                    return Some(last);
+                }
+            };
+            let has_gap = std::mem::take(has_gap);
+            let read = EntryEvents { token, stamp_ms: happened.stamp_ms, events, has_gap };
+            match timeout(SEND_TIMEOUT, reads.reserve()).await {
+                Ok(permit) => permit.ok()?.send(read),
+                Err(_) => {
+                    drop(watch);
+                    reads.send(read).await.ok()?;
+                    return Some(token);
+                }
+            }
+            last = token;
+        }
+        Some(last)
+    }
+
+    /// Returns an entry's events that match the webhook's filters.
+    async fn matching_events(
+        &mut self,
+        happened: &WatchEntry,
+        after: api::Token,
+        token: api::Token,
+    ) -> Result<Vec<PendingEvent>, ClientError> {
+        let name = self.source.nodes.source().to_owned();
+        let mut letters = Vec::new();
+        for (stored_event, event) in cloud_events(happened, token, &name) {
+            let is_named = self.event_types.is_empty()
+                || self.event_types.iter().any(|n| names(n, event.kind));
+            // Track a contact's queues even from events that are filtered out.
+            if self.matches_queue_filter(stored_event, event.kind).await? && is_named {
+                letters.push(PendingEvent {
+                    subject: event.subject.to_owned(),
+                    id: message_id(&event.id),
+                    after,
+                    stamp_ms: happened.stamp_ms,
+                    contact_seq: customer_data_seq(stored_event),
+                    body: event.json().into(),
+                });
+            }
+        }
+        Ok(letters)
+    }
+
+    async fn matches_queue_filter(
+        &mut self,
+        event: &stored::Event,
+        kind: &str,
+    ) -> Result<bool, ClientError> {
+        let Some(stored::event::Event::Contact(about)) = &event.event else {
+            return Ok(true);
+        };
+        if self.queues.is_empty() {
+            return Ok(true);
+        }
+        let contact = &about.contact;
+        let mut named = about.event.iter().flat_map(queues_of);
+        let is_in =
+            match (named.any(|queue| self.queues.contains(queue)), self.in_scope.get(contact)) {
+                (true, _) => true,
+                (false, Some(cached)) => *cached,
+                (false, None) if kind == "contact.enqueued" => false,
+                (false, None) => self.query_contact_in_queues(contact).await?,
+            };
+        if kind == "contact.closed" {
+            self.in_scope.remove(contact);
+            return Ok(is_in);
+        }
+        // Bound the map: contacts with events after their close are never removed.
+        if self.in_scope.len() >= CONTACTS_MAX {
+            self.in_scope.clear();
+        }
+        self.in_scope.insert(contact.clone(), is_in);
+        Ok(is_in)
+    }
+
+    /// Returns whether a contact that predates this gateway's lease is, or was, in one of the
+    /// queues.
+    async fn query_contact_in_queues(&self, contact: &str) -> Result<bool, ClientError> {
+        let client = self.source.nodes.client(RequestClass::Reads);
+        let request = api::GetContactRequest { linearizable: false, contact: contact.to_owned() };
+        let found = match client.ask(request).await {
+            Ok(found) => found,
+            // The contact's records have been deleted.
+            Err(ClientError::NotFound { .. }) => return Ok(false),
+            Err(error) => return Err(error),
+        };
+        let live = found.live.iter().flat_map(|live| visited_queues(&live.queue, &live.way));
+        let closed =
+            found.records.iter().flat_map(|closed| visited_queues(&closed.queue, &closed.way));
+        Ok(live.chain(closed).any(|queue| self.queues.contains(queue)))
+    }
+}
+
+/// Returns the sequence number of the contact whose customer data an event contains. Only records
+/// have attributes.
+fn customer_data_seq(event: &stored::Event) -> Option<u64> {
+    let Some(stored::event::Event::Contact(about)) = &event.event else { return None };
+    match &about.event {
+        Some(stored::contact_event::Event::Closed(record)) => Some(record.seq),
+        _ => None,
+    }
+}
+
+/// Returns the queues that a contact event names.
+fn queues_of(event: &stored::contact_event::Event) -> Vec<&str> {
+    use stored::contact_event::Event as E;
+    match event {
+        E::Enqueued(new) => vec![new.queue.as_str()],
+        E::Queued(queue) => vec![queue.as_str()],
+        E::Offered(offer) => vec![offer.queue.as_str()],
+        E::Transferred(passed) => vec![passed.from.as_str(), passed.to.as_str()],
+        E::Overflowed(moved) => vec![moved.from.as_str(), moved.to.as_str()],
+        E::Closed(record) => {
+            let passed = record.passages.iter().flat_map(|chunks| &chunks.queues);
+            let queues = visited_queues(&record.queue, &record.way).into_iter();
+            queues.chain(passed.map(String::as_str)).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Returns all queues that a contact has been in.
+fn visited_queues<'a>(last: &'a str, history: &'a [stored::Moment]) -> Vec<&'a str> {
+    use stored::moment::What;
+    let before = history.iter().filter_map(|entry| match &entry.what {
+        Some(What::Enqueued(queue) | What::Transferred(queue)) => Some(queue.as_str()),
+        Some(What::Overflowed(moved)) => Some(moved.to.as_str()),
+        _ => None,
+    });
+    before.chain([last]).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::{Ipv4Addr, TcpListener};
+    use std::sync::Arc;
+
+    use proto::stored::v1::contact_event::{Enqueued, Event as E, Nothing, Transferred};
+
+    use super::*;
+    use crate::http::nodes::Nodes;
+    use crate::http::tests::identity;
+
+    fn enqueued(queue: &str) -> E {
+        E::Enqueued(Enqueued { queue: queue.to_owned(), ..Default::default() })
+    }
+
+    #[tokio::test]
+    async fn queue_filter_matches_current_and_past_queues() {
+        // The node is never queried, since all contacts are new.
+        let node = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
+        let dir = tempfile::tempdir().expect("a folder");
+        let identity = identity(dir.path(), node.local_addr().expect("bound"));
+        let nodes = Arc::new(Nodes::without_discovery(identity, Duration::from_millis(50), 3));
+        let config = stored::WebhookConfig {
+            queues: vec!["support".to_owned()],
+            events: vec!["contact.held".to_owned(), "contact.retrieved".to_owned()],
+            ..Default::default()
+        };
+        let mut reader =
+            Reader::new(WatchSource { nodes, owner: None, kinds: Vec::new() }, &config);
+        assert_eq!(reader.source.kinds, [Kind::Contact, Kind::Cluster]);
+
+        let (agent, [from, to]) = ("anna".to_owned(), ["support", "sales"].map(str::to_owned));
+        let events = [
+            ("c-1", enqueued("support")),
+            ("c-2", enqueued("sales")),
+            ("c-1", E::Held(Nothing {})),
+            ("c-2", E::Held(Nothing {})),
+            ("c-1", E::Transferred(Transferred { agent, from, to })),
+            ("c-1", E::Retrieved(Nothing {})),
+        ];
+        let events = events.map(|(contact, event)| {
+            let about = stored::ContactEvent { contact: contact.to_owned(), event: Some(event) };
+            stored::Event { event: Some(stored::event::Event::Contact(about)) }
+        });
+        let happened = WatchEntry { index: 7, stamp_ms: 1_797_877_800_123, events: events.into() };
+        let [before, token] = [6, 7].map(|index| api::Token { epoch: 1, index });
+        let letters =
+            reader.matching_events(&happened, before, token).await.expect("no lookup is needed");
+        let got = letters.iter().map(|letter| {
+            let event: serde_json::Value = serde_json::from_slice(&letter.body).expect("JSON");
+            (letter.subject.clone(), event["type"].to_string())
+        });
+        let expected = ["held", "retrieved"]
+            .map(|kind| ("c-1".to_owned(), format!("\"quorumcall.contact.{kind}\"")));
+        assert_eq!(got.collect::<Vec<_>>(), expected);
+        assert!(letters.iter().all(|letter| letter.after == before));
+    }
+}

@@ -1,0 +1,422 @@
+//! Agent actions as the workspace sends them: `{"do": "hold", "contact": "c-1", "token": 12}`. An
+//! optional `"until": TIME` is a deadline on this gateway's clock, which the gateway sends with
+//! each keep-alive.
+
+use std::time::Duration;
+
+use hyper::StatusCode;
+use proto::api::v1::desktop_request::{Call, LogOut, NotReady, Ready, Request, UsePhone};
+use proto::stored::v1 as stored;
+use proto::stored::v1::transfer_target::Target as To;
+use proto::stored::v1::work_command as work;
+use proto::stored::v1::work_command::Command;
+use serde::Deserialize;
+use tokio::time::Instant;
+
+use super::state::medium_label;
+use crate::http::administration::deadline_exceeded;
+use crate::http::extract::parse_time;
+use crate::http::problem::Problem;
+use crate::http::views::now_ms;
+use crate::numbers::NumberPlan;
+
+/// An action with its optional deadline.
+#[derive(Debug, Deserialize)]
+pub(super) struct TimedAction {
+    /// The deadline in RFC 3339 format, or `None` if the action never expires.
+    until: Option<String>,
+    #[serde(flatten)]
+    pub act: AgentAction,
+}
+
+impl TimedAction {
+    pub fn parse(body: &[u8]) -> Result<Self, Problem> {
+        serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
+    }
+
+    /// Returns the deadline, or an error if it has passed. Browsers, networks and suspended
+    /// computers can delay requests.
+    pub fn deadline(&self) -> Result<Option<Instant>, Problem> {
+        let Some(until) = &self.until else { return Ok(None) };
+        let left = parse_time(until)?.saturating_sub(now_ms());
+        if left == 0 {
+            return Err(deadline_exceeded().into());
+        }
+        Ok(Some(Instant::now() + Duration::from_millis(left)))
+    }
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(tag = "do", rename_all = "kebab-case", deny_unknown_fields)]
+pub(super) enum AgentAction {
+    Ready,
+    NotReady {
+        reason: String,
+    },
+    OpenMedium {
+        medium: String,
+    },
+    LogOut,
+    UsePhone {
+        /// `None` for the agent's home site.
+        site: Option<String>,
+        /// `None` for the phone on the roster.
+        phone: Option<String>,
+        #[serde(default)]
+        alone: bool,
+    },
+    Call {
+        contact: String,
+        queue: String,
+        number: String,
+    },
+    Accept {
+        contact: String,
+        token: u64,
+    },
+    Decline {
+        contact: String,
+        token: u64,
+    },
+    Hold {
+        contact: String,
+        token: u64,
+    },
+    Retrieve {
+        contact: String,
+        token: u64,
+    },
+    End {
+        contact: String,
+        token: u64,
+    },
+    Mute {
+        contact: String,
+        token: u64,
+        muted: bool,
+    },
+    Record {
+        contact: String,
+        token: u64,
+        on: bool,
+    },
+    Complete {
+        contact: String,
+        token: u64,
+        disposition: Option<String>,
+        resolved: Option<bool>,
+    },
+    Disposition {
+        contact: String,
+        token: u64,
+        disposition: String,
+        resolved: bool,
+    },
+    Notes {
+        contact: String,
+        token: u64,
+        notes: String,
+    },
+    Transfer {
+        contact: String,
+        token: u64,
+        to: Target,
+    },
+    Consult {
+        contact: String,
+        token: u64,
+        consult: String,
+        to: Target,
+    },
+    Conference {
+        contact: String,
+        token: u64,
+        consult: String,
+    },
+    EndConsult {
+        contact: String,
+        token: u64,
+        consult: String,
+    },
+    CallBackAt {
+        contact: String,
+        token: u64,
+        /// The id of the callback.
+        callback: String,
+        /// The time of the callback, in RFC 3339 format.
+        at: String,
+        /// `None` for the contact's own number.
+        number: Option<String>,
+    },
+}
+
+/// The target of a transfer or consultation, such as `{"queue": "billing"}`.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Target {
+    Queue(String),
+    Agent(String),
+    Number(String),
+}
+
+impl Target {
+    fn into_stored(self) -> Option<stored::TransferTarget> {
+        let target = match self {
+            Self::Queue(queue) => To::Queue(queue),
+            Self::Agent(agent) => To::Agent(agent),
+            Self::Number(number) => To::Number(number),
+        };
+        Some(stored::TransferTarget { target: Some(target) })
+    }
+}
+
+impl AgentAction {
+    /// Returns whether the action depends on the agent's site: it has a phone without a site, or a
+    /// number without a country code.
+    pub fn depends_on_site(&self) -> bool {
+        match self {
+            Self::UsePhone { site, phone, .. } => site.is_none() && phone.is_some(),
+            Self::Call { number, .. } | Self::CallBackAt { number: Some(number), .. } => {
+                !number.trim_start().starts_with('+')
+            }
+            _ => false,
+        }
+    }
+
+    /// Converts the action into a desktop request. `home` is the agent's home site and `numbers`
+    /// this gateway's numbering plan. `elsewhere` is the site that dials for the agent, if it is
+    /// not the gateway's.
+    pub fn into_request(
+        self,
+        home: &str,
+        numbers: &NumberPlan,
+        other_site: Option<&str>,
+    ) -> Result<Request, Problem> {
+        let command = match self {
+            Self::Ready => return Ok(Request::Ready(Ready {})),
+            Self::NotReady { reason } => return Ok(Request::NotReady(NotReady { reason })),
+            Self::OpenMedium { medium } => return parse_medium(&medium).map(Request::OpenMedium),
+            Self::LogOut => return Ok(Request::LogOut(LogOut {})),
+            Self::UsePhone { site, phone, alone } => {
+                let site = site.unwrap_or_else(|| home.to_owned());
+                let phone = phone.map(|name| stored::Phone { name, site });
+                return Ok(Request::UsePhone(UsePhone { phone, alone }));
+            }
+            Self::Call { contact, queue, number } => {
+                // Normalise the number, so that the cluster can detect a customer who is already on
+                // the line.
+                let number = numbers.normalise_for_site(&number, other_site);
+                return Ok(Request::Call(Call { contact, queue, number, ..Call::default() }));
+            }
+            Self::Accept { contact, token } => Command::Accept(work::Accept { contact, token }),
+            Self::Decline { contact, token } => Command::Decline(work::Decline { contact, token }),
+            Self::Hold { contact, token } => Command::Hold(work::Hold { contact, token }),
+            Self::Retrieve { contact, token } => {
+                Command::Retrieve(work::Retrieve { contact, token })
+            }
+            Self::End { contact, token } => Command::End(work::End { contact, token }),
+            Self::Mute { contact, token, muted } => {
+                Command::Mute(work::Mute { contact, token, muted })
+            }
+            Self::Record { contact, token, on } => {
+                Command::Record(work::Record { contact, token, on })
+            }
+            Self::Complete { contact, token, disposition, resolved } => {
+                Command::Complete(work::Complete { contact, token, disposition, resolved })
+            }
+            Self::Disposition { contact, token, disposition, resolved } => {
+                Command::SetDisposition(work::SetDisposition {
+                    contact,
+                    token,
+                    disposition,
+                    resolved,
+                })
+            }
+            Self::Notes { contact, token, notes } => {
+                Command::SetNotes(work::SetNotes { contact, token, notes })
+            }
+            Self::Transfer { contact, token, to } => {
+                Command::Transfer(work::Transfer { contact, token, to: to.into_stored() })
+            }
+            Self::Consult { contact, token, consult, to } => {
+                Command::Consult(work::Consult { contact, token, consult, to: to.into_stored() })
+            }
+            Self::Conference { contact, token, consult } => {
+                Command::Conference(work::Conference { contact, token, consult })
+            }
+            Self::EndConsult { contact, token, consult } => {
+                Command::EndConsult(work::EndConsult { contact, token, consult })
+            }
+            Self::CallBackAt { contact, token, callback, at, number } => {
+                let at_ms = parse_time(&at)?;
+                let number = number
+                    .map(|number| normalise_callback_number(&number, numbers, other_site))
+                    .transpose()?;
+                Command::CallBackAt(work::CallBackAt { contact, token, callback, at_ms, number })
+            }
+        };
+        Ok(Request::Work(stored::WorkCommand { command: Some(command) }))
+    }
+}
+
+/// Normalises the number for a scheduled callback.
+fn normalise_callback_number(
+    number: &str,
+    numbers: &NumberPlan,
+    other_site: Option<&str>,
+) -> Result<String, Problem> {
+    let why = "this number cannot be called back: enter it in international format, such as \
+               +380441234567";
+    let refused = || Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "number-not-callable", why);
+    numbers.scheduled_callback_number(number, other_site).ok_or_else(refused)
+}
+
+fn parse_medium(text: &str) -> Result<i32, Problem> {
+    let mut all = (1..).map_while(|number| stored::Medium::try_from(number).ok());
+    let found = all.find(|candidate| medium_label(*candidate) == text);
+    found.map(i32::from).ok_or_else(|| Problem::bad_request(format!("unknown medium {text:?}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn request(action: &str) -> Result<Request, Problem> {
+        let written = TimedAction::parse(action.as_bytes())?;
+        written.act.into_request("kyiv", &NumberPlan::kyiv(), None)
+    }
+
+    #[test]
+    fn action_converts_to_desktop_request() {
+        let of_work = |command| Request::Work(stored::WorkCommand { command: Some(command) });
+        let contact = || "c-1".to_owned();
+        let lunch = NotReady { reason: "lunch".to_owned() };
+        let phone = stored::Phone { name: "201".to_owned(), site: "kyiv".to_owned() };
+        let billing = stored::TransferTarget { target: Some(To::Queue("billing".to_owned())) };
+        let transfer = work::Transfer { contact: contact(), token: 7, to: Some(billing) };
+        let done = work::Complete {
+            contact: contact(),
+            token: 7,
+            disposition: None,
+            resolved: Some(true),
+        };
+        let call = work::CallBackAt {
+            contact: contact(),
+            token: 7,
+            callback: "c-2".to_owned(),
+            at_ms: 1_797_877_800_000,
+            number: Some("+380441234567".to_owned()),
+        };
+        let outgoing = |number: &str| {
+            let (queue, number) = ("support".to_owned(), number.to_owned());
+            Request::Call(Call { contact: contact(), queue, number, ..Call::default() })
+        };
+        for (action, expected) in [
+            (r#"{"do":"ready"}"#, Request::Ready(Ready {})),
+            // Numbers are normalised to match the customer's earlier contacts. Short codes are
+            // dialled as they are.
+            (
+                r#"{"do":"call","contact":"c-1","queue":"support","number":"(044) 123-45-67"}"#,
+                outgoing("+380441234567"),
+            ),
+            (r#"{"do":"call","contact":"c-1","queue":"support","number":"112"}"#, outgoing("112")),
+            (r#"{"do":"not-ready","reason":"lunch"}"#, Request::NotReady(lunch)),
+            (
+                r#"{"do":"open-medium","medium":"voice"}"#,
+                Request::OpenMedium(stored::Medium::Voice.into()),
+            ),
+            (
+                r#"{"do":"use-phone","phone":"201"}"#,
+                Request::UsePhone(UsePhone { phone: Some(phone), alone: false }),
+            ),
+            (
+                r#"{"do":"hold","contact":"c-1","token":7}"#,
+                of_work(Command::Hold(work::Hold { contact: contact(), token: 7 })),
+            ),
+            (
+                r#"{"do":"record","contact":"c-1","token":7,"on":true}"#,
+                of_work(Command::Record(work::Record { contact: contact(), token: 7, on: true })),
+            ),
+            (
+                r#"{"do":"complete","contact":"c-1","token":7,"resolved":true}"#,
+                of_work(Command::Complete(done)),
+            ),
+            (
+                r#"{"do":"transfer","contact":"c-1","token":7,"to":{"queue":"billing"}}"#,
+                of_work(Command::Transfer(transfer)),
+            ),
+            (
+                r#"{"do":"call-back-at","contact":"c-1","token":7,"callback":"c-2","at":"2026-12-21T20:30:00+02:00","number":"1234567"}"#,
+                of_work(Command::CallBackAt(call)),
+            ),
+        ] {
+            assert_eq!(request(action), Ok(expected), "{action}");
+        }
+    }
+
+    #[test]
+    fn numbers_are_normalised_for_agents_at_other_sites() {
+        for (site, written, number) in [
+            ("lviv", "044 123 45 67", "+380441234567"),
+            ("berlin", "030 1234 5678", "+493012345678"),
+            // That site's connector adds the area code.
+            ("lviv", "61-23-45", "612345"),
+            ("lviv", "112", "112"),
+        ] {
+            let (contact, queue) = ("c-1".to_owned(), "support".to_owned());
+            let action = AgentAction::Call { contact, queue, number: written.to_owned() };
+            match action.into_request("kyiv", &NumberPlan::kyiv(), Some(site)) {
+                Ok(Request::Call(call)) => assert_eq!(call.number, number, "{site}: {written}"),
+                other => panic!("{written}: {other:?}"),
+            }
+        }
+    }
+
+    #[test]
+    fn action_deadline_is_enforced() {
+        let ends = |until: &str| {
+            let action = format!(r#"{{"do":"hold","contact":"c-1","token":7{until}}}"#);
+            TimedAction::parse(action.as_bytes()).and_then(|written| written.deadline())
+        };
+        assert_eq!(ends(""), Ok(None));
+        assert!(ends(r#","until":"2126-12-21T18:30:00Z""#).is_ok_and(|ends| ends.is_some()));
+        assert_eq!(ends(r#","until":"2025-12-21T18:30:00Z""#), Err(deadline_exceeded().into()));
+        assert!(ends(r#","until":"soon""#).is_err_and(|problem| problem.code() == "bad-request"));
+    }
+
+    #[test]
+    fn parse_errors_name_the_problem() {
+        for (invalid, named) in [
+            (r#"{"do":"fly"}"#, "fly"),
+            (r#"{"do":"not-ready"}"#, "reason"),
+            (r#"{"do":"hold","contact":"c-1"}"#, "token"),
+            (r#"{"do":"hold","contact":"c-1","token":7,"colour":1}"#, "colour"),
+            (r#"{"do":"hold","contact":"c-1","token":-7}"#, "-7"),
+            (r#"{"do":"open-medium","medium":"smoke"}"#, "smoke"),
+            (r#"{"do":"transfer","contact":"c-1","token":7,"to":{"moon":"x"}}"#, "moon"),
+            (
+                r#"{"do":"call-back-at","contact":"c-1","token":7,"callback":"c-2","at":"soon"}"#,
+                "soon",
+            ),
+            (
+                r#"{"do":"call-back-at","contact":"c-1","token":7,"callback":"c-2","at":"2026-12-21T18:30:00Z","number":"612345"}"#,
+                "number-not-callable",
+            ),
+            ("ready", "line 1"),
+        ] {
+            let refused = format!("{:?}", request(invalid).expect_err(invalid));
+            assert!(refused.contains(named), "{invalid}: {refused}");
+        }
+    }
+
+    #[test]
+    fn special_characters_are_preserved() {
+        let odd = "<b>\"'&\u{0}\r\n\u{202e}🦊";
+        let action =
+            serde_json::json!({ "do": "notes", "contact": "c-1", "token": 7, "notes": odd });
+        let (contact, notes) = ("c-1".to_owned(), odd.to_owned());
+        let command = Some(Command::SetNotes(work::SetNotes { contact, token: 7, notes }));
+        let expected = Request::Work(stored::WorkCommand { command });
+        assert_eq!(request(&action.to_string()), Ok(expected));
+    }
+}

@@ -1,0 +1,421 @@
+//! `HttpOnly` cookies: the session secret, the OpenID provider's tokens, and a wallboard's API key.
+//!
+//! User sessions end when the browser closes, so that the next person at the desk cannot continue
+//! them. A wallboard's key is persistent, but is sent only to the wallboard's own paths, so it
+//! neither replaces a user's session nor opens other pages.
+
+use std::borrow::Cow;
+
+use client::{ApiKey, Bearer, SessionSecret};
+use hyper::header::{COOKIE, HeaderMap, HeaderValue, SET_COOKIE};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+
+use super::origin::WebAppConfig;
+
+/// The maximum cookie lifetime that browsers allow: 400 days.
+const LIFETIME_S_MAX: u64 = 400 * 24 * 3_600;
+
+struct CookieSpec {
+    /// The name, without its prefix.
+    name: &'static str,
+    path: &'static str,
+    same_site: &'static str,
+    /// Whether the cookie is shared by the gateways of all sites.
+    is_shared: bool,
+    /// The lifetime in seconds, or `None` for a session cookie.
+    max_age_s: Option<u64>,
+}
+
+const SESSION: CookieSpec = CookieSpec {
+    name: "qc_session",
+    path: "/",
+    same_site: "Strict",
+    is_shared: true,
+    max_age_s: None,
+};
+const WALLBOARD_KEY: CookieSpec = CookieSpec {
+    name: "qc_screen",
+    path: "/wall",
+    same_site: "Strict",
+    is_shared: true,
+    max_age_s: Some(LIFETIME_S_MAX),
+};
+/// The refresh token of the OpenID provider.
+const REFRESH_TOKEN: CookieSpec = CookieSpec {
+    name: "qc_renewal",
+    path: "/seat",
+    same_site: "Strict",
+    is_shared: true,
+    max_age_s: None,
+};
+/// The cookies for a refresh token. A long token continues in the second and the third.
+const REFRESH_TOKEN_PARTS: [CookieSpec; 3] = [
+    REFRESH_TOKEN,
+    CookieSpec { name: "qc_renewal_2", ..REFRESH_TOKEN },
+    CookieSpec { name: "qc_renewal_3", ..REFRESH_TOKEN },
+];
+/// Ends each part of a refresh token but the last. Within a token, this character is percent-encoded.
+const CONTINUATION_MARK: &str = "~";
+/// The state of an OpenID sign-in. `Lax`, because the browser returns from the provider's site.
+const OIDC_STATE: CookieSpec = CookieSpec {
+    name: "qc_oidc",
+    path: "/seat/oidc",
+    same_site: "Lax",
+    is_shared: false,
+    // Time allowed for signing in at the provider.
+    max_age_s: Some(15 * 60),
+};
+
+/// The users who have signed in to this gateway with this browser.
+const KNOWN_USERS: CookieSpec = CookieSpec {
+    name: "qc_people",
+    path: "/seat",
+    same_site: "Strict",
+    is_shared: false,
+    max_age_s: Some(LIFETIME_S_MAX),
+};
+
+/// Maximum value size. Browsers silently drop cookies over 4,096 bytes.
+const VALUE_BYTES_MAX: usize = 4_000;
+/// Characters that are percent-encoded in a cookie.
+const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
+
+/// Returns the user's session secret.
+pub(in crate::http) fn session(pages: &WebAppConfig, headers: &HeaderMap) -> Option<SessionSecret> {
+    values_named(headers, &name(pages, &SESSION)).filter_map(SessionSecret::parse).next_back()
+}
+
+/// Returns the wallboard's credentials: its API key, or else a user session.
+pub(in crate::http) fn viewer(pages: &WebAppConfig, headers: &HeaderMap) -> Option<Bearer> {
+    let key =
+        values_named(headers, &name(pages, &WALLBOARD_KEY)).filter_map(ApiKey::parse).next_back();
+    let session = || session(pages, headers).map(Bearer::Person);
+    key.map(Bearer::Program).or_else(session)
+}
+
+/// Sets the session cookie.
+pub(super) fn set_session(pages: &WebAppConfig, secret: &SessionSecret, headers: &mut HeaderMap) {
+    set_cookie(pages, &SESSION, Some(secret.reveal()), headers);
+}
+
+/// Expires the session cookie.
+pub(super) fn clear_session(pages: &WebAppConfig, headers: &mut HeaderMap) {
+    set_cookie(pages, &SESSION, None, headers);
+}
+
+/// Sets the wallboard's API key cookie.
+pub(super) fn set_wallboard_key(pages: &WebAppConfig, key: &ApiKey, headers: &mut HeaderMap) {
+    set_cookie(pages, &WALLBOARD_KEY, Some(key.reveal()), headers);
+}
+
+/// Expires the wallboard's API key cookie.
+pub(super) fn clear_wallboard_key(pages: &WebAppConfig, headers: &mut HeaderMap) {
+    set_cookie(pages, &WALLBOARD_KEY, None, headers);
+}
+
+/// Returns the refresh token in a request's cookies, or `None` if it or one of its parts is missing.
+pub(super) fn read_refresh_token(pages: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+    let mut token = String::new();
+    for kind in &REFRESH_TOKEN_PARTS {
+        let part = value(pages, headers, kind)?;
+        let continued = part.strip_suffix(CONTINUATION_MARK);
+        token.push_str(continued.unwrap_or(part));
+        if continued.is_none() {
+            return decode(&token);
+        }
+    }
+    None
+}
+
+/// Sets the cookies for a refresh token. Returns `false`, and sets none, if the token is too long.
+pub(super) fn set_refresh_token(
+    pages: &WebAppConfig,
+    token: &str,
+    headers: &mut HeaderMap,
+) -> bool {
+    let token = utf8_percent_encode(token, RESERVED).to_string();
+    if token.len() > REFRESH_TOKEN_PARTS.len() * VALUE_BYTES_MAX {
+        return false;
+    }
+    let mut rest = token.as_str();
+    for kind in &REFRESH_TOKEN_PARTS {
+        // The encoded token is ASCII, so every index is a character boundary.
+        let (part, remainder) = rest.split_at(rest.len().min(VALUE_BYTES_MAX));
+        if remainder.is_empty() {
+            set_cookie(pages, kind, Some(part), headers);
+            break;
+        }
+        set_cookie(pages, kind, Some(&format!("{part}{CONTINUATION_MARK}")), headers);
+        rest = remainder;
+    }
+    true
+}
+
+/// Expires the cookies for the refresh token, with the further parts that `request` carries.
+pub(super) fn clear_refresh_token(
+    pages: &WebAppConfig,
+    request: &HeaderMap,
+    response: &mut HeaderMap,
+) {
+    let further =
+        REFRESH_TOKEN_PARTS[1..].iter().filter(|kind| value(pages, request, kind).is_some());
+    for kind in [&REFRESH_TOKEN].into_iter().chain(further) {
+        set_cookie(pages, kind, None, response);
+    }
+}
+
+/// Returns the sign-in state of a browser that returns from the provider.
+pub(super) fn oidc_state(pages: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+    text(pages, headers, &OIDC_STATE)
+}
+
+/// Sets the sign-in state before redirecting to the provider.
+pub(super) fn set_oidc_state(pages: &WebAppConfig, state: &str, headers: &mut HeaderMap) {
+    let state = utf8_percent_encode(state, RESERVED).to_string();
+    set_cookie(pages, &OIDC_STATE, Some(&state), headers);
+}
+
+/// Expires the sign-in state.
+pub(super) fn clear_oidc_state(pages: &WebAppConfig, headers: &mut HeaderMap) {
+    set_cookie(pages, &OIDC_STATE, None, headers);
+}
+
+/// Returns the browser's known-users cookie.
+pub(super) fn known_users(pages: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+    text(pages, headers, &KNOWN_USERS)
+}
+
+/// Sets the browser's known-users cookie.
+pub(super) fn set_known_users(pages: &WebAppConfig, users: &str, headers: &mut HeaderMap) {
+    let users = utf8_percent_encode(users, RESERVED).to_string();
+    set_cookie(pages, &KNOWN_USERS, Some(&users), headers);
+}
+
+fn domain<'a>(pages: &'a WebAppConfig, kind: &CookieSpec) -> Option<&'a str> {
+    pages.domain().filter(|_| kind.is_shared)
+}
+
+/// Returns a cookie's name with its prefix (RFC 6265bis, 4.1.3). A network attacker cannot set a
+/// prefixed cookie, and with `__Host-` neither can another server.
+fn name(pages: &WebAppConfig, kind: &CookieSpec) -> String {
+    let prefix = match pages.is_https() {
+        false => "",
+        true if kind.path == "/" && domain(pages, kind).is_none() => "__Host-",
+        true => "__Secure-",
+    };
+    format!("{prefix}{}", kind.name)
+}
+
+fn values_named<'a>(
+    headers: &'a HeaderMap,
+    name: &str,
+) -> impl DoubleEndedIterator<Item = &'a str> {
+    let lines = headers.get_all(COOKIE).iter().filter_map(|line| line.to_str().ok());
+    let cookies = lines.flat_map(|line| line.split(';')).filter_map(|pair| pair.split_once('='));
+    cookies
+        .filter(move |(cookie_name, _)| cookie_name.trim() == name)
+        .map(|(_, value)| value.trim())
+}
+
+fn value<'a>(pages: &WebAppConfig, headers: &'a HeaderMap, kind: &CookieSpec) -> Option<&'a str> {
+    values_named(headers, &name(pages, kind)).rfind(|value| !value.is_empty())
+}
+
+fn decode(value: &str) -> Option<String> {
+    percent_decode_str(value).decode_utf8().ok().map(Cow::into_owned)
+}
+
+fn text(pages: &WebAppConfig, headers: &HeaderMap, kind: &CookieSpec) -> Option<String> {
+    decode(value(pages, headers, kind)?)
+}
+
+/// Sets a cookie, or expires it if `value` is `None`.
+fn set_cookie(
+    pages: &WebAppConfig,
+    kind: &CookieSpec,
+    value: Option<&str>,
+    headers: &mut HeaderMap,
+) {
+    let CookieSpec { path, same_site, max_age_s, .. } = kind;
+    let name = name(pages, kind);
+    let secure = if pages.is_https() { "; Secure" } else { "" };
+    let attributes = format!("; Path={path}; HttpOnly; SameSite={same_site}{secure}");
+    let max_age_s = if value.is_some() { *max_age_s } else { Some(0) };
+    let max_age = max_age_s.map_or(String::new(), |seconds| format!("; Max-Age={seconds}"));
+    let value = value.unwrap_or_default();
+    let mut cookies = Vec::new();
+    match domain(pages, kind) {
+        Some(domain) => {
+            // Expire any host-only cookie left from a single-gateway configuration.
+            cookies.push(format!("{name}=; Max-Age=0{attributes}"));
+            cookies.push(format!("{name}={value}{max_age}; Domain={domain}{attributes}"));
+        }
+        None => cookies.push(format!("{name}={value}{max_age}{attributes}")),
+    }
+    // Cannot fail: all parts are ASCII.
+    for cookie in cookies.into_iter().filter_map(|cookie| HeaderValue::try_from(cookie).ok()) {
+        headers.append(SET_COOKIE, cookie);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use test_support::texts;
+
+    use super::*;
+
+    const SECRET: &str = "qs_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
+
+    fn sites() -> WebAppConfig {
+        WebAppConfig::of("https://kyiv.desk.example", &["https://lviv.desk.example"]).expect("good")
+    }
+
+    /// Returns the last cookie that `give` sets.
+    fn last_cookie(give: impl FnOnce(&mut HeaderMap)) -> String {
+        let mut headers = HeaderMap::new();
+        give(&mut headers);
+        let last = headers.get_all(SET_COOKIE).iter().next_back().expect("a cookie");
+        last.to_str().expect("ASCII").to_owned()
+    }
+
+    /// Returns the request headers with which a browser would send `cookie` back.
+    fn request_headers(cookie: &str) -> HeaderMap {
+        let (pair, _) = cookie.split_once(';').unwrap_or((cookie, ""));
+        let mut headers = HeaderMap::new();
+        headers.insert(COOKIE, HeaderValue::try_from(pair).expect("a header"));
+        headers
+    }
+
+    #[test]
+    fn session_cookie_is_gateway_only_and_not_persistent() {
+        let secret = SessionSecret::parse(SECRET).expect("a secret");
+        let single_site = |address| WebAppConfig::of(address, &[]).expect("good");
+        for (pages, name, more) in [
+            (single_site("http://127.0.0.1:8080"), "qc_session", ""),
+            (single_site("https://kyiv.desk.example"), "__Host-qc_session", "; Secure"),
+            (sites(), "__Secure-qc_session", "; Secure"),
+        ] {
+            let domain = pages.domain().map_or(String::new(), |it| format!("; Domain={it}"));
+            let cookie = last_cookie(|headers| set_session(&pages, &secret, headers));
+            let attributes = "; Path=/; HttpOnly; SameSite=Strict";
+            assert_eq!(cookie, format!("{name}={SECRET}{domain}{attributes}{more}"));
+            assert_eq!(session(&pages, &request_headers(&cookie)), Some(secret.clone()));
+            let ended = last_cookie(|headers| clear_session(&pages, headers));
+            assert!(ended.starts_with(&format!("{name}=; Max-Age=0; ")), "{ended}");
+        }
+    }
+
+    #[test]
+    fn session_is_found_among_other_cookies() {
+        let pages = WebAppConfig::of("http://127.0.0.1:8080", &[]).expect("good");
+        let newer = SECRET.replace('a', "b");
+        let found = |cookies: &str| {
+            let mut headers = HeaderMap::new();
+            headers.insert(COOKIE, HeaderValue::try_from(cookies).expect("a header"));
+            session(&pages, &headers)
+        };
+        assert_eq!(found(&format!("a=b; qc_session={SECRET}; c")), SessionSecret::parse(SECRET));
+        let both = format!("qc_session={SECRET}; qc_session={newer}");
+        assert_eq!(found(&both), SessionSecret::parse(&newer), "the last value wins");
+        let key = SECRET.replace("qs_", "qc_");
+        for none in [
+            "",
+            "qc_session=",
+            "qc_session=<b>",
+            &format!("x_qc_session={SECRET}"),
+            &format!("qc_session={key}"),
+        ] {
+            assert_eq!(found(none), None, "{none}");
+        }
+    }
+
+    #[test]
+    fn wallboard_key_is_path_scoped_and_leaves_session_intact() {
+        let pages = sites();
+        let key = ApiKey::parse(&SECRET.replace("qs_", "qc_")).expect("a key");
+        let cookie = last_cookie(|headers| set_wallboard_key(&pages, &key, headers));
+        let attributes = "; Max-Age=34560000; Domain=desk.example; Path=/wall; HttpOnly; ";
+        assert!(cookie.contains(attributes), "{cookie}");
+        let mut headers = request_headers(&cookie);
+        let person = format!("__Secure-qc_session={SECRET}");
+        headers.append(COOKIE, HeaderValue::try_from(person).expect("a header"));
+        let secret = SessionSecret::parse(SECRET).expect("a secret");
+        assert_eq!(session(&pages, &headers), Some(secret.clone()));
+        assert_eq!(viewer(&pages, &headers), Some(Bearer::Program(key)));
+        headers.remove(COOKIE);
+        assert_eq!(viewer(&pages, &headers), None);
+        let signed_in =
+            request_headers(&last_cookie(|headers| set_session(&pages, &secret, headers)));
+        assert_eq!(viewer(&pages, &signed_in), Some(Bearer::Person(secret)));
+    }
+
+    #[test]
+    fn provider_values_round_trip_through_cookies() {
+        let pages = sites();
+        let token = "eyJ.a-b_c; \"d\"/e+f==";
+        let renewal_given =
+            last_cookie(|headers| assert!(set_refresh_token(&pages, token, headers)));
+        assert!(
+            renewal_given.contains("; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict")
+        );
+        assert_eq!(
+            read_refresh_token(&pages, &request_headers(&renewal_given)).as_deref(),
+            Some(token)
+        );
+        let visit_given = last_cookie(|headers| set_oidc_state(&pages, "s.v./floor#now", headers));
+        assert!(visit_given.ends_with("; Path=/seat/oidc; HttpOnly; SameSite=Lax; Secure"));
+        assert_eq!(
+            oidc_state(&pages, &request_headers(&visit_given)).as_deref(),
+            Some("s.v./floor#now")
+        );
+        assert_eq!(oidc_state(&pages, &request_headers(&renewal_given)), None);
+    }
+
+    #[test]
+    fn long_refresh_token_is_split_across_cookies() {
+        let pages = sites();
+        let store = |token: &str, jar: &mut HeaderMap| {
+            let mut response = HeaderMap::new();
+            assert!(set_refresh_token(&pages, token, &mut response));
+            for cookie in response.get_all(SET_COOKIE) {
+                let pair = cookie.to_str().unwrap().split(';').next().unwrap();
+                assert!(pair.len() <= 4_096, "browsers would drop an oversized cookie");
+                jar.append(COOKIE, HeaderValue::try_from(pair).unwrap());
+            }
+        };
+        // Each token is shorter than the previous one, whose extra parts stay in the browser.
+        let mut jar = HeaderMap::new();
+        for token in ["a".repeat(12_000), "b~/".repeat(700), "c".repeat(4_001), "d".repeat(4_000)] {
+            store(&token, &mut jar);
+            assert_eq!(read_refresh_token(&pages, &jar), Some(token));
+        }
+        let mut response = HeaderMap::new();
+        clear_refresh_token(&pages, &jar, &mut response);
+        assert_eq!(
+            response.get_all(SET_COOKIE).iter().count(),
+            6,
+            "three cookies, each with and without Domain"
+        );
+        assert_eq!(
+            read_refresh_token(&pages, &request_headers("__Secure-qc_renewal=abc~")),
+            None,
+            "a part is missing"
+        );
+        assert!(!set_refresh_token(&pages, &"a".repeat(12_001), &mut HeaderMap::new()));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
+
+        #[test]
+        fn cookie_value_cannot_inject_attributes(text in texts()) {
+            let pages = sites();
+            let cookie = last_cookie(|headers| assert!(set_refresh_token(&pages, &text, headers)));
+            let attributes = "; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict; Secure";
+            prop_assert!(cookie.ends_with(attributes));
+            prop_assert_eq!(cookie.matches(';').count(), attributes.matches(';').count());
+            prop_assert_eq!(read_refresh_token(&pages, &request_headers(&cookie)).unwrap_or_default(), text);
+        }
+    }
+}

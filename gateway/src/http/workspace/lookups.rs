@@ -1,0 +1,297 @@
+//! Supporting data for the agent workspace: the screen pop, today's statistics, code lists, names
+//! and the phone.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hyper::Response;
+use proto::api::v1 as api;
+use proto::api::v1::card::{Past, Why};
+use proto::api::v1::day::Numbers;
+use proto::stored::v1 as stored;
+use serde_json::{Value, json};
+
+use super::WebAppConfig;
+use super::calls::{accepts_callbacks, home_and_queues_of, phone_of};
+use crate::http::problem::Problem;
+use crate::http::query::Query;
+use crate::http::request_context::RequestContext;
+use crate::http::responses::{Body, ok};
+use crate::http::views::{attributes, channel, outcome, time, word};
+
+impl RequestContext {
+    pub(super) async fn get_screen_pop(
+        &self,
+        pages: &WebAppConfig,
+        query: &Query,
+    ) -> Result<Response<Body>, Problem> {
+        let contact = query.text("contact").unwrap_or_default().to_owned();
+        let token = query.number("token")?;
+        Ok(ok(&screen_pop_json(pages, &self.query(api::GetCardRequest { contact, token }).await?)))
+    }
+
+    pub(super) async fn get_returned(&self, query: &Query) -> Result<Response<Body>, Problem> {
+        let contact = query.text("contact").unwrap_or_default().to_owned();
+        Ok(ok(&returned_json(&self.query(api::GetReturnedRequest { contact }).await?)))
+    }
+
+    pub(super) async fn get_daily_stats(&self) -> Result<Response<Body>, Problem> {
+        let api::Day { own, team, incomplete } = self.query(api::GetDayRequest {}).await?;
+        let (own, team) = (stats_json(&own.unwrap_or_default()), team.as_ref().map(stats_json));
+        Ok(ok(&json!({ "own": own, "team": team, "incomplete": incomplete })))
+    }
+
+    pub(super) async fn list_targets(&self, query: &Query) -> Result<Response<Body>, Problem> {
+        let filter = query.text("filter").unwrap_or_default().to_owned();
+        let api::Targets { queues, colleagues } =
+            self.query(api::ListTargetsRequest { filter }).await?;
+        let queues = queues.iter().map(|queue| {
+            json!({
+                "id": queue.id,
+                "name": queue.name,
+                "waiting": queue.waiting,
+                "longest_wait_ms": queue.longest_wait_ms,
+                "open": queue.open,
+                "needs_you": queue.needs_you,
+            })
+        });
+        let colleagues = colleagues.iter().map(|agent| {
+            json!({ "id": agent.id, "name": agent.name, "ready": agent.ready, "site": agent.site })
+        });
+        let (queues, colleagues) = (queues.collect::<Vec<_>>(), colleagues.collect::<Vec<_>>());
+        Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
+    }
+
+    /// Returns the workspace's selection lists. `windows` holds the queues whose screen pops open
+    /// in a separate window.
+    pub(super) async fn list_codes(
+        &self,
+        sites: BTreeSet<String>,
+        windows: &BTreeSet<String>,
+    ) -> Result<Response<Body>, Problem> {
+        let mut lists = codes_json(&self.query(api::GetRulesRequest {}).await?.choices);
+        lists["cities"] = json!(sites);
+        let api::Person { principal, agent_name, .. } = self.current_user().await?;
+        let (home, queues) = match agent_name {
+            Some(_) => home_and_queues_of(&self.client, &principal).await?,
+            None => Default::default(),
+        };
+        lists["home"] = json!(home);
+        lists["has_window"] = json!(queues.iter().any(|queue| windows.contains(queue)));
+        Ok(ok(&lists))
+    }
+
+    /// Resolves ids to display names. Each query parameter is a comma-separated list of ids.
+    pub(super) async fn get_names(&self, query: &Query) -> Result<Response<Body>, Problem> {
+        let ids = |kind: &str| {
+            let ids = query.text(kind).unwrap_or_default().split(',');
+            ids.filter(|id| !id.is_empty()).map(str::to_owned).collect()
+        };
+        let (agents, queues, sites) = (ids("agents"), ids("queues"), ids("sites"));
+        let request = api::GetNamesRequest { agents, queues, sites };
+        Ok(ok(&names_json(&request, self.query(request.clone()).await?)))
+    }
+
+    /// Returns the agent's current phone, in the form that the workspace uses to change it.
+    pub(super) async fn get_phone(&self) -> Result<Response<Body>, Problem> {
+        let (phone, is_phone_only) = phone_of(&self.client, &self.agent().await?).await?;
+        let (name, site) = phone.map(|phone| (phone.name, phone.site)).unzip();
+        Ok(ok(&json!({ "phone": name, "site": site, "alone": is_phone_only })))
+    }
+
+    /// Returns whether agents may schedule callbacks for a queue's customers.
+    pub(super) async fn get_callbacks(&self, query: &Query) -> Result<Response<Body>, Problem> {
+        self.agent().await?;
+        let queue = query.text("queue").unwrap_or_default();
+        Ok(ok(&json!({ "taken": accepts_callbacks(&self.client, queue).await? })))
+    }
+}
+
+fn screen_pop_json(pages: &WebAppConfig, screen_pop: &api::Card) -> Value {
+    let why = match screen_pop.why() {
+        Why::Unspecified => "next".to_owned(),
+        why => word(why.as_str_name(), "WHY"),
+    };
+    let page = screen_pop.url.as_ref().filter(|url| !pages.is_in_cookie_scope(url));
+    if page.is_none() && screen_pop.url.is_some() {
+        let queue = &screen_pop.queue_name;
+        tracing::warn!(
+            queue,
+            "not showing the queue's `card_url`: its server would receive users' session cookies"
+        );
+    }
+    json!({
+        "queue_name": screen_pop.queue_name,
+        "why": why,
+        "waited_ms": screen_pop.waited_ms,
+        "past": screen_pop.past.iter().map(past_contact_json).collect::<Vec<_>>(),
+        "more": screen_pop.more,
+        "incomplete": screen_pop.incomplete,
+        "page": page.map(|url| json!({ "url": url, "framed": screen_pop.framed, "by_hand": screen_pop.by_hand })),
+    })
+}
+
+fn returned_json(returned: &api::Returned) -> Value {
+    json!({
+        "since": time(returned.since_ms),
+        "queue_name": returned.queue_name,
+        "channel": channel(returned.channel()),
+        "attributes": attributes(&returned.attributes),
+        "colleague": returned.colleague,
+    })
+}
+
+/// Serialises one of the customer's earlier contacts.
+fn past_contact_json(past: &Past) -> Value {
+    json!({
+        "arrived_at": time(past.arrived_ms),
+        "channel": channel(past.channel()),
+        "queue": past.queue,
+        "outcome": outcome(past.outcome()),
+        "agent": past.agent,
+        "disposition": past.disposition,
+        "notes": past.notes,
+        "waited_ms": past.waited_ms,
+    })
+}
+
+fn stats_json(numbers: &Numbers) -> Value {
+    json!({
+        "handled": numbers.handled,
+        "average_ms": numbers.average_ms,
+        "breaks_ms": numbers.breaks_ms,
+        "csat": numbers.csat,
+    })
+}
+
+fn names_json(request: &api::GetNamesRequest, names: api::Names) -> Value {
+    let by_id = |ids: &[String], names: Vec<String>| {
+        json!(ids.iter().cloned().zip(names).collect::<BTreeMap<_, _>>())
+    };
+    json!({
+        "agents": by_id(&request.agents, names.agents),
+        "queues": by_id(&request.queues, names.queues),
+        "sites": by_id(&request.sites, names.sites),
+    })
+}
+
+/// Serialises the break reasons and disposition codes.
+fn codes_json(choices: &[stored::ChoiceEntry]) -> Value {
+    let of = |list: stored::ChoiceList| {
+        let all = choices.iter().filter_map(|entry| entry.config.as_ref());
+        all.filter(move |choice| choice.list() == list)
+    };
+    let names = |choice: &stored::Choice| {
+        let names = choice.names.iter().map(|name| (name.language.clone(), name.name.clone()));
+        names.collect::<BTreeMap<_, _>>()
+    };
+    let reasons = of(stored::ChoiceList::Breaks).map(|choice| {
+        let (id, name, is_work) = (&choice.id, &choice.name, choice.is_work);
+        json!({ "id": id, "name": name, "names": names(choice), "is_work": is_work })
+    });
+    let dispositions = of(stored::ChoiceList::Dispositions).map(|choice| {
+        let (id, name, queues) = (&choice.id, &choice.name, &choice.queues);
+        json!({ "id": id, "name": name, "names": names(choice), "queues": queues })
+    });
+    let (reasons, dispositions) = (reasons.collect::<Vec<_>>(), dispositions.collect::<Vec<_>>());
+    json!({ "reasons": reasons, "dispositions": dispositions })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn screen_pop_shows_routing_reason_and_history() {
+        let odd = "<img src=x onerror=alert(1)>\r\n\u{0}";
+        let before = Past {
+            outcome: stored::Outcome::Handled.into(),
+            notes: odd.to_owned(),
+            ..Past::default()
+        };
+        let known =
+            api::Card { why: Why::PassedOn.into(), past: vec![before], ..api::Card::default() };
+        let pages = WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good");
+        let shown = screen_pop_json(&pages, &known);
+        assert_eq!(shown["why"], "passed-on");
+        assert_eq!(shown["past"][0]["outcome"], "handled");
+        assert_eq!(shown["past"][0]["notes"], odd);
+        assert_eq!(screen_pop_json(&pages, &api::Card::default())["why"], "next");
+    }
+
+    /// Workspaces from an earlier release fail over to this gateway when their own site is down.
+    #[test]
+    fn pages_of_5d74c742_find_all_that_they_know() {
+        let pages = WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good");
+        let known = api::Card { past: vec![Past::default()], ..api::Card::default() };
+        let long_ago = "1970-01-01T00:00:00Z";
+        let past = json!({
+            "arrived_at": long_ago, "channel": "unspecified", "queue": "", "outcome": "unspecified",
+            "agent": null, "disposition": null, "notes": "", "waited_ms": 0,
+        });
+        let expected = json!({
+            "queue_name": "", "why": "next", "waited_ms": 0, "past": [past], "more": 0,
+            "incomplete": false, "page": null,
+        });
+        assert_eq!(screen_pop_json(&pages, &known), expected);
+        let expected = json!({
+            "since": long_ago, "queue_name": "", "channel": "unspecified", "attributes": {},
+            "colleague": null,
+        });
+        assert_eq!(returned_json(&api::Returned::default()), expected);
+        let expected = json!({ "handled": 0, "average_ms": null, "breaks_ms": 0, "csat": null });
+        assert_eq!(stats_json(&Numbers::default()), expected);
+    }
+
+    #[test]
+    fn crm_page_is_hidden_if_it_would_receive_session_cookie() {
+        let pages = WebAppConfig::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
+        let pages = pages.expect("good");
+        let shown = |url: &str| {
+            let known =
+                api::Card { url: Some(url.to_owned()), framed: true, ..api::Card::default() };
+            screen_pop_json(&pages, &known)["page"].clone()
+        };
+        let url = "https://crm.example/?phone=%2B380441234567";
+        assert_eq!(shown(url), json!({ "url": url, "framed": true, "by_hand": false }));
+        for near in
+            ["https://crm.desk.example/", "https://Kyiv.desk.example:8443?a", "javascript:a"]
+        {
+            assert_eq!(shown(near), Value::Null, "{near}");
+        }
+    }
+
+    #[test]
+    fn code_lists_include_translations() {
+        let entry = |list: stored::ChoiceList, id: &str| {
+            let name =
+                stored::Translation { language: "uk".to_owned(), name: "Обід".to_owned() };
+            let config = stored::Choice {
+                list: list.into(),
+                id: id.to_owned(),
+                names: vec![name],
+                ..stored::Choice::default()
+            };
+            stored::ChoiceEntry { config: Some(config), revision: 1, options: None }
+        };
+        let all = [
+            entry(stored::ChoiceList::Breaks, "lunch"),
+            entry(stored::ChoiceList::Dispositions, "solved"),
+        ];
+        let shown = codes_json(&all);
+        assert_eq!(shown["reasons"][0]["names"], json!({ "uk": "Обід" }));
+        assert_eq!(shown["reasons"].as_array().map(Vec::len), Some(1));
+        assert_eq!(shown["dispositions"][0]["id"], "solved");
+    }
+
+    #[test]
+    fn names_are_keyed_by_id() {
+        let id = |id: &str| vec![id.to_owned()];
+        let request =
+            api::GetNamesRequest { agents: id("anna"), sites: id("kyiv"), ..Default::default() };
+        let odd = "Київ <b>\r\n";
+        let response = api::Names { agents: id("Anna"), sites: id(odd), ..Default::default() };
+        let expected =
+            json!({ "agents": { "anna": "Anna" }, "queues": {}, "sites": { "kyiv": odd } });
+        assert_eq!(names_json(&request, response), expected);
+    }
+}

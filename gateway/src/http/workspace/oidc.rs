@@ -1,0 +1,306 @@
+//! Sign-in through the OpenID provider.
+//!
+//! ```text
+//!  GET  /seat/oidc        ─▶ a node returns the provider's URL ─▶ the browser signs in, and returns with a code to
+//!  GET  /seat/oidc/back   ─▶ a node redeems the code ─▶ a session, and a redirect to the original page
+//!  POST /seat/oidc/renew  ─▶ a node revalidates the user; the web app calls this periodically
+//!  GET  /seat/oidc/leave  ─▶ a node returns the provider's sign-out URL ─▶ the browser is redirected
+//! ```
+//!
+//! The gateway is stateless here: all state is in `HttpOnly` cookies.
+
+use std::time::Duration;
+
+use data_encoding::BASE64URL_NOPAD;
+use hyper::header::{HeaderMap, HeaderValue, LOCATION};
+use hyper::http::request::Parts;
+use hyper::{Response, StatusCode};
+use proto::api::v1 as api;
+use proto::api::v1::with_provider_request::{Begin, Finish, Leave, Message as Wanted, Renew};
+use proto::api::v1::with_provider_response::{Admitted, Message as Said};
+use serde_json::json;
+use tokio::time::timeout;
+use tonic::{Code, Status};
+
+use super::origin::WebAppConfig;
+use super::{cookie, tunnel};
+use crate::http::limits::{self, RequestClass};
+use crate::http::problem::Problem;
+use crate::http::query::Query;
+use crate::http::requests::acquire_permit;
+use crate::http::responses::{Body, build_response, ok, whole};
+use crate::http::routes::Route;
+use crate::http::{RemotePeer, Server};
+
+/// The path of the redirect URI, which must be registered with the provider.
+const CALLBACK_PATH: &str = "/seat/oidc/back";
+/// The path that signs a browser out at the provider.
+pub(super) const SIGN_OUT_PATH: &str = "/seat/oidc/leave";
+/// The pages on which users sign in.
+const SIGN_IN_PAGES: [&str; 3] = ["/", "/floor", "/wall"];
+/// Maximum length of a URL fragment.
+const FRAGMENT_BYTES_MAX: usize = 500;
+/// Timeout for looking up the provider's sign-out URL.
+const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
+
+impl Server {
+    /// Lists the sign-in methods other than passwords.
+    pub(super) async fn list_sign_in_methods(&self) -> Result<Response<Body>, Problem> {
+        let why = "this gateway is handling too many reads: retry shortly";
+        let _turn = acquire_permit(&self.reads, limits::READ_PERMIT_TIMEOUT, why).await?;
+        let response =
+            self.nodes.client(RequestClass::Reads).ask(api::GetProviderRequest {}).await?;
+        Ok(ok(&json!({ "provider": response.name })))
+    }
+
+    /// Redirects the browser to the provider.
+    pub(super) async fn redirect_to_provider(
+        &self,
+        pages: &WebAppConfig,
+        query: &Query,
+    ) -> Result<Response<Body>, Problem> {
+        let to = sanitise_return_path(query.text("to").unwrap_or_default());
+        let (state, verifier) = (random_secret(), random_secret());
+        let oidc_state = format!("{state}.{verifier}.{to}");
+        let begin = Begin { redirect_uri: pages.url_of(CALLBACK_PATH), state, verifier };
+        let mut response = match self.call_provider(Wanted::Begin(begin)).await {
+            Ok(Said::GoTo(provider)) => go(&provider)?,
+            Ok(_) => return Err(odd()),
+            Err(status) => return go(&sign_in_error_url(to, &status)),
+        };
+        cookie::set_oidc_state(pages, &oidc_state, response.headers_mut());
+        Ok(response)
+    }
+
+    /// Handles the provider's redirect and signs the user in.
+    pub(super) async fn oidc_callback(
+        &self,
+        pages: &WebAppConfig,
+        route: &Route,
+        head: &Parts,
+        peer: &RemotePeer,
+    ) -> Result<Response<Body>, Problem> {
+        // Providers send extra parameters, which are ignored.
+        let said = head.uri.query().unwrap_or_default().split('&');
+        let is_allowed = |pair: &&str| {
+            let name = pair.split('=').next().unwrap_or_default();
+            route.parameters.iter().any(|parameter| parameter.name == name)
+        };
+        let said = said.filter(is_allowed).collect::<Vec<_>>().join("&");
+        let query = Query::parse(Some(&said), route.parameters)?;
+        let oidc_state = cookie::oidc_state(pages, &head.headers).unwrap_or_default();
+        let mut oidc_state = oidc_state.splitn(3, '.').map(str::to_owned);
+        let state = oidc_state.next().filter(|state| !state.is_empty());
+        let verifier = oidc_state.next().unwrap_or_default();
+        let to = oidc_state.next().unwrap_or_default();
+        let to = sanitise_return_path(&to);
+
+        let mut cookies = HeaderMap::new();
+        cookie::clear_oidc_state(pages, &mut cookies);
+        let is_same = state.is_some_and(|state| query.text("state") == Some(state.as_str()));
+        let outcome = match (query.text("code").filter(|_| is_same), pages.client_secret()) {
+            (Some(code), Ok(client_secret)) => {
+                let finish = Finish {
+                    redirect_uri: pages.url_of(CALLBACK_PATH),
+                    code: code.to_owned(),
+                    verifier,
+                    address: peer.address.to_string(),
+                    client_secret,
+                };
+                self.call_provider(Wanted::Finish(finish)).await
+            }
+            (Some(_), Err(error)) => Err(Status::unavailable(error.to_string())),
+            (None, _) => {
+                let why = query
+                    .text("error")
+                    .unwrap_or("the sign-in has expired or was started in another browser");
+                Err(Status::unauthenticated(why))
+            }
+        };
+        let mut response = match outcome {
+            Ok(Said::Admitted(admitted)) => {
+                self.set_session_cookies(pages, admitted, peer, &mut cookies)?;
+                go(to)?
+            }
+            Ok(_) => return Err(odd()),
+            Err(status) => go(&sign_in_error_url(to, &status))?,
+        };
+        response.headers_mut().extend(cookies);
+        Ok(response)
+    }
+
+    /// Extends a session if the provider still accepts the user.
+    pub(super) async fn renew(
+        &self,
+        pages: &WebAppConfig,
+        head: &Parts,
+        peer: &RemotePeer,
+    ) -> Result<Response<Body>, Problem> {
+        let session = cookie::session(pages, &head.headers).ok_or_else(Problem::not_signed_in)?;
+        let refresh_token = cookie::read_refresh_token(pages, &head.headers);
+        let refresh_token = refresh_token.ok_or_else(Problem::not_signed_in)?;
+        let key = session.public();
+        self.rate_limiter.charge(&key, RequestClass::Writes, peer.network())?;
+        let why = "too many pending requests to the OpenID provider: retry shortly";
+        let _turn = acquire_permit(&self.renewals, limits::RENEWAL_PERMIT_TIMEOUT, why).await?;
+        let client_secret = pages.client_secret().map_err(|_| Problem::unavailable())?;
+        let session = session.reveal().to_owned();
+        let renew = Renew { session, refresh_token, client_secret };
+        match tunnel::relay_via_nodes(&self.command_client(), &Wanted::Renew(renew)).await {
+            Ok(Said::Admitted(admitted)) => {
+                let mut cookies = HeaderMap::new();
+                let person = self.set_session_cookies(pages, admitted, peer, &mut cookies)?;
+                let mut response = ok(&self.user_json(pages, &person));
+                response.headers_mut().extend(cookies);
+                Ok(response)
+            }
+            Ok(_) => Err(odd()),
+            Err(status) if status.code() == Code::Unauthenticated => {
+                tracing::info!(%status, "session renewal rejected; user signed out");
+                self.rate_limiter.refuse(&key, peer.network());
+                Err(Problem::not_signed_in())
+            }
+            Err(status) => {
+                tracing::debug!(%status, "session renewal failed: could not verify the user");
+                Err(Problem::unavailable())
+            }
+        }
+    }
+
+    /// Redirects a signed-out user to the provider's sign-out page. Other sites cannot trigger
+    /// this, since browsers would not send the cookie.
+    pub(super) async fn sign_out_at_provider(
+        &self,
+        pages: &WebAppConfig,
+        headers: &HeaderMap,
+    ) -> Result<Response<Body>, Problem> {
+        let sign_out_url = async {
+            let refresh_token = cookie::read_refresh_token(pages, headers)?;
+            let client_secret = pages.client_secret().ok()?;
+            let leave = Leave { refresh_token, return_to: pages.url_of("/"), client_secret };
+            match self.call_provider(Wanted::Leave(leave)).await {
+                Ok(Said::GoTo(provider)) => Some(provider),
+                _ => None,
+            }
+        };
+        let sign_out_url = timeout(SIGN_OUT_URL_TIMEOUT, sign_out_url).await.ok().flatten();
+        let mut response = go(sign_out_url.as_deref().unwrap_or(SIGN_IN_PAGES[0]))?;
+        cookie::clear_refresh_token(pages, headers, response.headers_mut());
+        Ok(response)
+    }
+
+    /// Has a node call the provider, once a sign-in permit is free.
+    async fn call_provider(&self, wanted: Wanted) -> Result<Said, Status> {
+        let why = "too many sign-ins are in progress: try again";
+        let turn = acquire_permit(&self.sign_ins, limits::SIGN_IN_PERMIT_TIMEOUT, why).await;
+        let _turn = turn.map_err(|_| Status::resource_exhausted(why))?;
+        let talked = tunnel::relay_via_nodes(&self.command_client(), &wanted).await;
+        if let Err(status) = &talked {
+            tracing::warn!(%status, "OpenID provider request failed");
+        }
+        talked
+    }
+
+    /// Sets the session and refresh token cookies.
+    fn set_session_cookies(
+        &self,
+        pages: &WebAppConfig,
+        admitted: Admitted,
+        peer: &RemotePeer,
+        cookies: &mut HeaderMap,
+    ) -> Result<api::Person, Problem> {
+        let Admitted { signed_in, refresh_token } = admitted;
+        let person = self.start_session(pages, signed_in.unwrap_or_default(), peer, cookies)?;
+        if !cookie::set_refresh_token(pages, &refresh_token, cookies) {
+            let why = "the OpenID provider's refresh token is too long to store in a browser";
+            tracing::error!(bytes = refresh_token.len(), "{why}");
+            return Err(Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why));
+        }
+        Ok(person)
+    }
+}
+
+/// Generates a random secret of 43 base64url characters.
+fn random_secret() -> String {
+    BASE64URL_NOPAD.encode(&rand::random::<[u8; 32]>())
+}
+
+/// Returns `text` if it is one of the web app's pages with an optional fragment, otherwise the
+/// first page.
+fn sanitise_return_path(text: &str) -> &str {
+    let (page, rest) = text.split_at(text.find('#').unwrap_or(text.len()));
+    let is_plain = rest.len() <= FRAGMENT_BYTES_MAX && rest.bytes().all(|b| b.is_ascii_graphic());
+    if is_plain && SIGN_IN_PAGES.contains(&page) { text } else { SIGN_IN_PAGES[0] }
+}
+
+/// Returns the URL of the page that explains why sign-in failed.
+fn sign_in_error_url(to: &str, why: &Status) -> String {
+    let page = to.split('#').next().unwrap_or_default();
+    let why = match why.code() {
+        Code::Unauthenticated => "no",
+        Code::FailedPrecondition => "nobody",
+        _ => "later",
+    };
+    format!("{page}#refused={why}")
+}
+
+/// Builds a redirect.
+fn go(to: &str) -> Result<Response<Body>, Problem> {
+    let to = HeaderValue::try_from(to).map_err(|_| odd())?;
+    let mut response =
+        build_response(StatusCode::SEE_OTHER, "text/plain; charset=utf-8", whole(""));
+    response.headers_mut().insert(LOCATION, to);
+    Ok(response)
+}
+
+fn odd() -> Problem {
+    let why = "unexpected response from a node: upgrade both the node and the gateway";
+    Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use test_support::texts;
+
+    use super::*;
+
+    #[test]
+    fn return_address_cannot_redirect_to_other_site() {
+        for own_path in
+            ["/", "/floor", "/wall#queues=billing", "/floor#report?time=today&by=%D0%B0"]
+        {
+            assert_eq!(sanitise_return_path(own_path), own_path);
+        }
+        let long = format!("/#{}", "a".repeat(FRAGMENT_BYTES_MAX));
+        for other in [
+            "",
+            "https://example.net/",
+            "//example.net/",
+            "/\\example.net",
+            "/floor/../x",
+            "/floor#a b",
+            "/#a\r\nSet-Cookie: b",
+            &long,
+        ] {
+            assert_eq!(sanitise_return_path(other), "/", "{other}");
+        }
+        assert_eq!(
+            sign_in_error_url("/wall#queues=a", &Status::unauthenticated("no")),
+            "/wall#refused=no"
+        );
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
+
+        #[test]
+        fn any_return_address_maps_to_own_page(text in texts()) {
+            for wanted in [text.clone(), format!("/{text}"), format!("/floor#{text}")] {
+                let to = sanitise_return_path(&wanted);
+                prop_assert!(SIGN_IN_PAGES.contains(&to.split('#').next().unwrap_or_default()), "{to}");
+                prop_assert!(go(to).is_ok(), "{to}");
+            }
+        }
+    }
+}

@@ -1,0 +1,378 @@
+//! `[pages]` in `gateway.toml`: the web app's origins at all sites.
+//!
+//! Browsers send the session cookie with requests from any page in the origins' domain, so only
+//! requests from the web app itself are accepted. Pages served by another site's gateway may also
+//! read the responses (CORS).
+
+use std::net::{Ipv4Addr, Ipv6Addr};
+use std::path::{Path, PathBuf};
+use std::{fmt, io};
+
+use hyper::header::{
+    ACCESS_CONTROL_ALLOW_CREDENTIALS, ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS,
+    ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE,
+    CONTENT_TYPE, HeaderMap, HeaderValue, ORIGIN, VARY,
+};
+use hyper::{Method, Response, StatusCode};
+use serde::Deserialize;
+
+use crate::http::problem::Problem;
+use crate::http::responses::{Body, no_content};
+
+/// Minimum number of labels in the gateways' common domain. Browsers reject cookies for a bare
+/// `example`.
+const DOMAIN_LABELS_MIN: usize = 2;
+/// How long a browser may cache a CORS preflight, in seconds.
+const PREFLIGHT_MAX_AGE_S: &str = "7200";
+
+/// The web app's origins and cookie domain.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WebAppConfig {
+    /// The origins of all gateways, this one first.
+    gateways: Vec<String>,
+    is_https: bool,
+    /// The session cookie's domain, or `None` if all gateways have the same host name.
+    domain: Option<String>,
+    /// The file with the OpenID client secret, if there is one.
+    client_secret: Option<PathBuf>,
+}
+
+/// The unvalidated `[pages]` section.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RawPagesConfig {
+    address: String,
+    #[serde(default)]
+    others: Vec<String>,
+    client_secret_file: Option<PathBuf>,
+}
+
+/// A scheme, host and port, normalised as browsers do.
+struct Origin {
+    is_https: bool,
+    host: String,
+    /// `None` for the scheme's default port.
+    port: Option<u16>,
+}
+
+impl fmt::Display for Origin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let scheme = if self.is_https { "https" } else { "http" };
+        write!(f, "{scheme}://{}", self.host)?;
+        self.port.map_or(Ok(()), |port| write!(f, ":{port}"))
+    }
+}
+
+impl Origin {
+    fn parse(text: &str) -> Option<Self> {
+        let (scheme, rest) = text.split_once("://")?;
+        let (is_https, usual) = match scheme {
+            "https" => (true, 443),
+            "http" => (false, 80),
+            _ => return None,
+        };
+        let rest = rest.strip_suffix('/').unwrap_or(rest);
+        let (host, port) = match rest.rsplit_once(':') {
+            // A colon before the closing bracket is part of an IPv6 address.
+            Some((host, port)) if !port.ends_with(']') => (host, Some(port.parse::<u16>().ok()?)),
+            _ => (rest, None),
+        };
+        let host = host.to_ascii_lowercase();
+        let is_part = |part: &str| {
+            !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
+        };
+        let is_host = ipv6(&host).is_some() || host.split('.').all(is_part);
+        is_host.then_some(Self { is_https, host, port: port.filter(|port| *port != usual) })
+    }
+
+    fn is_ip(&self) -> bool {
+        ipv6(&self.host).is_some() || self.host.parse::<Ipv4Addr>().is_ok()
+    }
+
+    /// Returns whether the host is the browser's own machine.
+    fn is_loopback(&self) -> bool {
+        self.host == "localhost"
+            || self.host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback())
+            || ipv6(&self.host).is_some_and(|address| address.is_loopback())
+    }
+}
+
+fn ipv6(host: &str) -> Option<Ipv6Addr> {
+    host.strip_prefix('[')?.strip_suffix(']')?.parse().ok()
+}
+
+impl RawPagesConfig {
+    /// Validates the section. `has_certificate` is whether the gateway serves HTTPS. Relative paths
+    /// are resolved against `folder`.
+    pub(crate) fn validate_origins(
+        self,
+        has_certificate: bool,
+        dir: &Path,
+    ) -> Result<WebAppConfig, String> {
+        let parse = |name: &str, text: &str| {
+            Origin::parse(text).ok_or_else(|| {
+                format!(
+                    "`pages.{name}` must contain URLs such as https://kyiv.desk.example, not \
+                         {text:?}"
+                )
+            })
+        };
+        let address = parse("address", &self.address)?;
+        let is_https = address.is_https;
+        if !is_https && !address.is_loopback() {
+            return Err(
+                "`pages.address` must begin with https://, or passwords would be sent unencrypted"
+                    .to_owned(),
+            );
+        }
+        if is_https != has_certificate {
+            return Err(
+                "`pages.address` must begin with https:// if and only if `http.certificate` is set"
+                    .to_owned(),
+            );
+        }
+        let mut all = vec![address];
+        for other in &self.others {
+            all.push(parse("others", other)?);
+        }
+        if all.iter().any(|other| other.is_https != is_https) {
+            return Err("all addresses in `pages` must use the same scheme, https://".to_owned());
+        }
+        let domain = common_domain(&all)?;
+        let mut gateways: Vec<String> = Vec::new();
+        for gateway in all.iter().map(Origin::to_string) {
+            // Deduplicate, so that all sites can use the same list.
+            if !gateways.contains(&gateway) {
+                gateways.push(gateway);
+            }
+        }
+        let client_secret = self.client_secret_file.map(|file| dir.join(file));
+        Ok(WebAppConfig { gateways, is_https, domain, client_secret })
+    }
+}
+
+/// Returns the longest domain common to all origins, or `None` if they have the same host name.
+fn common_domain(all: &[Origin]) -> Result<Option<String>, String> {
+    let Some((first, others)) = all.split_first() else { return Ok(None) };
+    if others.iter().all(|other| other.host == first.host) {
+        return Ok(None);
+    }
+    let mut common: Vec<&str> = first.host.rsplit('.').collect();
+    for other in others {
+        let parts = other.host.rsplit('.').zip(&common);
+        let same = parts.take_while(|(part, known)| part == *known).count();
+        common.truncate(same);
+    }
+    if common.len() < DOMAIN_LABELS_MIN || all.iter().any(Origin::is_ip) {
+        return Err(
+            "the host names in `pages` must share a parent domain of at least two labels, \
+                    such as kyiv.desk.example and lviv.desk.example; otherwise a sign-in at one \
+                    is not valid at the other"
+                .to_owned(),
+        );
+    }
+    common.reverse();
+    Ok(Some(common.join(".")))
+}
+
+impl WebAppConfig {
+    #[cfg(test)]
+    pub(in crate::http) fn of(address: &str, others: &[&str]) -> Result<Self, String> {
+        let others = others.iter().map(|other| (*other).to_owned()).collect();
+        let has_certificate = address.starts_with("https");
+        let address = address.to_owned();
+        let written = RawPagesConfig { address, others, client_secret_file: None };
+        written.validate_origins(has_certificate, Path::new(""))
+    }
+
+    /// Returns the origins of all gateways, this one first.
+    pub(in crate::http) fn gateways(&self) -> &[String] {
+        &self.gateways
+    }
+
+    /// Returns the URL of `path` on this gateway.
+    pub(super) fn url_of(&self, path: &str) -> String {
+        self.gateways.first().map_or(String::new(), |own| format!("{own}{path}"))
+    }
+
+    /// Returns the OpenID client secret, if any. The file is read each time, since the secret may
+    /// have been rotated.
+    pub(super) fn client_secret(&self) -> io::Result<Option<String>> {
+        const SECRET_FILE_BYTES_MAX: u64 = 64 << 10;
+        let Some(file) = &self.client_secret else { return Ok(None) };
+        let text = proto::text_file::read(file, SECRET_FILE_BYTES_MAX).inspect_err(|error| {
+            tracing::error!(file = %file.display(), %error, "OpenID sign-in is unavailable");
+        })?;
+        Ok(text.lines().next().map(|secret| secret.trim().to_owned()))
+    }
+
+    pub(in crate::http) fn is_https(&self) -> bool {
+        self.is_https
+    }
+
+    /// Returns the session cookie's domain, or `None` if the cookie is host-only.
+    pub(in crate::http) fn domain(&self) -> Option<&str> {
+        self.domain.as_deref()
+    }
+
+    /// Checks that a request with a session comes from the web app, to prevent CSRF.
+    pub(in crate::http) fn check_csrf(
+        &self,
+        method: &Method,
+        headers: &HeaderMap,
+    ) -> Result<(), Problem> {
+        let reads = method == Method::GET;
+        let is_ours = match headers.get(ORIGIN) {
+            Some(origin) => self.gateways.iter().any(|other| other.as_bytes() == origin.as_bytes()),
+            // Same-origin reads have no `Origin` header. Neither do images on other pages, but
+            // `Sec-Fetch-Site` identifies those.
+            None => {
+                let site = headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
+                reads && matches!(site, None | Some(b"same-origin" | b"none"))
+            }
+        };
+        if !is_ours {
+            let why =
+                "this request is allowed only from the origins listed in `[pages]` in gateway.toml";
+            return Err(Problem::new(StatusCode::FORBIDDEN, "foreign-origin", why));
+        }
+        // HTML forms cannot send this content type.
+        let is_json = |kind: &HeaderValue| kind.as_bytes().starts_with(b"application/json");
+        if !reads && !headers.get(CONTENT_TYPE).is_some_and(is_json) {
+            let why = "the body must be JSON: `Content-Type: application/json`";
+            return Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "bad-request", why));
+        }
+        Ok(())
+    }
+
+    /// Returns whether browsers would send the session cookie to `url`: its host is a gateway's, on
+    /// any port, or is within the cookie's domain.
+    pub(in crate::http) fn is_in_cookie_scope(&self, url: &str) -> bool {
+        let end = url.find("://").map_or(0, |at| at + 3);
+        let end = url[end..].find(['/', '?', '#']).map_or(url.len(), |at| end + at);
+        let Some(Origin { host, .. }) = Origin::parse(&url[..end]) else { return true };
+        let is_gateway = |other: &String| Origin::parse(other).is_some_and(|it| it.host == host);
+        let is_below = |domain: &String| {
+            host.strip_suffix(domain.as_str())
+                .is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+        };
+        self.gateways.iter().any(is_gateway) || self.domain.as_ref().is_some_and(is_below)
+    }
+
+    /// Returns whether `origin` is another site's gateway.
+    fn is_peer_gateway(&self, origin: &HeaderValue) -> bool {
+        self.gateways.iter().skip(1).any(|other| other.as_bytes() == origin.as_bytes())
+    }
+
+    /// Answers a CORS preflight from another site's gateway. Returns `None` for any other origin.
+    pub(in crate::http) fn preflight(
+        &self,
+        origin: Option<&HeaderValue>,
+    ) -> Option<Response<Body>> {
+        origin.filter(|origin| self.is_peer_gateway(origin))?;
+        let mut response = no_content();
+        let headers = response.headers_mut();
+        headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET, POST"));
+        let allowed = HeaderValue::from_static("content-type, idempotency-key");
+        headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, allowed);
+        headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from_static(PREFLIGHT_MAX_AGE_S));
+        Some(response)
+    }
+
+    /// Adds the CORS headers that let another site's web app read a response.
+    pub(in crate::http) fn add_cors_headers(
+        &self,
+        origin: Option<&HeaderValue>,
+        headers: &mut HeaderMap,
+    ) {
+        if self.gateways.len() > 1 {
+            headers.append(VARY, HeaderValue::from_static("origin"));
+        }
+        if let Some(origin) = origin.filter(|origin| self.is_peer_gateway(origin)) {
+            headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin.clone());
+            headers.insert(ACCESS_CONTROL_ALLOW_CREDENTIALS, HeaderValue::from_static("true"));
+            headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("retry-after"));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn origins_are_normalised_like_browsers_do() {
+        let both = ["https://Kyiv.desk.example:443/", "https://lviv.desk.example:8443"];
+        let pages = WebAppConfig::of(both[0], &both).expect("good");
+        assert_eq!(
+            pages.gateways(),
+            ["https://kyiv.desk.example", "https://lviv.desk.example:8443"]
+        );
+        for invalid in [
+            "kyiv.desk.example",
+            "ftp://a.b",
+            "https://",
+            "https://a/b",
+            "https://a@b",
+            "https://київ.example",
+        ] {
+            let refused = WebAppConfig::of(invalid, &[]).expect_err(invalid);
+            assert!(refused.contains("pages.address"), "{refused}");
+        }
+    }
+
+    #[test]
+    fn cookie_domain_is_narrowest_common_domain() {
+        let domain = |address, others: &[&str]| {
+            WebAppConfig::of(address, others).map(|pages| pages.domain().map(str::to_owned))
+        };
+        let kyiv = "https://kyiv.desk.example";
+        assert_eq!(domain(kyiv, &[]), Ok(None));
+        assert_eq!(domain(kyiv, &["https://lviv.desk.example"]), Ok(Some("desk.example".into())));
+        assert_eq!(domain(kyiv, &["https://desk.example"]), Ok(Some("desk.example".into())));
+        assert_eq!(domain("http://127.0.0.1:8080", &["http://127.0.0.1:8081"]), Ok(None));
+        for (address, others) in [
+            ("https://kyiv.example", "https://lviv.example"),
+            (kyiv, "https://kyiv.desk.test"),
+            ("https://10.0.0.1", "https://10.1.0.1"),
+            (kyiv, "http://lviv.desk.example"),
+            ("http://127.0.0.1:8080", "http://localhost:8081"),
+        ] {
+            assert!(domain(address, &[others]).is_err(), "{address} {others}");
+        }
+        assert!(
+            domain("http://kyiv.desk.example", &[]).is_err(),
+            "plain HTTP would expose passwords"
+        );
+    }
+
+    #[test]
+    fn foreign_origin_cannot_use_session() {
+        let pages = WebAppConfig::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
+        let pages = pages.expect("good");
+        let check = |method: Method, given: &[(&'static str, &'static str)]| {
+            let mut headers = HeaderMap::new();
+            for (name, value) in given {
+                headers.insert(*name, HeaderValue::from_static(value));
+            }
+            pages.check_csrf(&method, &headers).map_err(|problem| problem.code().to_owned())
+        };
+        let json = ("content-type", "application/json");
+        for own_origin in ["https://kyiv.desk.example", "https://lviv.desk.example"] {
+            assert_eq!(check(Method::POST, &[json, ("origin", own_origin)]), Ok(()));
+            assert_eq!(check(Method::GET, &[("origin", own_origin)]), Ok(()));
+        }
+        assert_eq!(check(Method::GET, &[]), Ok(()));
+        assert_eq!(check(Method::GET, &[("sec-fetch-site", "same-origin")]), Ok(()));
+        let foreign = Err("foreign-origin".to_owned());
+        assert_eq!(check(Method::POST, &[json]), foreign);
+        assert_eq!(check(Method::GET, &[("sec-fetch-site", "same-site")]), foreign);
+        for other in ["https://desk.example", "https://kyiv.desk.example.test", "null", ""] {
+            assert_eq!(check(Method::POST, &[json, ("origin", other)]), foreign, "{other}");
+            assert_eq!(check(Method::GET, &[("origin", other)]), foreign, "{other}");
+        }
+        let form = ("content-type", "text/plain");
+        let from = ("origin", "https://kyiv.desk.example");
+        assert_eq!(check(Method::POST, &[form, from]), Err("bad-request".to_owned()));
+    }
+}

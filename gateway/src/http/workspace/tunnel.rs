@@ -1,0 +1,138 @@
+//! Tunnels a node's connections to the OpenID provider. Nodes usually have no outbound access, so
+//! the gateway opens the connections and relays the bytes. They are TLS, so it can neither read nor
+//! modify them.
+
+use std::io;
+use std::time::Duration;
+
+use client::Client;
+use futures::stream;
+use hyper::body::Bytes;
+use proto::api::v1::WithProviderRequest;
+use proto::api::v1::sign_in_client::SignInClient;
+use proto::api::v1::with_provider_request::{Connected, Message as Wanted};
+use proto::api::v1::with_provider_response::{Connect, Message as Said};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::sync::mpsc;
+use tokio::time::timeout;
+use tonic::Status;
+use tonic::transport::Channel;
+
+use super::calls::should_fail_over;
+
+/// Timeout for a node's first message.
+const NODE_TIMEOUT: Duration = Duration::from_secs(3);
+/// Timeout for connecting to the provider.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
+/// Timeout for a whole call. Nodes time out slightly earlier.
+const CALL_TIMEOUT: Duration = Duration::from_secs(16);
+/// Maximum number of chunks buffered for the node.
+const CHUNKS_MAX: usize = 8;
+const CHUNK_BYTES_MAX: usize = 16 << 10;
+
+/// The next input to the relay.
+enum RelayInput {
+    Node(Option<Box<Said>>),
+    /// The number of bytes read from the provider; 0 if its connection has closed.
+    Provider(usize),
+}
+
+/// Tries the nodes in turn, but stops once one has contacted the provider, whose codes and tokens
+/// are often single-use.
+pub(super) async fn relay_via_nodes(client: &Client, wanted: &Wanted) -> Result<Said, Status> {
+    let mut last = Status::unavailable("no node is reachable");
+    for (address, channel) in client.nodes_to_ask() {
+        let mut has_asked = false;
+        let call = relay(channel.clone(), wanted.clone(), &mut has_asked);
+        let status = match timeout(CALL_TIMEOUT, call).await {
+            Ok(Ok(message)) => return Ok(message),
+            Ok(Err(status)) => status,
+            Err(_) => Status::deadline_exceeded("the request timed out"),
+        };
+        if has_asked || !should_fail_over(status.code()) {
+            return Err(status);
+        }
+        tracing::debug!(address, %status, "node did not process the OpenID request");
+        last = status;
+    }
+    Err(last)
+}
+
+/// Relays bytes between a node and the provider until the node has a result.
+async fn relay(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result<Said, Status> {
+    let (sender, said) = mpsc::channel(CHUNKS_MAX);
+    send_to_node(&sender, wanted).await;
+    let said = stream::unfold(said, |mut said| async move { Some((said.recv().await?, said)) });
+    let mut client = SignInClient::new(channel);
+    let started = timeout(NODE_TIMEOUT, async {
+        let mut inbound = client.with_provider(said).await?.into_inner();
+        let first = inbound.message().await?;
+        Ok::<_, Status>((first, inbound))
+    });
+    let started =
+        started.await.unwrap_or_else(|_| Err(Status::unavailable("timed out opening the tunnel")));
+    let (first, mut inbound) = started?;
+    let mut next = RelayInput::Node(first.and_then(|first| first.message).map(Box::new));
+    let mut provider: Option<TcpStream> = None;
+    let mut part = vec![0; CHUNK_BYTES_MAX];
+    loop {
+        match next {
+            RelayInput::Node(Some(said)) => match *said {
+                Said::Connect(Connect { host, port }) => {
+                    *has_asked = true;
+                    provider = match connect(&host, port).await {
+                        Ok(stream) => {
+                            send_to_node(&sender, Wanted::Connected(Connected {})).await;
+                            Some(stream)
+                        }
+                        Err(error) => {
+                            tracing::warn!(%host, port, %error, "failed to connect to the OpenID provider");
+                            send_to_node(&sender, Wanted::Closed(error.to_string())).await;
+                            None
+                        }
+                    };
+                }
+                Said::Data(data) => {
+                    if let Some(stream) = &mut provider {
+                        // The next read detects a broken connection.
+                        let _ = stream.write_all(&data).await;
+                    }
+                }
+                last => return Ok(last),
+            },
+            RelayInput::Node(None) => return Err(Status::internal("the node sent no response")),
+            RelayInput::Provider(0) => {
+                provider = None;
+                send_to_node(&sender, Wanted::Closed(String::new())).await;
+            }
+            RelayInput::Provider(read) => {
+                send_to_node(&sender, Wanted::Data(Bytes::copy_from_slice(&part[..read]))).await;
+            }
+        }
+        let message = match &mut provider {
+            None => inbound.message().await,
+            Some(stream) => tokio::select! {
+                message = inbound.message() => message,
+                read = stream.read(&mut part) => {
+                    next = RelayInput::Provider(read.unwrap_or(0));
+                    continue;
+                }
+            },
+        };
+        next = RelayInput::Node(message?.and_then(|message| message.message).map(Box::new));
+    }
+}
+
+async fn send_to_node(node: &mpsc::Sender<WithProviderRequest>, message: Wanted) {
+    // A node that has stopped reading already has its result.
+    let _ = node.send(WithProviderRequest { message: Some(message) }).await;
+}
+
+async fn connect(host: &str, port: u32) -> io::Result<TcpStream> {
+    let port = u16::try_from(port).map_err(io::Error::other)?;
+    match timeout(CONNECT_TIMEOUT, TcpStream::connect((host, port))).await {
+        Ok(stream) => stream,
+        Err(_) => Err(io::ErrorKind::TimedOut.into()),
+    }
+}

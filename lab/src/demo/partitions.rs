@@ -1,0 +1,275 @@
+//! Partitions a site so that it runs in island mode for a while, then merges it back.
+//!
+//! A cluster drill creates the partition: all processes keep running, but the site's nodes are
+//! isolated and its clients reach only them. Entering and leaving island mode is decided with the
+//! same logic as in a site's gateway.
+
+use std::slice;
+use std::time::Duration;
+
+use acd::command::DrillCommand;
+use acd::drill::{DrillPlan, Scenario, StopRule};
+use acd::ids::{DrillId, SiteId};
+use acd::reply::Reply;
+use acd::text::Label;
+use acd::time::Millis;
+use admin_tui::console::Narration;
+use client::islands::{Decision, PollHistory, Side, decide};
+use client::{Client, ClientError, Identity};
+use language::{received, tr};
+use proto::api::v1 as api;
+use proto::api::v1::island_status::State;
+use proto::stored::v1 as stored;
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+
+use super::args::SiteTarget;
+use super::floor::{FloorError, RPC_TIMEOUT};
+use super::kills::{FaultInjector, LEADER_TIMEOUT, publish_narration};
+use super::plan;
+use super::reachability::Partition;
+use super::shared_state::Phase;
+use crate::decimal::decimal;
+
+/// Duration of the partition.
+const PARTITION_DURATION: Millis = Millis::seconds(40);
+/// Polling interval and timeout for the site's nodes.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// A node that has reached a leader this recently is not partitioned.
+const LEADER_CONTACT_MS_MAX: u64 = 3_000;
+/// The reason recorded in the audit log.
+const REASON: Option<&str> = Some("demonstration");
+
+/// The report of a site partition.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct PartitionReport {
+    pub site: String,
+    /// Start of the partition, relative to the start of the run.
+    pub partitioned_at: Duration,
+    /// Time until island mode began. `None` if it never did.
+    pub island_after: Option<Duration>,
+    /// Contacts that had closed by the merge.
+    pub closed: u32,
+    /// Contacts still live at the merge.
+    pub live: u32,
+}
+
+/// The state of an ongoing partition.
+struct PartitionState<'a> {
+    identity: &'a Identity,
+    /// A client for the site's own nodes.
+    client: Client,
+    started: Instant,
+    side: Side,
+    report: PartitionReport,
+    /// The number of the partition's narration.
+    narration_id: u64,
+}
+
+impl FaultInjector {
+    /// Partitions a site if the cluster allows it. Returns once the site is back and its island has
+    /// been merged.
+    pub async fn partition(&self, target: &SiteTarget) {
+        let site = match target {
+            SiteTarget::Site(site) => Some(site.clone()),
+            SiteTarget::Leader => {
+                timeout(LEADER_TIMEOUT, self.leader_site(true)).await.ok().flatten()
+            }
+        };
+        let Some(site) = site else {
+            return self.shared.push_message(tr!("demo-partition-no-leader").into());
+        };
+        let number = self.next_narration_id();
+        if let Err(error) = self.isolate(&site, number).await {
+            let why = error.to_string();
+            self.say(number, &site, tr!("demo-partition-failed", city = site, why), true);
+        }
+    }
+
+    /// Reports the site's progress, both to the console and in headless output.
+    fn say(&self, number: u64, site: &str, text: String, is_over: bool) {
+        self.shared.push_message(text.clone());
+        publish_narration(
+            &self.narration,
+            Narration { number, site: site.to_owned(), text, is_over },
+        );
+    }
+
+    async fn isolate(&self, site: &str, number: u64) -> Result<(), FloorError> {
+        self.set_island_mode(site, true).await?;
+        // Publish this first, or the site's clients would fail over to another site when the drill
+        // begins.
+        self.partition.send_replace(Some(Partition { site: site.to_owned(), island: None }));
+        // From here on, shutdown waits for the partition to end.
+        let is_late = *self.phase.borrow() >= Phase::Healing;
+        let done = if is_late { Ok(()) } else { self.run_partition(site, number).await };
+        self.partition.send_replace(None);
+        self.set_island_mode(site, false).await?;
+        done
+    }
+
+    /// Enables or disables island mode for a site.
+    async fn set_island_mode(&self, site: &str, serves: bool) -> Result<(), FloorError> {
+        let commands = plan::island_mode_commands(site, serves);
+        for command in commands.map_err(|error| FloorError::Centre(error.to_string()))? {
+            let done = self.client.administer(&command, REASON).await;
+            let what = tr!("demo-configure-failed");
+            done.map_err(|error| FloorError::Client { what, error })?;
+        }
+        Ok(())
+    }
+
+    async fn run_partition(&self, site: &str, number: u64) -> Result<(), FloorError> {
+        let Some(identity) = self.identities.ingress(site) else { return Ok(()) };
+        let near = self.addresses.iter().filter(|node| node.site == site);
+        let near: Vec<_> = near.map(|node| node.endpoint.clone()).collect();
+        let not_reached =
+            |error| FloorError::Client { what: tr!("demo-cluster-unreachable"), error };
+        let client = Client::new(identity, &near, RPC_TIMEOUT).map_err(not_reached)?;
+        let drill = self.begin_drill(site).await?;
+        let started = Instant::now();
+        let partitioned_at = self.shared.failovers.since_start(started);
+        self.say(number, site, tr!("demo-site-partitioned", city = site), false);
+        let report =
+            PartitionReport { site: site.to_owned(), partitioned_at, ..PartitionReport::default() };
+        let mut absence = PartitionState {
+            identity,
+            client,
+            started,
+            side: Side::Cluster,
+            report,
+            narration_id: number,
+        };
+        self.follow_partition(&mut absence, drill).await.map_err(not_reached)?;
+        if let Side::Island { epoch, .. } = absence.side
+            && let Some(back) = merge_record(&absence.client, epoch).await
+        {
+            (absence.report.closed, absence.report.live) = (back.closed, back.live);
+        }
+        let PartitionReport { island_after, closed, live, .. } = absence.report;
+        let message = match island_after {
+            Some(_) => tr!("demo-site-merged", city = site, closed, live),
+            None => tr!("event-site-in-service", site),
+        };
+        self.say(number, site, message, true);
+        self.shared.record_partition(absence.report);
+        Ok(())
+    }
+
+    async fn begin_drill(&self, city: &str) -> Result<Option<DrillId>, FloorError> {
+        let site = SiteId::new(city).map_err(|why| FloorError::Centre(why.to_string()))?;
+        let plan = DrillPlan {
+            scenario: Scenario::SiteLoss { site },
+            duration: PARTITION_DURATION,
+            objective: None,
+            stop: StopRule::default(),
+            overload: true,
+        };
+        let command = DrillCommand::Isolate { plan, expected: None }.into();
+        let started = self.client.administer(&command, REASON).await;
+        let what = tr!("demo-drill-failed");
+        match started.map_err(|error| FloorError::Client { what, error })?.reply {
+            Reply::DrillStarted { drill, .. } => Ok(Some(drill)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Aborts a drill. Errors are ignored, because the drill also ends by itself.
+    async fn abort_drill(&self, drill: Option<DrillId>) {
+        if let (Some(drill), Ok(why)) = (drill, Label::new("the demo is ending")) {
+            let command = DrillCommand::Abort { drill, why }.into();
+            drop(self.client.administer(&command, REASON).await);
+        }
+    }
+
+    /// Moves the site's clients to its island and back.
+    async fn follow_partition(
+        &self,
+        absence: &mut PartitionState<'_>,
+        drill: Option<DrillId>,
+    ) -> Result<(), ClientError> {
+        let mut poller =
+            PollHistory::new(absence.identity.principal.as_str(), &absence.report.site, true);
+        let mut until = absence.started + Duration::from_millis(PARTITION_DURATION.0);
+        let mut ticks = interval(POLL_INTERVAL);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            ticks.tick().await;
+            let phase = *self.phase.borrow();
+            if phase >= Phase::Healing && Instant::now() < until {
+                until = Instant::now();
+                self.abort_drill(drill).await;
+            }
+            if phase >= Phase::Closing {
+                return Ok(());
+            }
+            let answers = absence.client.islands(POLL_INTERVAL).await;
+            let is_back = Instant::now() >= until
+                && answers.iter().any(|(_, response)| has_rejoined(response));
+            let now_ms = absence.started.elapsed().as_millis() as u64;
+            let seen = poller.take(now_ms, answers, None);
+            match decide(&seen, &absence.side) {
+                Decision::Stay if absence.side == Side::Cluster && is_back => return Ok(()),
+                Decision::Stay => {}
+                Decision::Leave => return Ok(()),
+                Decision::Go(epoch, address) => self.switch_to_island(absence, epoch, address)?,
+                Decision::Begin(address) => {
+                    match absence.client.begin_island(&address, None).await {
+                        Ok(started) => {
+                            let epoch = started.island.unwrap_or_default().epoch;
+                            self.switch_to_island(absence, epoch, address)?;
+                        }
+                        Err(error) => self.record_transient_error(&error),
+                    }
+                }
+                Decision::End(epoch, address) => {
+                    match absence.client.end_island(&address, epoch, None).await {
+                        Ok(ended) if ended.state() == State::GivenBack => return Ok(()),
+                        Ok(_) => {}
+                        Err(error) => self.record_transient_error(&error),
+                    }
+                }
+            }
+        }
+    }
+
+    fn record_transient_error(&self, error: &ClientError) {
+        self.shared.record_error(received(&error.to_string()).into_owned());
+    }
+
+    /// Switches the site's clients to its island.
+    fn switch_to_island(
+        &self,
+        absence: &mut PartitionState<'_>,
+        epoch: u64,
+        address: String,
+    ) -> Result<(), ClientError> {
+        let site = absence.report.site.clone();
+        let identity = absence.identity.on_island(epoch);
+        let island = Client::new(&identity, slice::from_ref(&address), RPC_TIMEOUT)?;
+        let island = island.nodes().map(|(address, channel)| client::Endpoint {
+            site: site.clone(),
+            address: address.to_owned(),
+            channel: channel.clone(),
+        });
+        let island = Some(island.collect());
+        self.partition.send_replace(Some(Partition { site: site.clone(), island }));
+        let after = *absence.report.island_after.get_or_insert(absence.started.elapsed());
+        let time = decimal(format!("{:.1}", after.as_secs_f64()));
+        let message = tr!("demo-island-started", city = site, time);
+        self.say(absence.narration_id, &site, message, false);
+        absence.side = Side::Island { epoch, site, address };
+        Ok(())
+    }
+}
+
+/// Returns whether a node has rejoined the cluster.
+fn has_rejoined(response: &api::GetIslandResponse) -> bool {
+    response.in_service && response.heard_ms.is_some_and(|ago| ago <= LEADER_CONTACT_MS_MAX)
+}
+
+/// Returns the record of a fully merged island, if any node reports one.
+async fn merge_record(client: &Client, epoch: u64) -> Option<stored::GivenBack> {
+    let answers = client.islands(POLL_INTERVAL).await.into_iter();
+    let mut all = answers.flat_map(|(_, response)| response.given_back);
+    all.find(|back| back.whole && back.island.as_ref().is_some_and(|island| island.epoch == epoch))
+}

@@ -1,0 +1,141 @@
+//! Serves the agent workspace and wallboard to the demo's user, who acts as agent `you`.
+//!
+//! ```text
+//!  browser ── address shown in the console ──▶ [proxy] ── signs in as `you`
+//!          ── everything else ───────────────▶ [proxy] ──▶ quorumcall gateway run ──▶ cluster
+//! ```
+
+mod sign_in_proxy;
+
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use acd::command::{Command, IdentityCommand};
+use acd::ids::PrincipalId;
+use acd::limits::INVITATION_FOR;
+use acd::time::LogTime;
+use client::{Client, Invitation};
+use language::{received, tr};
+use tokio::net::TcpListener;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+use super::guard::GuardedChild;
+use super::plan::{SITES, USER_AGENT_ID};
+use crate::local::Port;
+use sign_in_proxy::SignInProxy;
+
+/// Gateway startup timeout, generous for busy machines.
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// The web app, stopped on drop.
+pub(super) struct WebApp {
+    /// Lines giving its addresses, or why it is unavailable.
+    pub status_lines: Vec<String>,
+    _serving: Option<WebAppHandles>,
+}
+
+struct WebAppHandles {
+    _proxy: JoinSet<()>,
+    _gateway: GuardedChild,
+    _port: Port,
+}
+
+impl WebApp {
+    /// Starts the web app on a gateway with `identity`. `client` must have the admin role.
+    pub async fn open(dir: &Path, identity: &Path, client: &Client, now: LogTime) -> Self {
+        match serve(dir, identity, client, now).await {
+            Ok((address, serving)) => {
+                let wall = format!("{address}/wall");
+                let status_lines = vec![
+                    tr!("demo-web-app-link", address),
+                    tr!("demo-wallboard-link", address = wall),
+                ];
+                Self { status_lines, _serving: Some(serving) }
+            }
+            Err(why) => {
+                let status_lines = vec![tr!("demo-web-app-unavailable", why)];
+                Self { status_lines, _serving: None }
+            }
+        }
+    }
+}
+
+/// Starts the gateway and proxy. Also returns the address that signs in as `you`.
+async fn serve(
+    dir: &Path,
+    identity: &Path,
+    client: &Client,
+    now: LogTime,
+) -> io::Result<(String, WebAppHandles)> {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
+    let port = Port::reserve()?;
+    let gateway = port.address;
+    let proxy = SignInProxy::new(listener.local_addr()?, gateway, &invite(client, now).await?);
+    let log = dir.join("pages.log");
+    let text = config(&std::path::absolute(identity)?, gateway, proxy.address());
+    let mut process = GuardedChild::gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
+    let started = async {
+        while !proxy.is_gateway_up().await && !process.has_exited() {
+            sleep(POLL_INTERVAL).await;
+        }
+    };
+    let in_time = timeout(STARTUP_TIMEOUT, started).await.is_ok();
+    if !in_time || process.has_exited() {
+        let log = log.display();
+        return Err(io::Error::other(tr!("demo-gateway-failed", log)));
+    }
+    let address = proxy.sign_in_url();
+    let mut proxies = JoinSet::new();
+    proxies.spawn(Arc::new(proxy).open(listener));
+    Ok((address, WebAppHandles { _proxy: proxies, _gateway: process, _port: port }))
+}
+
+/// Invites `you` to choose a password, as an administrator would.
+async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
+    let principal =
+        PrincipalId::new(USER_AGENT_ID).map_err(|why| io::Error::other(why.to_string()))?;
+    let invitation = Invitation::draw();
+    let command = Command::Identity(IdentityCommand::Invite {
+        principal,
+        invitation: invitation.public(),
+        expires: now.plus(INVITATION_FOR),
+    });
+    match client.administer(&command, Some("demonstration")).await {
+        Ok(_) => Ok(invitation),
+        Err(error) => Err(io::Error::other(received(&error.to_string()).into_owned())),
+    }
+}
+
+/// Returns the gateway's configuration, whose public address is the proxy's.
+fn config(identity: &Path, gateway: SocketAddr, address: &str) -> String {
+    let site = SITES[0];
+    format!(
+        "identity = {identity:?}\nsite = \"{site}\"\n[http]\nlisten = \"{gateway}\"\n\
+         [pages]\naddress = \"{address}\"\n"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn gateway_parses_generated_config() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("pages.toml");
+        let listen = "127.0.0.1:40123".parse().expect("a valid address");
+        let identity = Path::new("/tmp/a \"b\"/desktops.identity");
+        let text = config(identity, listen, "http://127.0.0.1:40124");
+        std::fs::write(&path, text).expect("writable");
+        let served = gateway::ServicesConfig::load(&path).expect("a configuration");
+        assert_eq!(served.identity, identity);
+        let http = served.http.expect("the gateway serves HTTP");
+        assert_eq!(http.listen, listen);
+        assert!(http.pages.is_some());
+    }
+}

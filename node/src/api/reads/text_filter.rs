@@ -1,0 +1,73 @@
+//! Free-text filters for list rows.
+
+use acd::limits::LABEL_BYTES_MAX;
+use language::{SearchTerm, fold};
+use proto::api::v1::follow_request::Word;
+use tonic::Status;
+
+/// Maximum number of words in a filter, and of states and kinds per word.
+const WORDS_MAX: usize = 32;
+
+/// The words of a filter, each with the states and kinds that it can denote. A row must match every
+/// word.
+#[derive(Default)]
+pub(in crate::api) struct TextFilter(Vec<(SearchTerm, Vec<String>)>);
+
+impl TextFilter {
+    pub(in crate::api) fn parse(words: Vec<Word>) -> Result<Self, Status> {
+        let fits =
+            |word: &Word| word.text.len() <= LABEL_BYTES_MAX && word.means.len() <= WORDS_MAX;
+        if words.len() > WORDS_MAX || !words.iter().all(fits) {
+            let why = format!(
+                "a filter can have at most {WORDS_MAX} words of up to {LABEL_BYTES_MAX} bytes; \
+                 the same count limit applies to each word's alternatives"
+            );
+            return Err(Status::invalid_argument(why));
+        }
+        Ok(Self(words.into_iter().map(|word| (SearchTerm::new(&word.text), word.means)).collect()))
+    }
+
+    pub(in crate::api) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns whether every word occurs in `texts` or denotes one of `kinds`.
+    pub(in crate::api) fn matches_row(&self, texts: &[&str], kinds: &[&str]) -> bool {
+        // Words contain no line breaks, so matches cannot span fields.
+        let text = fold(&texts.join("\n"));
+        let is_kind = |means: &[String]| means.iter().any(|word| kinds.contains(&word.as_str()));
+        self.0.iter().all(|(word, means)| is_kind(means) || word.is_in(&text))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn word(text: &str, means: &[&str]) -> Word {
+        Word { text: text.into(), means: means.iter().map(|word| (*word).to_owned()).collect() }
+    }
+
+    #[test]
+    fn each_word_must_match_text_or_kind() {
+        let (texts, kinds) = (["anna", "Анна Шевченко", "lviv"], ["talking"]);
+        let matches =
+            |words: &[Word]| TextFilter::parse(words.to_vec()).unwrap().matches_row(&texts, &kinds);
+        assert!(matches(&[]));
+        assert!(matches(&[word("Lviv", &[]), word("shev", &[])]));
+        assert!(matches(&[word("розм", &["talking", "ringing"]), word("anna", &[])]));
+        assert!(!matches(&[word("розм", &["ringing"])]));
+        assert!(!matches(&[word("lviv", &[]), word("kyiv", &[])]));
+    }
+
+    #[test]
+    fn filter_size_is_bounded() {
+        let long = "a".repeat(LABEL_BYTES_MAX + 1);
+        let many = vec!["talking"; WORDS_MAX + 1];
+        for invalid in
+            [vec![word("a", &[]); WORDS_MAX + 1], vec![word(&long, &[])], vec![word("a", &many)]]
+        {
+            assert!(TextFilter::parse(invalid).is_err());
+        }
+    }
+}

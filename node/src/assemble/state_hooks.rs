@@ -1,0 +1,44 @@
+//! Connects the state machine to the node's clock and drill fence.
+
+use std::time::Duration;
+
+use acd::time::LogTime;
+use openraft_rt::AsyncRuntime;
+
+use crate::drill::{DrillTransition, Fence};
+use crate::log_time::LogClock;
+use crate::raft::NodeId;
+use crate::replica::LogTimeEvent;
+
+/// Returns a callback that updates the log clock from applied entries.
+pub(super) fn clock_hook<RT: AsyncRuntime>(
+    clock: LogClock<RT>,
+    node: NodeId,
+) -> impl Fn(LogTimeEvent) + Send + Sync + 'static {
+    move |news| match news {
+        LogTimeEvent::Set(to) => clock.set(to),
+        // `leader::Terms` handles this node's own terms.
+        LogTimeEvent::NewLeader(leader) if leader.node_id == node => {}
+        LogTimeEvent::NewLeader(leader) => clock.on_leader_entry(leader),
+    }
+}
+
+/// Returns a callback that isolates this node when a drill of its site is applied. `own_site` is
+/// `None` for an island, which takes no part in drills.
+pub(super) fn drill_hook<RT: AsyncRuntime>(
+    fence: Fence,
+    clock: LogClock<RT>,
+    own_site: Option<String>,
+) -> impl Fn(DrillTransition) + Send + Sync + 'static {
+    move |news| match news {
+        DrillTransition::Started { drill, site, duration, until } => {
+            if own_site.as_deref() == Some(site.as_str()) {
+                // Log time lags behind if this node was paused.
+                let now = clock.estimate().max(LogTime(clock.wall_ms()));
+                let left = duration.min(until.since(now));
+                fence.raise(drill, Duration::from_millis(left.0));
+            }
+        }
+        DrillTransition::Ended { drill, applied } => fence.lift(drill, applied),
+    }
+}

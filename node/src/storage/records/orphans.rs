@@ -1,0 +1,64 @@
+//! Finds amendments whose contact has no record.
+//!
+//! A node may backfill a contact's amendments from a peer that has not yet erased the customer, and
+//! the segment with the contact's record from a peer that has. Nothing on this node then names the
+//! customer, and the missing record is the only sign that the amendments must be erased too.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acd::ids::ContactId;
+use acd::record::Record;
+use acd::time::LogTime;
+
+use super::segments::{LoggedRecord, Period};
+
+/// The contacts whose records have not been written to a segment yet.
+#[derive(Clone, Debug, Default)]
+pub struct UnrecordedContacts {
+    /// The last log index reflected in `contacts`.
+    pub index: u64,
+    pub contacts: BTreeSet<ContactId>,
+}
+
+/// A scan for orphaned amendments over all segments, newest first.
+pub(super) struct OrphanScan {
+    unrecorded: UnrecordedContacts,
+    /// Contacts with a record in a later segment that had already arrived when that segment began.
+    recorded: BTreeMap<ContactId, LogTime>,
+    /// Contacts with amendments but no record so far, with the period of the amendments.
+    found: BTreeMap<ContactId, Period>,
+}
+
+impl OrphanScan {
+    pub(super) fn new(unrecorded: UnrecordedContacts) -> Self {
+        Self { unrecorded, recorded: BTreeMap::new(), found: BTreeMap::new() }
+    }
+
+    /// Continues the scan with the next older segment.
+    pub(super) fn scan_segment(&mut self, records: &[LoggedRecord]) {
+        for logged in records {
+            if let Record::Contact(contact) = &logged.record {
+                self.found.remove(&contact.contact);
+                self.recorded.insert(contact.contact.clone(), contact.arrived);
+            }
+        }
+        for LoggedRecord { index, timestamp, record, .. } in records.iter().rev() {
+            if let Record::Amendment(amendment) = record
+                && *index <= self.unrecorded.index
+                && !self.unrecorded.contacts.contains(&amendment.contact)
+                && !self.recorded.contains_key(&amendment.contact)
+            {
+                let only = Period { from: *timestamp, to: *timestamp };
+                self.found.entry(amendment.contact.clone()).or_insert(only).from = *timestamp;
+            }
+        }
+        if let Some(first) = records.first() {
+            self.recorded.retain(|_, arrived| *arrived <= first.timestamp);
+        }
+    }
+
+    /// Returns the contacts without a record, each with the period of its amendments.
+    pub(super) fn finish(self) -> BTreeMap<ContactId, Period> {
+        self.found
+    }
+}

@@ -1,0 +1,42 @@
+//! Completes customers' telephone numbers before a command is proposed.
+
+use acd::Centre;
+use acd::command::{CompletedNumber, Submission};
+use acd::config::PhoneNumber;
+use acd::limits::COMPLETED_NUMBERS_MAX;
+use acd::text::Label;
+use language::numbers::complete;
+
+use crate::replica::ReplicaState;
+
+/// Returns `submission` with the numbers for which libphonenumber corrects the state machine's own rule.
+///
+/// Returns `None` if the submission can be proposed as it is, which is the usual case.
+pub(super) fn with_completed_numbers(
+    state: &ReplicaState,
+    submission: &Submission,
+) -> Option<Submission> {
+    // The view is released first: it holds up the state machine, and the first completion loads libphonenumber's data.
+    let copy = |centre: &Centre| {
+        let (plan, texts) = centre.numbers_to_complete(submission)?;
+        let texts =
+            texts.into_iter().filter_map(|(text, source)| Some((Label::new(text).ok()?, source)));
+        Some((plan.clone(), texts.take(COMPLETED_NUMBERS_MAX).collect::<Vec<_>>()))
+    };
+    let found = copy(state.view().centre());
+    let mut numbers = Vec::new();
+    if let Some((plan, texts)) = found {
+        for (at, (written, source)) in texts.iter().enumerate() {
+            if texts[..at].iter().any(|(earlier, _)| earlier == written) {
+                continue;
+            }
+            let full = complete(&plan, written.as_str(), *source);
+            if full != plan.in_full(written.as_str()) {
+                let full = full.and_then(|full| PhoneNumber::new(&full).ok());
+                numbers.push(CompletedNumber { written: written.clone(), full });
+            }
+        }
+    }
+    // This also discards numbers that a client has supplied.
+    (numbers != submission.numbers).then(|| Submission { numbers, ..submission.clone() })
+}

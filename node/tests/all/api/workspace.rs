@@ -1,0 +1,136 @@
+//! Queries made by the agent workspace.
+
+use acd::command::{ConfigCommand, Put, WorkCommand};
+use acd::config::{CardPage, CardUrl, PastFor, QueueConfig, ScreenPopRules, WholeQueue};
+use acd::ids::{ContactId, OfferToken, QueueId};
+use acd::text::{Attributes, Notes};
+use proto::api::v1 as api;
+use proto::api::v1::card::Why;
+use proto::api::v1::seat_client::SeatClient;
+use proto::stored::v1 as stored;
+use tonic::Code;
+
+use super::centre::*;
+use crate::common::*;
+
+async fn arrive(centre: &TestCentre, id: &str, queue: &str) {
+    let attributes = Attributes::default().with_prepended("from", "+380441234567").unwrap();
+    let attributes = attributes.as_bytes().to_vec().into();
+    let call = stored::Enqueue { attributes, ..call(id, queue) };
+    committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn agent_sees_history_of_other_queues_only_if_shared() {
+    let centre = TestCentre::open("").await;
+    arrive(&centre, "call-1", "billing").await;
+    centre.hang_up("call-1").await;
+    centre.log_in(1, "iryna").await;
+    arrive(&centre, "call-2", "loans").await;
+    let token = centre.token("call-2").await;
+    let workspace = SeatClient::with_origin(centre.channel(1, "iryna"), origin());
+    let request = api::GetCardRequest { contact: "call-2".to_owned(), token };
+    let screen_pop =
+        async || with_retry(async || workspace.clone().get_card(request.clone()).await).await;
+    assert_eq!(screen_pop().await.past, []);
+    let queue = QueueConfig::new(QueueId::new("billing").unwrap(), label("billing"));
+    let mut billing = WholeQueue::from(queue);
+    billing.options.past_for = PastFor::Everybody;
+    centre.configure(ConfigCommand::Put(Put::new(billing))).await;
+    // A follower relays the leader's reply before applying the command itself.
+    let past = async || Some(screen_pop().await.past).filter(|past| !past.is_empty());
+    assert_eq!(wait_for("node 1 knows the setting", past).await.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
+    let centre = TestCentre::open("").await;
+    let url = CardUrl::new("https://crm.example/?phone={from}&id={contact}").unwrap();
+    let page = CardPage { url, framed: true, by_hand: false };
+    let rules = ScreenPopRules { page: Some(page), look_up: None };
+    let queue = QueueId::new("billing").unwrap();
+    centre.configure(ConfigCommand::PutCard { queue, rules, expected: None }).await;
+    centre.log_in(1, "anna").await;
+    arrive(&centre, "call-1", "billing").await;
+    centre.talk("anna", "call-1").await;
+    let (contact, token) = (ContactId::new("call-1").unwrap(), centre.token("call-1").await);
+    let token = OfferToken(token);
+    let complete = WorkCommand::Complete {
+        contact: contact.clone(),
+        token,
+        disposition: Some(label("solved")),
+        resolved: Some(true),
+    };
+    centre.submit(1, "anna", complete).await;
+    let notes = Notes::new("wants an invoice").unwrap();
+    centre.submit(1, "anna", WorkCommand::SetNotes { contact, token, notes }).await;
+    arrive(&centre, "call-2", "billing").await;
+
+    let workspace = |who: &str| SeatClient::with_origin(centre.channel(1, who), origin());
+    let (anna, bohdan) = (workspace("anna"), workspace("bohdan"));
+    let token = centre.token("call-2").await;
+    let request = |token| api::GetCardRequest { contact: "call-2".to_owned(), token };
+    let screen_pop = with_retry(async || anna.clone().get_card(request(token)).await).await;
+    assert_eq!(
+        (&*screen_pop.queue_name, screen_pop.why(), screen_pop.incomplete),
+        ("billing", Why::Unspecified, false)
+    );
+    let url = "https://crm.example/?phone=%2B380441234567&id=call-2";
+    assert_eq!((screen_pop.url.as_deref(), screen_pop.framed), (Some(url), true));
+    assert_eq!((screen_pop.past.len(), screen_pop.more), (1, 0));
+    let past = &screen_pop.past[0];
+    let (agent, disposition) = (past.agent.as_deref(), past.disposition.as_deref());
+    assert_eq!(
+        (agent, disposition, past.outcome()),
+        (Some("anna"), Some("solved"), stored::Outcome::Handled)
+    );
+    assert_eq!(past.notes, "wants an invoice", "notes written after the end are kept");
+    for (mut workspace, token) in [(bohdan.clone(), token), (anna.clone(), token + 1)] {
+        assert_eq!(workspace.get_card(request(token)).await.unwrap_err().code(), Code::NotFound);
+    }
+
+    let request = api::GetReturnedRequest { contact: "call-1".to_owned() };
+    let refused = wait_for("whether others have got it", async || {
+        let refused = anna.clone().get_returned(request.clone()).await.unwrap_err();
+        (refused.code() != Code::Unavailable).then_some(refused)
+    });
+    assert_eq!(refused.await.code(), Code::NotFound, "the agent has finished the contact");
+
+    let day = with_retry(async || anna.clone().get_day(api::GetDayRequest {}).await).await;
+    assert_eq!((day.own.unwrap().handled, day.team, day.incomplete), (1, None, false));
+
+    centre.log_in(1, "bohdan").await;
+    // No agent for this queue is logged in. The read ensures that node 1 has applied the contact.
+    centre.enqueue("loan-1", "loans").await;
+    centre.contact("loan-1").await;
+    let all = api::ListTargetsRequest::default();
+    let targets = with_retry(async || anna.clone().list_targets(all.clone()).await).await;
+    let queues = targets.queues.iter();
+    let queues = queues.map(|queue| (&*queue.id, queue.open, queue.longest_wait_ms.is_some()));
+    assert_eq!(queues.collect::<Vec<_>>(), [("billing", true, false), ("loans", true, true)]);
+    let colleagues = targets.colleagues.iter().map(|one| (&*one.name, one.ready, &*one.site));
+    assert_eq!(colleagues.collect::<Vec<_>>(), [("Bohdan", true, "kyiv")]);
+    let loans = api::ListTargetsRequest { filter: "LOAN".to_owned() };
+    let targets = with_retry(async || anna.clone().list_targets(loans.clone()).await).await;
+    assert_eq!((targets.queues.len(), targets.colleagues.len()), (1, 0));
+
+    let ids = |ids: &[&str]| ids.iter().map(|id| (*id).to_owned()).collect();
+    let (agents, queues, sites) = (ids(&["anna", "vera"]), ids(&["loans"]), ids(&["odesa"]));
+    let ask_names = api::GetNamesRequest { agents, queues, sites };
+    let names = with_retry(async || anna.clone().get_names(ask_names.clone()).await).await;
+    assert_eq!(names.agents, ["Анна", "vera"], "vera is not an agent");
+    assert_eq!((names.queues, names.sites), (ids(&["loans"]), ids(&["odesa"])));
+
+    // Shortly after losing its peers, a node cannot report a contact's outcome.
+    let mut centre = centre;
+    let follows = leader(&centre.cluster).await % 3 + 1;
+    let mut isolated = SeatClient::with_origin(centre.channel(follows, "anna"), origin());
+    for number in (1..=3).filter(|number| *number != follows) {
+        centre.cluster.stop(number).await;
+    }
+    wait_for("that it does not know", async || {
+        let unsure = isolated.get_returned(request.clone()).await.unwrap_err();
+        (unsure.code() == Code::Unavailable).then_some(())
+    })
+    .await;
+}

@@ -1,0 +1,159 @@
+//! Simulated API clients and browsers that send the requests in `tests/released/http` to a gateway.
+
+use std::collections::BTreeMap;
+use std::io::{BufRead, Read};
+use std::path::Path;
+use std::process::Command;
+use std::time::Instant;
+
+use serde_json::{Value, json};
+
+use crate::cities::text;
+use crate::http::{HttpResponse, send};
+use crate::world::{EXTERNAL_CAS_FILE, TEST_TIMEOUT};
+
+/// An API client or a browser.
+#[derive(Default)]
+pub struct HttpClient {
+    /// The API key, if this is an API client.
+    pub key: Option<String>,
+    /// Latest value received for each field, for `$name` substitution.
+    pub variables: BTreeMap<String, String>,
+    cookies: BTreeMap<String, String>,
+    stream: Option<HttpResponse>,
+}
+
+impl HttpClient {
+    /// Executes one script line and returns the response. `folder` contains the IdP's certificate.
+    pub fn run_line(&mut self, line: &str, gateway: &str, dir: &Path) -> Value {
+        if let Some((request, wanted)) = line.split_once(" until ") {
+            let start = Instant::now();
+            loop {
+                let answer = self.run_line(request, gateway, dir);
+                if answer.to_string().contains(wanted) || start.elapsed() > TEST_TIMEOUT {
+                    return answer;
+                }
+                test_support::back_off(start);
+            }
+        }
+        let line = self.substitute(line);
+        let answer = match line.split_once(' ') {
+            Some(("sees", wanted)) => self.next_event(wanted),
+            Some((method, rest)) => self.request(gateway, method, rest),
+            None => self.visit_provider(gateway, dir),
+        };
+        self.record_fields(&answer);
+        answer
+    }
+
+    fn substitute(&self, line: &str) -> String {
+        let mut parts = line.split('$');
+        let first = parts.next().unwrap_or_default().to_owned();
+        parts.fold(first, |filled, part| {
+            let end = part.find(|c: char| !c.is_ascii_lowercase()).unwrap_or(part.len());
+            let (name, rest) = part.split_at(end);
+            let value = self.variables.get(name).unwrap_or_else(|| panic!("{line}: no ${name}"));
+            filled + value + rest
+        })
+    }
+
+    /// Records the fields of a response. Outer fields take precedence over nested ones.
+    fn record_fields(&mut self, answer: &Value) {
+        match answer {
+            Value::Array(all) => all.iter().for_each(|one| self.record_fields(one)),
+            Value::Object(fields) => {
+                fields.values().for_each(|value| self.record_fields(value));
+                for (name, value) in fields {
+                    let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+                    self.variables.insert(name.clone(), value);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn request(&mut self, gateway: &str, method: &str, rest: &str) -> Value {
+        let (head, body) = rest.split_at(rest.find('{').unwrap_or(rest.len()));
+        let (path, header) = head.split_once(' ').unwrap_or((head, ""));
+        let cookies = self.cookies.iter().map(|(name, value)| format!("{name}={value}"));
+        let mut headers = match &self.key {
+            Some(key) => format!("Authorization: Bearer {key}\r\n"),
+            None if header.starts_with("Origin") => String::new(),
+            None => format!(
+                "Origin: http://{gateway}\r\nContent-Type: application/json\r\nCookie: {}\r\n",
+                cookies.collect::<Vec<_>>().join("; ")
+            ),
+        };
+        for header in header.split('|').map(str::trim).filter(|header| !header.is_empty()) {
+            headers += &format!("{header}\r\n");
+        }
+        let mut answer = send(gateway, &format!("{method} {path}"), &headers, body);
+        for cookie in answer.headers.get("set-cookie").into_iter().flat_map(|all| all.lines()) {
+            let mut parts = cookie.split(['=', ';']).map(str::to_owned);
+            self.cookies.extend(parts.next().zip(parts.next()));
+        }
+        let mut response = json!({ "status": answer.status, "headers": answer.headers });
+        let kind = answer.headers.get("content-type").map_or("", String::as_str);
+        if kind == "text/event-stream" {
+            self.stream = Some(answer);
+        } else if kind.ends_with("json") {
+            response["body"] = serde_json::from_slice(&body_of(&mut answer)).expect("JSON");
+        }
+        response
+    }
+
+    /// Returns the next event that contains `wanted`. Each event is its own chunk, so none starts
+    /// mid-line.
+    fn next_event(&mut self, wanted: &str) -> Value {
+        let stream = &mut self.stream.as_mut().expect("a stream").body;
+        let (start, mut name) = (Instant::now(), None);
+        // Keep-alives arrive continuously, so check the deadline here.
+        for line in stream.lines().take_while(|_| start.elapsed() < TEST_TIMEOUT) {
+            let line = line.unwrap_or_else(|error| panic!("no event with {wanted}: {error}"));
+            match line.split_once(": ") {
+                Some(("event", event)) => name = Some(event.to_owned()),
+                Some(("id", place)) => drop(self.variables.insert("place".into(), place.into())),
+                Some(("data", data)) if data.contains(wanted) => {
+                    let data: Value = serde_json::from_str(data).expect("JSON");
+                    return json!({ "event": name, "body": data });
+                }
+                None if line.is_empty() => name = None,
+                _ => {}
+            }
+        }
+        panic!("no event with {wanted}")
+    }
+
+    /// Follows the last redirect through the IdP until it redirects back to the gateway.
+    fn visit_provider(&self, gateway: &str, dir: &Path) -> Value {
+        let mut address = self.variables["location"].clone();
+        while address.starts_with("https://127.") {
+            let mut curl = Command::new("curl");
+            curl.args(["-sS", "--noproxy", "*", "--cacert", EXTERNAL_CAS_FILE]);
+            curl.args(["-b", "cookies", "-c", "cookies", "-o", "page", "-w", "%{redirect_url}"]);
+            let output = curl.arg(&address).current_dir(dir).output().expect("curl");
+            assert!(output.status.success(), "{address}: {}", text(&output.stderr));
+            address = text(&output.stdout).to_owned();
+        }
+        json!({ "back": address.strip_prefix(&format!("http://{gateway}")).expect("the return address") })
+    }
+}
+
+/// Reads the whole body, decoding chunked transfer coding (RFC 9112, section 7.1).
+fn body_of(answer: &mut HttpResponse) -> Vec<u8> {
+    let mut body = Vec::new();
+    if !answer.headers.contains_key("transfer-encoding") {
+        answer.body.read_to_end(&mut body).expect("a body");
+        return body;
+    }
+    loop {
+        let mut size = String::new();
+        answer.body.read_line(&mut size).expect("a chunk");
+        let size = u64::from_str_radix(size.trim_end(), 16).expect("a valid size");
+        if size == 0 {
+            return body;
+        }
+        answer.body.by_ref().take(size).read_to_end(&mut body).expect("a chunk");
+        answer.body.skip_until(b'\n').expect("the block is terminated");
+    }
+}

@@ -1,0 +1,207 @@
+//! Measures the cost of an SSH login: time to first screen, bandwidth and CPU time.
+
+use std::fs;
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+
+use rustix::process::Signal;
+use test_support::ClusterPermit;
+
+use super::sshd::{Sshd, skip_reason};
+use crate::console::pane::Pane;
+use crate::world::World;
+
+const STARTS: usize = 20;
+const SILENCES: u32 = 10;
+/// The centre size for which docs/benchmarks.md lists the console's costs.
+const AGENTS: u64 = 10_000;
+const WAITING: u64 = 5_000;
+/// The terminal size used there, in lines and columns.
+const TERMINAL_SIZE: (u16, u16) = (50, 200);
+/// How long each screen is measured.
+const MEASURE_DURATION: Duration = Duration::from_secs(30);
+
+/// Simulated agents and customers, running until dropped.
+struct SimulatedLoad(Child);
+
+impl Drop for SimulatedLoad {
+    fn drop(&mut self) {
+        // The process may have exited already.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+impl SimulatedLoad {
+    fn start(world: &World) -> Self {
+        // The load generator expects these identities next to the operator's.
+        for principal in ["bench-desk", "bench-edge"] {
+            let file = world.identity.with_file_name(format!("{principal}.identity"));
+            let file = file.display().to_string();
+            world.must_run(&["identity", "issue", principal, "--out", &file]);
+        }
+        let log = fs::File::create(world.data_path("bench.err")).expect("writable");
+        let mut bench = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        bench.args(["bench", "--path", "sessions", "--in-flight", "16", "--duration", "1h"]);
+        bench.args(["--agents", &AGENTS.to_string(), "--waiting", &WAITING.to_string()]);
+        bench.arg("--identity").arg(&world.identity);
+        bench.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
+        let work = Self(bench.spawn().expect("the process starts"));
+        world.wait_for_status("all agents are there", |status| {
+            let sites = status["sites"].as_array().into_iter().flatten();
+            sites.filter_map(|site| site["agents"].as_u64()).sum::<u64>() == AGENTS
+        });
+        work
+    }
+}
+
+/// A session's cumulative resource usage.
+struct ResourceUsage {
+    /// CPU time on the node's host.
+    cpu_time: Duration,
+    /// Bytes read by `ssh`, all from the network since nothing is typed.
+    network_bytes: u64,
+    /// Bytes written by `ssh`, nearly all to the terminal.
+    terminal_bytes: u64,
+}
+
+impl ResourceUsage {
+    fn by(console: &Pane, sshd: &Sshd) -> Self {
+        let path = format!("/proc/{}/io", console.child_pid());
+        let io = fs::read_to_string(path).expect("the process is running");
+        let bytes = |name: &str| {
+            let line = io.lines().find_map(|line| line.strip_prefix(name));
+            line.expect("a line").trim().parse::<u64>().expect("a number")
+        };
+        let processor = process_tree(sshd.pid()).into_iter().map(cpu_time).sum();
+        Self {
+            cpu_time: processor,
+            network_bytes: bytes("rchar:"),
+            terminal_bytes: bytes("wchar:"),
+        }
+    }
+}
+
+/// Returns a process and all its descendants.
+fn process_tree(process: u32) -> Vec<u32> {
+    let mut all = vec![process];
+    let mut at = 0;
+    while let Some(&id) = all.get(at) {
+        // The process may have exited meanwhile.
+        let children = fs::read_to_string(format!("/proc/{id}/task/{id}/children"));
+        let children = children.unwrap_or_default();
+        all.extend(children.split_whitespace().map(|id| id.parse::<u32>().expect("a number")));
+        at += 1;
+    }
+    all
+}
+
+fn cpu_time(process: u32) -> Duration {
+    // An exited process has no threads, or only unreadable ones.
+    let threads = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten().flatten();
+    let times = threads.map(|thread| {
+        let text = fs::read_to_string(thread.path().join("schedstat")).unwrap_or_default();
+        let time = text.split(' ').next().and_then(|time| time.parse::<u64>().ok());
+        Duration::from_nanos(time.unwrap_or_default())
+    });
+    times.sum()
+}
+
+/// `cargo test --release -p quorumcall --test all -- --ignored --nocapture what_a_log_in_by_ssh_costs`
+#[test]
+#[ignore = "it prints numbers"]
+fn what_a_log_in_by_ssh_costs() {
+    if let Some(why) = skip_reason() {
+        return test_support::skip(why);
+    }
+    let _turn = ClusterPermit::loaded();
+    let mut world = World::bootstrap_with_profile("ssh-cost", "metro");
+    world.grow_to_three();
+    let sshd = Sshd::start(&world);
+    sshd.register_key(&world, "operator", "olena");
+    let mut took: Vec<_> = (0..STARTS)
+        .map(|_| {
+            let start = Instant::now();
+            let console = sshd.console("olena");
+            console.wait_for_text(&["service level"]);
+            let took = start.elapsed();
+            assert!(console.quit());
+            took
+        })
+        .collect();
+    took.sort();
+    let (median, worst) = (took[STARTS / 2], took[STARTS - 1]);
+    println!("from ssh to the first useful screen: median {median:?}, worst {worst:?} of {STARTS}");
+
+    let _work = SimulatedLoad::start(&world);
+    // The breadcrumbs on the third line show when a screen has appeared.
+    for (screen, keys, path) in [
+        ("wallboard", "1", "wallboard"),
+        ("wall", "W", "wall"),
+        ("agents", "4", "agents "),
+        ("a queue", "\r", "wallboard ›"),
+    ] {
+        let console = sshd.console("olena");
+        // From here, Enter opens the backlog queue.
+        console.wait_for_text(&["service level", "waiting in bench-backlog"]);
+        measure_screen(console, &sshd, screen, keys, path);
+    }
+}
+
+/// Run as above with the filter `what_a_quiet_day`. Also times the failover from an unresponsive
+/// node.
+#[test]
+#[ignore = "it prints numbers"]
+fn what_a_quiet_day_by_ssh_costs() {
+    if let Some(why) = skip_reason() {
+        return test_support::skip(why);
+    }
+    let _turn = ClusterPermit::quiet();
+    let mut world = World::bootstrap_with_profile("ssh-quiet", "metro");
+    world.grow_to_three();
+    let sshd = Sshd::start(&world);
+    sshd.register_key(&world, "operator", "olena");
+    let centre = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/centre.toml");
+    world.must_run(&["apply", "-f", centre, "--yes", "--reason", "a small centre"]);
+    let console = sshd.console("olena");
+    console.wait_for_text(&["service level"]);
+    measure_screen(console, &sshd, "wallboard on a quiet day", "1", "wallboard");
+
+    let took = (0..SILENCES).map(|silence| {
+        let console = sshd.console("olena");
+        console.wait_for_text(&["service level", "node 1 kyiv"]);
+        // Vary the timing relative to the node's updates.
+        std::thread::sleep(Duration::from_secs(2) + Duration::from_secs(1) * silence / SILENCES);
+        world.signal("kyiv", Signal::STOP);
+        let start = Instant::now();
+        console.wait_for_text(&["the local node did not respond; tried"]);
+        let took = start.elapsed();
+        world.signal("kyiv", Signal::CONT);
+        assert!(console.quit());
+        took
+    });
+    println!("the wallboard leaves a silent node after {:.2?}", took.collect::<Vec<_>>());
+}
+
+/// Opens a screen with `keys` and prints its cost.
+fn measure_screen(mut console: Pane, sshd: &Sshd, screen: &str, keys: &str, path: &str) {
+    console.resize(TERMINAL_SIZE.0, TERMINAL_SIZE.1);
+    console.press(keys);
+    console.wait_until(screen, |text| {
+        let is_wide = text.lines().next().is_some_and(|line| line.chars().count() > 180);
+        is_wide && text.lines().nth(2).is_some_and(|line| line.starts_with(path))
+    });
+    // Exclude the initial draw.
+    std::thread::sleep(Duration::from_secs(2));
+    let (start, before) = (Instant::now(), ResourceUsage::by(&console, sshd));
+    std::thread::sleep(MEASURE_DURATION);
+    let (seconds, after) = (start.elapsed().as_secs_f64(), ResourceUsage::by(&console, sshd));
+    let processor = after.cpu_time.saturating_sub(before.cpu_time).as_secs_f64();
+    println!(
+        "{screen}: {:.2} KB/s to the terminal, {:.2} KB/s over the line, {:.2} % of a core",
+        (after.terminal_bytes - before.terminal_bytes) as f64 / seconds / 1_000.0,
+        (after.network_bytes - before.network_bytes) as f64 / seconds / 1_000.0,
+        processor * 100.0 / seconds
+    );
+    assert!(console.quit());
+}

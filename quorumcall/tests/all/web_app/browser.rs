@@ -1,0 +1,172 @@
+//! Headless Chromium, driven through the [DevTools protocol].
+//!
+//! [DevTools protocol]: https://chromedevtools.github.io/devtools-protocol/
+
+use std::collections::HashMap;
+use std::env;
+use std::fs::File;
+use std::io::{BufRead, BufReader, Write};
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::{Sender, channel};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+
+use rustix::process::{Pid, Signal, kill_process_group};
+use serde_json::{Value, json};
+
+use super::hostnames::DOMAIN;
+use crate::world::{TEST_TIMEOUT, host};
+
+/// Browser binary. Uses two thirds of the CPU time of `chromium --headless`, which keeps invisible
+/// windows.
+const BROWSER_BINARY: &str = "chromium-headless-shell";
+/// Shell wrapper for the pipe protocol: Chromium reads commands from descriptor 3, replies on 4,
+/// and exits when the pipe closes.
+const SHELL: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null"#;
+const OPTIONS: [&str; 7] = [
+    "--remote-debugging-pipe",
+    "--mute-audio",
+    "--disable-gpu",
+    "--disable-dev-shm-usage",
+    // Do not contact external hosts.
+    "--disable-background-networking",
+    // Test certificates are issued by CAs unknown to the browser.
+    "--ignore-certificate-errors",
+    // Report a mouse: buttons show their shortcuts only when one is present.
+    "--blink-settings=primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4",
+];
+
+/// A browser process shared by several users.
+pub struct Browser {
+    process: Child,
+    commands: Mutex<ChildStdin>,
+    /// ID of the next command.
+    next: AtomicU64,
+    inbox: Arc<BrowserInbox>,
+}
+
+/// State shared with the thread that reads the browser's messages.
+#[derive(Default)]
+struct BrowserInbox {
+    /// Reply channels for pending commands, by command ID.
+    pending: Mutex<HashMap<u64, Sender<Value>>>,
+    /// Errors reported by pages.
+    errors: Mutex<Vec<String>>,
+}
+
+/// Guard that keeps the browser suspended, like a closed laptop lid, until dropped.
+pub struct SuspendGuard(Pid);
+
+impl Drop for SuspendGuard {
+    fn drop(&mut self) {
+        kill_process_group(self.0, Signal::CONT).expect("the entry exists");
+    }
+}
+
+/// Locks `mutex`, ignoring poisoning: pages are also closed while a test is panicking.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Drop for Browser {
+    fn drop(&mut self) {
+        // Debian's binary is a wrapper script, so kill the whole group. It may already have exited.
+        let _ = kill_process_group(Pid::from_child(&self.process), Signal::KILL);
+        let _ = self.process.wait();
+    }
+}
+
+impl Browser {
+    /// Returns whether the browser is installed, and reports a skip if it is not.
+    pub fn is_installed() -> bool {
+        let dirs = env::var_os("PATH").unwrap_or_default();
+        let is_present = env::split_paths(&dirs).any(|dir| dir.join(BROWSER_BINARY).is_file());
+        if !is_present {
+            test_support::skip(format_args!("there is no {BROWSER_BINARY} (Debian has it)"));
+        }
+        is_present
+    }
+
+    /// Starts a browser with a fresh profile in `folder` and a log file next to it.
+    pub fn start(dir: &Path, time_zone: &str) -> Self {
+        let profile = format!("--user-data-dir={}", dir.display());
+        let names = format!("--host-resolver-rules=MAP *.{DOMAIN} {}", host());
+        let log = File::create(dir.with_extension("err")).expect("writable");
+        let mut command = Command::new("sh");
+        command.args(["-c", SHELL, BROWSER_BINARY, &profile, &names]);
+        if rustix::process::geteuid().is_root() {
+            // Chromium does not start as root with the sandbox enabled.
+            command.arg("--no-sandbox");
+        }
+        command.args(OPTIONS).env("TZ", time_zone).process_group(0);
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log);
+        let mut process = command.spawn().expect("the process starts");
+        let commands = Mutex::new(process.stdin.take().expect("a pipe"));
+        let answers = process.stdout.take().expect("a pipe");
+        let inbox = Arc::<BrowserInbox>::default();
+        let listener = inbox.clone();
+        thread::spawn(move || listener.dispatch_messages(answers));
+        Self { process, commands, next: AtomicU64::new(1), inbox }
+    }
+
+    /// Suspends all browser processes to simulate system sleep. Incoming data is buffered and read
+    /// on resume.
+    #[must_use]
+    pub fn suspend(&self) -> SuspendGuard {
+        let group = Pid::from_child(&self.process);
+        kill_process_group(group, Signal::STOP).expect("the process is running");
+        SuspendGuard(group)
+    }
+
+    /// Sends a command to a page, or to the browser itself if `session` is empty.
+    pub fn call(&self, session: &str, method: &str, params: Value) -> Result<Value, String> {
+        let id = self.next.fetch_add(1, Ordering::Relaxed);
+        let mut command = json!({ "id": id, "method": method, "params": params });
+        if !session.is_empty() {
+            command["sessionId"] = session.into();
+        }
+        let (sender, answer) = channel();
+        lock(&self.inbox.pending).insert(id, sender);
+        let sent = lock(&self.commands).write_all(format!("{command}\0").as_bytes());
+        sent.map_err(|error| format!("{method}: {error}"))?;
+        let answer = answer.recv_timeout(TEST_TIMEOUT);
+        let mut answer = answer.map_err(|error| format!("{method}: {error}"))?;
+        match answer["error"]["message"].as_str() {
+            Some(error) => Err(format!("{method}: {error}")),
+            None => Ok(answer["result"].take()),
+        }
+    }
+
+    /// Returns the errors reported by a page.
+    pub fn errors(&self, session: &str) -> Vec<String> {
+        let errors = lock(&self.inbox.errors);
+        errors.iter().filter(|error| error.contains(session)).cloned().collect()
+    }
+}
+
+impl BrowserInbox {
+    /// Dispatches the browser's messages until it exits.
+    fn dispatch_messages(&self, answers: ChildStdout) {
+        for message in BufReader::new(answers).split(0).map_while(Result::ok) {
+            // Unlike the generic deserialisers, `parse` is compiled in its own crate and is
+            // therefore optimised in test builds too.
+            let message = str::from_utf8(&message).ok().and_then(|text| text.parse::<Value>().ok());
+            let message = message.unwrap_or_default();
+            let reply_sender =
+                message["id"].as_u64().and_then(|id| lock(&self.pending).remove(&id));
+            if let Some(reply_sender) = reply_sender {
+                // The caller may have timed out.
+                let _ = reply_sender.send(message);
+            } else if message["method"] == "Runtime.exceptionThrown"
+                || message["method"] == "Log.entryAdded"
+            {
+                lock(&self.errors).push(message.to_string());
+            }
+        }
+        // Fail all pending commands.
+        lock(&self.pending).clear();
+    }
+}

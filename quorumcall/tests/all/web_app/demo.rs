@@ -1,0 +1,65 @@
+//! The demo in a browser, as a new user sees it.
+
+use std::cell::Cell;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use super::browser::Browser;
+use super::page::{Page, screenshots_enabled};
+
+/// Maximum time from going ready to talking with a customer. Restarts after a RONA caused by a busy
+/// machine.
+const FIRST_CALL_TIMEOUT: Duration = Duration::from_secs(60);
+/// Script that checks whether a queue's chart has been drawn, which takes a few seconds.
+const IS_CHART_DRAWN: &str =
+    "[...document.querySelectorAll('path + path')].some(path => path.getAttribute('d'))";
+
+/// Takes a call at `address` (as shown on the first screen, without `http://`) and checks the
+/// wallboard. Browser files are stored in `folder`.
+pub fn take_a_call(dir: &Path, address: &str) {
+    if !Browser::is_installed() {
+        return;
+    }
+    // A centre without a time zone uses UTC days.
+    let browser = Browser::start(&dir.join("browser"), "UTC");
+    let agent = Page::open(&browser, &format!("http://{address}"));
+    agent.click("button", "Take contacts");
+    let start = Cell::new(Instant::now());
+    // A customer may abandon just now, and some calls fail to connect. In either case, take the
+    // next call.
+    agent.wait_for_condition("in a conversation", |seen| {
+        let shows =
+            |role: &str, name: &str| seen.iter().any(|one| one.role == role && one.name == name);
+        if shows("button", "Answer") {
+            agent.press("Enter");
+        } else if shows("button", "Take contacts") {
+            // A busy machine may have caused a RONA.
+            agent.press("Alt+R");
+            start.set(Instant::now());
+        }
+        shows("heading", "Talking")
+    });
+    let took = start.get().elapsed();
+    assert!(took < FIRST_CALL_TIMEOUT, "no conversation for {took:.1?}");
+    agent.open_tab(&format!("http://{address}/wall")).wait_for_all(&["Support", "in conversation"]);
+    if screenshots_enabled() {
+        agent.fill("textbox", "Notes", "Wants a copy of the bill.");
+        save_screenshots(&agent, address);
+    }
+}
+
+/// Takes the screenshots for the manual.
+fn save_screenshots(agent: &Page<'_>, address: &str) {
+    let keep = |page: &Page<'_>, name: &str| {
+        page.resize(1280, 720, 1);
+        page.screenshot(name);
+    };
+    keep(agent, "agent");
+    let (host, _) = address.split_once('/').expect("a path");
+    for name in ["floor", "wall"] {
+        let page = agent.open_tab(&format!("http://{host}/{name}"));
+        page.wait_for_all(&["Support", "in conversation"]);
+        page.wait_for_script(IS_CHART_DRAWN);
+        keep(&page, name);
+    }
+}

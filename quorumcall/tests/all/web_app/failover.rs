@@ -1,0 +1,283 @@
+//! Web app failover when a site is lost, including while the agent's computer is asleep.
+
+use std::cell::Cell;
+use std::fs;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::{Value, json};
+use test_support::ClusterPermit;
+
+use super::axe;
+use super::browser::{Browser, SuspendGuard};
+use super::fixture::{WebFixture, start_gateway};
+use super::hostnames::start_named_gateways;
+use super::page::{AxNode, Page};
+use crate::http::Gateway;
+use crate::world::{TEST_TIMEOUT, address};
+
+/// Maximum time for a page to detect the loss of its gateway, as enforced by the JavaScript tests.
+const DETECTION_MAX: Duration = Duration::from_secs(2);
+/// Remainder of the 3 s recovery budget.
+const REMAINING_BUDGET: Duration = Duration::from_secs(1);
+/// Remainder of the budget on a busy machine, as a multiple of the page's normal load time.
+const BUDGET_IN_LOADS: u32 = 3;
+/// Time for which the service worker waits for the gateway before using its cache.
+const CACHE_FALLBACK_DELAY: Duration = Duration::from_millis(700);
+/// Sleep duration. After a shorter sleep, the page would simply resume its stream.
+const SLEEP: Duration = Duration::from_secs(6);
+/// Script that advances the wall clock by ten minutes after a sleep. The page relies on wall time
+/// to measure sleep.
+const ADVANCE_AFTER_SLEEP: &str = "(() => {
+    const [now, closed] = [Date.now, Date.now()]
+    Date.now = () => now() + (now() - closed > 3_000 ? 600_000 : 0)
+    return true
+})()";
+
+/// Returns whether the page is connected to `city` and the agent is in one of `states`.
+fn is_connected_to(site: &str, states: &[&str], seen: &[AxNode]) -> bool {
+    let is = |one: &AxNode, name: &str| one.name.eq_ignore_ascii_case(name);
+    let has_heading = |name: &str| seen.iter().any(|one| one.role == "heading" && is(one, name));
+    seen.iter().any(|one| is(one, site)) && states.iter().any(|state| has_heading(state))
+}
+
+/// Like `is_connected_to`, for a conversation in which the customer appears exactly once.
+fn is_conversation_intact(site: &str, seen: &[AxNode]) -> bool {
+    let is_customer = |one: &&AxNode| one.role == "heading" && one.name == "Max Example";
+    is_connected_to(site, &["Writing", "On hold"], seen)
+        && seen.iter().filter(is_customer).count() == 1
+}
+
+/// Reloads the page and returns the time until `is_so` holds.
+fn time_reload(page: &Page<'_>, condition: impl Fn(&[AxNode]) -> bool) -> Duration {
+    let start = Instant::now();
+    page.reload();
+    page.wait_for_condition("as before", condition);
+    start.elapsed()
+}
+
+/// Like `load`, for a page connected to Kyiv. On a busy machine the page may pick the other site if
+/// that responds sooner.
+fn time_reload_in_kyiv(
+    page: &Page<'_>,
+    kyiv: &Gateway,
+    condition: impl Fn(&str, &[AxNode]) -> bool,
+) -> Duration {
+    let prefer = format!("localStorage.setItem('quorumcall.gateway', '{}')", kyiv.web_app_url);
+    let start = Instant::now();
+    loop {
+        page.run(&prefer);
+        let is_connected = Cell::new(false);
+        let took = time_reload(page, |seen| {
+            is_connected.set(condition("Kyiv", seen));
+            is_connected.get() || condition("Lviv", seen)
+        });
+        if is_connected.get() {
+            return took;
+        }
+        assert!(start.elapsed() < TEST_TIMEOUT, "the page never settled on Kyiv");
+    }
+}
+
+/// Suspends the browser for what the page will measure as ten minutes.
+fn simulate_sleep(laptop: &Browser, page: &Page<'_>) -> SuspendGuard {
+    assert_eq!(page.run(ADVANCE_AFTER_SLEEP), true);
+    laptop.suspend()
+}
+
+/// Asserts that the page recovered within 3 s, with an allowance for a busy machine.
+fn assert_within_budget(took: Duration, load: Duration) {
+    println!("everything is there again after {took:.1?}; the page loads in {load:.1?}");
+    let longest = DETECTION_MAX + REMAINING_BUDGET.max(BUDGET_IN_LOADS * load);
+    assert!(took < longest, "the page was degraded for {took:.1?}; the limit is {longest:.1?}");
+}
+
+/// Takes down Petro's site during a conversation. Returns his page, connected to Lviv with the
+/// contact on hold.
+fn fail_over<'a>(centre: &'a WebFixture, kyiv: &Gateway, lose: impl FnOnce(&Gateway)) -> Page<'a> {
+    let page = centre.start_agent("petro", kyiv);
+    // From the second visit on, the service worker has the page cached.
+    page.wait_for_script("navigator.serviceWorker.controller !== null");
+    page.reload();
+    centre.enqueue_email("offer", "sales", &json!({ "name": "Max Example" }));
+    page.find("button", "Answer");
+    page.press("Enter");
+    page.find("heading", "Writing");
+    page.fill("textbox", "Notes", "Wants two.");
+    let before = time_reload_in_kyiv(&page, kyiv, is_conversation_intact);
+
+    let lost = Instant::now();
+    lose(kyiv);
+    // No site is reachable yet for this action.
+    page.press("Alt+H");
+    page.wait_for_condition("in Lviv, with the customer", |seen| {
+        is_conversation_intact("Lviv", seen)
+    });
+    let took = lost.elapsed();
+    // On a busy machine, failover may outlast the action timeout.
+    if page.shows("so it was not done") || page.shows("It may have been done") {
+        page.press("Alt+H");
+    }
+    page.find("heading", "On hold");
+
+    // The original site is still down.
+    let after = time_reload(&page, |seen| is_conversation_intact("Lviv", seen));
+    page.find("heading", "On hold");
+    page.wait_for_value("Wants two.");
+    assert_within_budget(took, before.max(after.saturating_sub(CACHE_FALLBACK_DELAY)));
+    page
+}
+
+#[test]
+fn page_fails_over_to_gateway_with_another_hostname() {
+    let Some(centre) = WebFixture::shared() else { return };
+    let [kyiv, lviv] = start_named_gateways(&centre.world);
+    let page = fail_over(&centre, &kyiv, |gateway| {
+        kill_process(gateway.id(), Signal::KILL).expect("the process is running");
+    });
+    // The other site's own URL does not require a new sign-in either.
+    let other = page.open_tab("about:blank");
+    drop(page);
+    other.go(&lviv.web_app_url);
+    other.find("heading", "On hold");
+}
+
+#[test]
+fn page_fails_over_from_frozen_site_and_reports_outage() {
+    let _turn = ClusterPermit::loaded();
+    let Some(centre) = WebFixture::with_three_sites("pages-cities") else { return };
+    let (city, node) = &centre.world.nodes[0];
+    assert_eq!(city, "kyiv");
+    let (kyiv_address, lviv_address) = (address(), address());
+    let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
+    let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
+    let site = centre.world.data_path("site.toml");
+    fs::write(&site, "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\nreturn_after = \"1s\"\n")
+        .expect("writable");
+    centre.world.must_run(&[
+        "apply",
+        "-f",
+        &site.display().to_string(),
+        "--yes",
+        "--reason",
+        "test",
+    ]);
+    let signal = |process: Pid, signal: Signal| {
+        kill_process(process, signal).expect("the process is running")
+    };
+    let node = Pid::from_child(node);
+    let petro = fail_over(&centre, &kyiv, |gateway| {
+        // Simulate a power cut: connections are not closed.
+        signal(gateway.id(), Signal::STOP);
+        signal(node, Signal::STOP);
+    });
+    // On a busy machine, the session may move to Dnipro.
+    let is_receiving = || {
+        petro.wait_for_script(
+            "['Lviv', 'Dnipro', 'dnipro'].some(city => document.getElementById('outage').textContent
+                === `Kyiv is down. You are connected through ${city}.`)",
+        );
+    };
+    is_receiving();
+    signal(node, Signal::CONT);
+    petro.wait_for_exact_text("outage", "");
+
+    // An outage of his home site is reported even when the page does not fail over.
+    signal(node, Signal::STOP);
+    is_receiving();
+    petro.find("heading", "On hold");
+}
+
+#[test]
+fn page_refreshes_after_sleep_and_ignores_stale_offer() {
+    let Some(centre) = WebFixture::shared() else { return };
+    let laptop = centre.new_browser("laptop");
+    let (kyiv_address, lviv_address) = (address(), address());
+    let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
+    let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
+    let oksana = centre.start_agent_in(&laptop, "oksana", &kyiv);
+    let loads =
+        time_reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Ready"], seen));
+    // Record the page's requests.
+    oksana.run(
+        "window.done = []; window.send = fetch;
+        window.fetch = (to, how) => (done.push(`${to} ${how?.body}`), send(to, how)); true",
+    );
+
+    let closed = Instant::now();
+    let lid = simulate_sleep(&laptop, &oksana);
+    // Her page would auto-answer this contact.
+    centre.enqueue_email("refund", "refunds", &json!({ "name": "Max Example" }));
+    centre.wait_for_resource("agents/oksana", |agent| agent["contacts"][0]["state"] == "offered");
+    thread::sleep(SLEEP.saturating_sub(closed.elapsed()));
+    drop(kyiv);
+    centre.withdraw("refund");
+
+    let opened = Instant::now();
+    drop(lid);
+    oksana.wait_for_condition("ready in Lviv", |seen| is_connected_to("Lviv", &["Ready"], seen));
+    assert_within_budget(opened.elapsed(), loads);
+    let done = oksana.run("done.join()");
+    assert!(!done.as_str().expect("a text").contains("accept"), "{done}");
+}
+
+#[test]
+fn long_sleep_restores_conversation_or_reports_its_outcome() {
+    let _turn = ClusterPermit::loaded();
+    let Some(centre) = WebFixture::isolated("pages-lid") else { return };
+    let file = centre.world.data_path("settings.toml").display().to_string();
+    let set = |settings: &str| {
+        fs::write(&file, format!("[settings]\n{settings}")).expect("writable");
+        centre.world.must_run(&["apply", "-f", &file, "--yes", "--reason", "test"]);
+    };
+    set("unreachable_for = \"5s\"\n");
+    let laptop = centre.new_browser("laptop");
+    let (kyiv_address, lviv_address) = (address(), address());
+    let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
+    let lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
+    let petro = centre.start_agent_in(&laptop, "petro", &kyiv);
+    centre.enqueue_email("offer", "sales", &json!({ "name": "Max Example" }));
+    petro.find("button", "Answer");
+    petro.press("Enter");
+    petro.find("heading", "Writing");
+    petro.fill("textbox", "Notes", "Wants two.");
+    let loads = time_reload_in_kyiv(&petro, &kyiv, is_conversation_intact);
+    let (lid, closed) = (simulate_sleep(&laptop, &petro), Instant::now());
+    drop(kyiv);
+    centre.wait_for_resource("agents/petro", |agent| agent["state"] == "offline");
+    thread::sleep(SLEEP.saturating_sub(closed.elapsed()));
+    let opened = Instant::now();
+    drop(lid);
+    petro.wait_for_condition("the conversation in Lviv", |seen| {
+        is_conversation_intact("Lviv", seen)
+    });
+    assert_within_budget(opened.elapsed(), loads);
+    petro.wait_for_value("Wants two.");
+
+    // This time the contact is orphaned before he returns.
+    set("unreachable_for = \"5s\"\norphan_after = \"1s\"\n");
+    let has_nothing = |agent: &Value| agent["contacts"] == json!([]);
+    let expected = ["Max Example · e-mail", "It went back to the queue Sales"];
+    let lid = laptop.suspend();
+    drop(lviv);
+    centre.wait_for_resource("agents/petro", has_nothing);
+    let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
+    drop(lid);
+    petro.wait_for_all(&expected);
+    axe::check(&petro);
+    petro.click("button", "Close");
+
+    // He closes his browser while handling the next contact.
+    centre.enqueue_email("another", "sales", &json!({ "name": "Max Example" }));
+    petro.press("Alt+R");
+    petro.find("button", "Answer");
+    petro.press("Enter");
+    petro.find("heading", "Writing");
+    let desk = petro.open_tab("about:blank");
+    drop(petro);
+    centre.wait_for_resource("agents/petro", has_nothing);
+    let _kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
+    desk.go(&format!("http://{kyiv_address}"));
+    desk.wait_for_all(&expected);
+}

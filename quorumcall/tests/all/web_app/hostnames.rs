@@ -1,0 +1,65 @@
+//! Gateways with hostnames under one domain and certificates from one CA, as in a corporate
+//! deployment.
+
+use std::fs;
+use std::net::TcpStream;
+use std::sync::Arc;
+
+use rcgen::{BasicConstraints, Certificate, CertificateParams, IsCa, Issuer, KeyPair};
+use rustls::crypto::ring::default_provider;
+use rustls::pki_types::ServerName;
+use rustls::version::TLS13;
+use rustls::{ClientConfig, ClientConnection, RootCertStore};
+
+use crate::http::Gateway;
+use crate::world::{World, address};
+
+/// Parent domain of all hostnames. Test browsers resolve it to this machine.
+pub const DOMAIN: &str = "desk.example";
+
+/// Starts the Kyiv and Lviv gateways, each with its own hostname.
+pub fn start_named_gateways(world: &World) -> [Gateway; 2] {
+    let mut ca = CertificateParams::new(Vec::<String>::new()).expect("an empty name list is valid");
+    ca.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let key = KeyPair::generate().expect("a key");
+    let root = ca.self_signed(&key).expect("a certificate");
+    let issuer = Issuer::new(ca, key);
+
+    let gateways = ["kyiv", "lviv"].map(|site| {
+        let (name, listen) = (format!("{site}.{DOMAIN}"), address());
+        let (_, port) = listen.rsplit_once(':').expect("a port");
+        let pages = format!("https://{name}:{port}");
+        (site, name, listen, pages)
+    });
+    // All sites may use the same gateway list.
+    let all: Vec<_> = gateways.iter().map(|(.., pages)| pages.clone()).collect();
+    gateways.map(|(site, name, listen, pages)| {
+        let key = KeyPair::generate().expect("a key");
+        let certificate = CertificateParams::new(vec![name.clone()]).expect("a name");
+        let certificate = certificate.signed_by(&key, &issuer).expect("a certificate");
+        fs::write(world.data_path(&format!("{name}.pem")), certificate.pem()).expect("writable");
+        fs::write(world.data_path(&format!("{name}.key")), key.serialize_pem()).expect("writable");
+        let more = format!(
+            "certificate = \"{name}.pem\"\nkey = \"{name}.key\"\n[pages]\naddress = \"{pages}\"\nothers = {all:?}\n"
+        );
+        let mut gateway = Gateway::serve(world, site, &listen, &more);
+        gateway.web_app_url = pages;
+        assert_trusted(&root, name, &listen);
+        gateway
+    })
+}
+
+/// Asserts that a client that trusts only the CA can connect. Test browsers ignore certificate
+/// errors.
+fn assert_trusted(ca: &Certificate, name: String, address: &str) {
+    let mut roots = RootCertStore::empty();
+    roots.add(ca.der().clone()).expect("a valid CA certificate");
+    let config = ClientConfig::builder_with_provider(Arc::new(default_provider()));
+    let config =
+        config.with_protocol_versions(&[&TLS13]).expect("the protocol version is supported");
+    let config = config.with_root_certificates(roots).with_no_client_auth();
+    let name = ServerName::try_from(name).expect("a name");
+    let mut tls = ClientConnection::new(Arc::new(config), name).expect("valid settings");
+    let mut line = TcpStream::connect(address).expect("a listen address");
+    tls.complete_io(&mut line).expect("the certificate is valid for this name");
+}

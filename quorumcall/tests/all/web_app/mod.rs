@@ -1,0 +1,30 @@
+//! Web app tests in a real browser: Debian's `chromium-headless-shell`.
+//!
+//! Tests locate headings, buttons, fields and text through the accessibility tree, as a screen
+//! reader does. `QUORUMCALL_SCREENSHOTS` names a directory for screenshots. To regenerate those in
+//! the manual:
+//!
+//! ```text
+//! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all interactive_demo
+//! ```
+
+mod agent;
+mod axe;
+pub mod browser;
+mod calls;
+mod controls;
+mod crm;
+mod dashboards;
+pub mod demo;
+mod escaping;
+mod failover;
+mod fixture;
+mod hostnames;
+mod page;
+mod pbx;
+mod races;
+mod screens;
+mod slow_link;
+pub mod sso;
+mod team_leads;
+mod translations;

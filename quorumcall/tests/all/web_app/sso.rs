@@ -1,0 +1,182 @@
+//! SSO tests against `oidc-provider`, a certified OpenID provider for Node.js.
+
+use std::fs::{self, File};
+use std::io::{BufRead, BufReader, Write};
+use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use rcgen::{CertifiedKey, generate_simple_self_signed};
+use serde_json::json;
+
+use super::fixture::{AGENT_QUEUES, WebFixture};
+use super::page::{AxNode, Page};
+use crate::world::{EXTERNAL_CAS_FILE, address};
+
+/// Script that checks whether the page has recorded a session renewal.
+const RENEWED: &str = "localStorage.getItem('quorumcall.renewed') !== null";
+
+/// Serialises the tests, since a centre has only one provider.
+static PROVIDER_LOCK: Mutex<()> = Mutex::new(());
+
+pub struct Provider {
+    pub address: String,
+    process: Child,
+    stdout: BufReader<ChildStdout>,
+    _lock: Option<MutexGuard<'static, ()>>,
+}
+
+impl Drop for Provider {
+    fn drop(&mut self) {
+        // The process may already have exited.
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+impl Provider {
+    /// Starts a provider for a gateway's web app and writes its certificate to `EXTERNAL_CAS_FILE` in
+    /// `folder`. Returns `None` if the provider is not installed.
+    pub fn listen(dir: &Path, gateway: &str) -> Option<Self> {
+        let library =
+            test_support::cache_dir().join("clients/node_modules/oidc-provider/lib/index.js");
+        if !library.is_file() {
+            let library = library.display();
+            test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
+            return None;
+        }
+        let address = address();
+        let (host, _) = address.rsplit_once(':').expect("a port");
+        let certified = generate_simple_self_signed(vec![host.to_owned()]).expect("a certificate");
+        let CertifiedKey { cert, signing_key } = certified;
+        let file = |name: &str| dir.join(name);
+        fs::write(file(EXTERNAL_CAS_FILE), cert.pem()).expect("writable");
+        fs::write(file("provider.key"), signing_key.serialize_pem()).expect("writable");
+        let mut process = Command::new("node")
+            .arg(format!("{}/tests/all/pages/provider.mjs", env!("CARGO_MANIFEST_DIR")))
+            .args([&library, &file(EXTERNAL_CAS_FILE), &file("provider.key")])
+            .args([&address, &format!("http://{gateway}")])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(File::create(file("provider.err")).expect("writable"))
+            .spawn()
+            .expect("the process starts");
+        let stdout = BufReader::new(process.stdout.take().expect("a pipe"));
+        let mut provider = Self { address, process, stdout, _lock: None };
+        provider.wait_for_completion();
+        Some(provider)
+    }
+
+    /// Starts a provider and configures the centre to use it. Returns `None` if the provider is not
+    /// installed.
+    fn start(centre: &WebFixture) -> Option<Self> {
+        // Ignore poisoning: a failed test still stops its provider.
+        let only = PROVIDER_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut provider = Self::listen(&centre.world.data_path(""), &centre.gateway.address)?;
+        provider._lock = Some(only);
+        let (address, file) = (&provider.address, |name: &str| centre.world.data_path(name));
+        // A centre file may refer only to objects that it defines.
+        let all = fs::read_to_string(file("centre.toml")).expect("the centre's file");
+        let settings = format!(
+            "{all}\n[settings.sign_in]\nname = \"Example ID\"\nissuer = \"https://{address}\"\n\
+             client = \"desk\"\ndomain = \"example.com\"\n\
+             roles = {{ leads = [\"supervisor\"], renewals = [\"supervisor\"] }}\n\
+             only = {{ renewals = {{ queues = [\"renewals\"] }} }}\n"
+        );
+        fs::write(file("sign-in.toml"), settings).expect("writable");
+        let settings = file("sign-in.toml").display().to_string();
+        centre.world.must_run(&["apply", "-f", &settings, "--yes", "--reason", "test"]);
+        Some(provider)
+    }
+
+    /// Sends a command to the provider's script and waits for completion.
+    fn send_command(&mut self, command: &str) {
+        let mut stdin = self.process.stdin.as_ref().expect("a pipe");
+        writeln!(stdin, "{command}").expect("a listen address");
+        self.wait_for_completion();
+    }
+
+    fn wait_for_completion(&mut self) {
+        let mut line = String::new();
+        while line.trim() != "done" {
+            line.clear();
+            let read = self.stdout.read_line(&mut line).expect("a line");
+            assert!(read > 0, "the provider exited: see provider.err");
+        }
+    }
+}
+
+/// Forces an immediate session renewal with the provider.
+fn force_renewal(page: &Page<'_>) {
+    page.run("localStorage.removeItem('quorumcall.renewed')");
+    page.reload();
+}
+
+#[test]
+fn sso_grants_group_roles_until_provider_revokes_access() {
+    let Some(centre) = WebFixture::shared() else { return };
+    let Some(mut provider) = Provider::start(&centre) else { return };
+    let pages = format!("http://{}", centre.gateway.address);
+    let page = centre.open_page(&format!("{pages}/floor#now?queue=billing"));
+    page.click("button", "Sign in with Example ID");
+    page.find("heading", "Queues");
+    page.wait_for_script("location.hash === '#now?queue=billing'");
+    let audit = centre.world.must_run(&["audit", "list"]);
+    assert!(audit.contains("Example ID from"), "{audit}");
+
+    page.run("document.getElementById('sign-out').click()");
+    page.click("button", "Leave Example ID");
+    page.click("button", "Sign in with Example ID");
+    // She lands on the supervisor page.
+    page.find("heading", "Queues");
+    page.wait_for_script(RENEWED);
+
+    provider.send_command("renew without ID tokens");
+    force_renewal(&page);
+    page.wait_for_script(RENEWED);
+    page.find("heading", "Queues");
+
+    provider.send_command("disable");
+    force_renewal(&page);
+    page.find("button", "Sign in with Example ID");
+
+    provider.send_command("enable");
+    page.click("button", "Sign in with Example ID");
+    page.find("heading", "Queues");
+    provider.send_command("fall");
+    force_renewal(&page);
+    page.wait_for_script(RENEWED);
+    page.find("heading", "Queues");
+}
+
+/// Returns whether the page shows only this agent and queue.
+fn shows_only((agent, queue): (&str, &str), seen: &[AxNode]) -> bool {
+    let shows = |name: &str| seen.iter().any(|one| one.name.contains(name));
+    let mut others = AGENT_QUEUES.into_iter().filter(|desk| desk.1 != queue);
+    shows(agent) && shows(queue) && !others.any(|(agent, queue)| shows(agent) || shows(queue))
+}
+
+#[test]
+fn queue_scoped_group_sees_only_its_queue() {
+    let Some(centre) = WebFixture::shared() else { return };
+    let Some(mut provider) = Provider::start(&centre) else { return };
+    let uliana = centre.start_agent("uliana", &centre.gateway);
+    let yarema = centre.start_agent("yarema", &centre.gateway);
+    centre.enqueue_email("contract-of-renewals", "renewals", &json!({}));
+    centre.enqueue_email("contract-of-upgrades", "upgrades", &json!({}));
+    // Wait for both offers, so that there is a contact to filter out.
+    for agent in [&uliana, &yarema] {
+        agent.find("button", "Answer");
+    }
+    provider.send_command("seat sofia");
+    let floor = format!("http://{}/floor", centre.gateway.address);
+    let sofia = centre.open_page(&floor);
+    sofia.click("button", "Sign in with Example ID");
+    let desk = ("Uliana", "Renewals");
+    sofia.wait_for_condition("her agent and queue alone", |seen| shows_only(desk, seen));
+    sofia.go(&format!("{floor}#live?state=offered"));
+    sofia.wait_for_condition("her contact alone", |seen| {
+        let shows = |name: &str| seen.iter().any(|one| one.name.contains(name));
+        shows("contract-of-renewals") && !shows("contract-of-upgrades")
+    });
+}
