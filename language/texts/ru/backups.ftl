@@ -2,7 +2,7 @@
 
 backup-ca-key-included = ключ есть в копии, защищён парольной фразой
 backup-ca-key-missing = ключа в копии нет: после восстановления всем нужны новые удостоверения
-backup-ca-key-unavailable-warning = предупреждение: резервная копия не содержит ключа УЦ, так как его нет ни на одном доступном узле. Восстанавливайте её с --authority и своей офлайн-копией ключа
+backup-ca-key-unavailable-warning = предупреждение: резервная копия не содержит ключа ЦС, так как его нет ни на одном доступном узле. Восстанавливайте её с --authority и своей офлайн-копией ключа
 backup-damaged = { $file } не является корректной резервной копией
 backup-damaged-remedy = возьмите другой экземпляр или более старую резервную копию; проверьте диск, на котором она лежала
 backup-data-truncated = данные обрываются
@@ -10,7 +10,7 @@ backup-encrypted-no = нет: номера клиентов в ней запис
 backup-encrypted-yes = да, вся копия, парольной фразой
 backup-file-size = { $file } ({ $bytes } Б)
 backup-input-is-terminal = резервная копия — двоичные данные, а ввод идёт с терминала
-backup-no-passphrase-warning = предупреждение: резервная копия не содержит ключа УЦ, так как не задана парольная фраза; после восстановления все удостоверения придётся перевыпустить. Чтобы включить ключ, задайте --passphrase-file FILE или QUORUMCALL_PASSPHRASE_FILE; --without-authority отключает это предупреждение
+backup-no-passphrase-warning = предупреждение: резервная копия не содержит ключа ЦС, так как не задана парольная фраза; после восстановления все удостоверения придётся перевыпустить. Чтобы включить ключ, задайте --passphrase-file FILE или QUORUMCALL_PASSPHRASE_FILE; --without-authority отключает это предупреждение
 backup-not-created = резервная копия не сделана
 backup-output-is-terminal = резервная копия — двоичные данные, а вывод идёт в терминал
 backup-passphrase-unused-cause = с одним --without-authority парольная фраза ничего не защищает
@@ -29,7 +29,7 @@ passphrase-invalid-remedy = используйте от 12 до 1024 байт д
 passphrase-mismatch = парольные фразы не совпадают
 passphrase-no-terminal = нет терминала, чтобы её ввести
 passphrase-prompt-backup = Парольная фраза резервной копии:
-passphrase-prompt-ca-key = Парольная фраза для ключа УЦ:
+passphrase-prompt-ca-key = Парольная фраза для ключа ЦС:
 passphrase-prompt-confirm = Повторите парольную фразу:
 passphrase-prompt-interrupted = ввод прерван по Ctrl-C
 restore-binary-path-remedy = запустите quorumcall по полному пути

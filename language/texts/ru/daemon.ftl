@@ -18,13 +18,13 @@ certificate-validity-cause = { $kind ->
     [from] он действует с { $limit }, а на часах { $now }
    *[until] он действует до { $limit }, а на часах { $now }
 }
-certificate-wrong-issuer = сертификат { $principal } выдан не тем УЦ, который к нему прилагается
+certificate-wrong-issuer = сертификат { $principal } выдан не тем ЦС, который к нему прилагается
 check-ca-key-absent = ключа здесь нет
 check-ca-key-present = ключ хранится здесь
 check-committed-position = как минимум { $place }
 check-entry-range = { $from }–{ $to }
 check-finding-remedy = что делать: { $what }
-check-island-unmerged = { $epoch }, звонки которого ещё могут быть не объединены с кластером: не удаляйте его
+check-island-unmerged = { $epoch }, слияние его звонков, возможно, не завершено: не удаляйте его
 check-log-empty = пустой, { $last }
 check-log-position = по запись { $index }, терм { $term }
 check-log-range = с записи { $first } { $last }
@@ -112,11 +112,11 @@ recover-path-symlink = — символическая ссылка
 recover-path-unsupported = { $file } { $what }: прежде чем продолжить, скопируйте содержимое в каталог данных под тем же именем и уберите ссылку или точку монтирования
 recover-plan-committed = гарантированно зафиксировано: { $place }
 recover-plan-heading = кластер { $name } будет восстановлен с одним узлом: { $node } в { $site }
-recover-plan-island-kept = сохраняется: остров { $epoch }, данные которого будут объединены с восстановленным кластером
+recover-plan-island-kept = сохраняются: данные автономного режима { $epoch } для слияния с восстановленным кластером
 recover-plan-log-end = его журнал: { $place }, время журнала { $time }
 recover-plan-loss-one-survivor = может быть потеряно: изменения, зафиксированные без этого узла; не проверено узлов с голосом: { $silent } из { $voters }
 recover-plan-loss-several-survivors = может быть потеряно: изменения, зафиксированные без этих узлов; не проверено узлов с голосом: { $silent } из { $voters }
-recover-plan-no-ca-key = НЕТ КЛЮЧА УЦ: без него ни один узел не сможет присоединиться. Скопируйте authority.pem в каталог данных с другого узла с голосом или из собственной копии (если кластер создан через `bootstrap`, скопируйте ca.pem как authority.pem). Если копий нет: восстановите кластер, запустите этот узел, выполните `quorumcall snapshot save FILE --without-authority`, остановите узел и выполните `quorumcall-node restore FILE --new-authority …` в пустой каталог; после этого все удостоверения нужно выдать заново
+recover-plan-no-ca-key = НЕТ КЛЮЧА ЦС: без него ни один узел не сможет присоединиться. Скопируйте authority.pem в каталог данных с другого узла с голосом или из собственной копии (если кластер создан через `bootstrap`, скопируйте ca.pem как authority.pem). Если копий нет: восстановите кластер, запустите этот узел, выполните `quorumcall snapshot save FILE --without-authority`, остановите узел и выполните `quorumcall-node restore FILE --new-authority …` в пустой каталог; после этого все удостоверения нужно выдать заново
 recover-plan-no-later-entries = дальше в журнале ничего нет
 recover-plan-node-removed = убран: узел { $node } в { $site } ({ $address }) с его сеансами и потоками
 recover-plan-note = замечание: { $remark }

@@ -1,7 +1,7 @@
 ### Command rejections. Each id is `rejection-` and the error code.
 
 rejection-address-taken = этот адрес использует узел { $node }; сначала выведите его из кластера или выберите другой адрес
-rejection-agent-busy = у { $agent } ещё есть обращения
+rejection-agent-busy = у оператора { $agent } ещё есть активные обращения
 rejection-already-initialised = кластер уже создан
 rejection-authority-elsewhere = ключа центра сертификации нет ни на одном узле
 rejection-bad-snapshot = некорректный снимок: { $what }
@@ -14,7 +14,7 @@ rejection-drill-over = фаза сбоя учений { $drill } заверши�
 rejection-drill-overload = учения перегрузят очередь { $queue }
 rejection-drill-running = учения { $drill } ещё идут; одновременно можно проводить только одни учения
 rejection-drill-unsafe = учения в { $site } стали бы настоящей аварией: { $why }
-rejection-fewer-voters = число голосующих узлов уменьшится с { $now } до { $count }; если так и задумано, подтвердите уменьшение
+rejection-fewer-voters = число узлов с голосом уменьшится с { $now } до { $count }; если так и задумано, подтвердите уменьшение
 rejection-identity-revoked = удостоверение { $principal } отозвано
 rejection-in-use = { $id } ещё используется: { $what }
 rejection-invalid-address = «{ $text }» — не host:port
@@ -24,7 +24,7 @@ rejection-invalid-id = { $kind ->
     [telephone-number] «{ $text }» — не номер телефона
     [language] «{ $text }» — не код языка
     [key] «{ $text }» — не код: нужно от 1 до 4 цифр
-   *[other] «{ $text }» не годится как идентификатор
+   *[other] «{ $text }» — некорректный идентификатор
 }
 rejection-invalid-label = текст должен занимать от 1 до 200 байт и не содержать управляющих символов: «{ $text }»
 rejection-island-over = площадка { $site } вышла из автономного режима: отправьте запрос кластеру
@@ -47,16 +47,16 @@ rejection-needs-upgrade = требуется уровень функций { $ne
 rejection-no-connector = в { $site } ни один коннектор не связан с кластером
 rejection-no-site = площадка не указана ни в обращении, ни для его входного шлюза
 rejection-node-dropped = узел { $node } больше не входит в кластер и скоро будет удалён; машина сможет присоединиться снова с пустым каталогом данных
-rejection-node-identity = { $name } — имя узла, и оно действует, пока узел в кластере; чтобы отозвать его, уберите узел: `node remove`
+rejection-node-identity = { $name } — имя узла, и оно действует, пока узел в кластере; чтобы отозвать его, удалите узел: `node remove`
 rejection-node-leaving = узел { $node } выводят из кластера
 rejection-node-stays = узел { $node } не выводится из кластера
 rejection-not-a-replay = этот кластер создан не для воспроизведений; время журнала ведёт его лидер
-rejection-not-elevated = ничего не изменено: { $why }. Чтобы получить разрешение на изменения на время, напишите в консоли `:elevate 15m ПРИЧИНА`
+rejection-not-elevated = ничего не изменено: { $why }. Чтобы получить право на изменения на время, введите в консоли `:elevate 15m ПРИЧИНА`
 rejection-not-first = команда, которая переводит время, должна быть первой в своей записи
 rejection-not-initialised = кластер ещё не создан
 rejection-not-permitted = доступ запрещён: для { $principal } нужна одна из ролей: { $roles }
 rejection-not-yours = { $principal } не может действовать от имени { $owner }
-rejection-out-of-range = { $what }: { $value }, а нужно от { $min } до { $max }
+rejection-out-of-range = { $what }: { $value }, а должно быть от { $min } до { $max }
 rejection-out-of-scope = запрос выходит за пределы команд, очередей и площадок, доступных { $principal }
 rejection-part-missing = нарушен порядок слияния: ожидается часть { $next }
 rejection-phone-silent = не удалось вызвать { $phone }: { $why }
@@ -68,9 +68,9 @@ rejection-request-too-old = запрос слишком старый для пр
 rejection-reserved-name = имя { $name } недоступно: префикс node- зарезервирован для узлов
 rejection-rules-unknown = кластер работает на уровне функций { $version }, а эта программа поддерживает уровни до { $known }: установите более новый выпуск
 rejection-stale-revision = { $id } изменён (ревизия { $actual }, ожидалась { $expected }); обновите данные и повторите попытку
-rejection-stale-session = сеанс { $agent } закончился
+rejection-stale-session = сеанс оператора { $agent } завершён
 rejection-stale-token = предложение обращения { $contact } уже недействительно: оно { $state }
-rejection-time-goes-back = время журнала никогда не идёт назад
+rejection-time-goes-back = время журнала не может идти назад
 rejection-token-expired = срок действия токена истёк
 rejection-token-known = токен с таким секретом уже есть
 rejection-token-revoked = токен отозван
@@ -89,7 +89,7 @@ rejection-unknown = { $kind ->
     [colleague] коллега { $id } не найден
     [consultation] консультация { $id } не найдена
     [drill] учения { $id } не найдены
-    [elevation] разрешение на изменения { $id } не найдено
+    [elevation] право на изменения { $id } не найдено
     [alarm] тревога { $id } не найдена
     [node] узел { $id } не найден
     [token] токен { $id } не найден
@@ -110,5 +110,5 @@ rejection-unknown = { $kind ->
 }
 rejection-wrong-node = узел { $node } не принимает сеансы: { $why }
 rejection-wrong-site-state = операция недоступна, состояние площадки { $site }: { $state }
-rejection-wrong-state = обращение { $contact } сейчас не в том состоянии: { $state }
+rejection-wrong-state = операция недоступна, состояние обращения { $contact }: { $state }
 rejection-wrong-version = уровень функций кластера — { $now }; его можно повысить до { $next }, а не до { $to }

@@ -1,7 +1,7 @@
 ### Command rejections. Each id is `rejection-` and the error code.
 
 rejection-address-taken = цю адресу використовує вузол { $node }; спершу виведіть його з кластера або виберіть іншу адресу
-rejection-agent-busy = у { $agent } ще є звернення
+rejection-agent-busy = оператор { $agent } ще має активні звернення
 rejection-already-initialised = кластер уже створено
 rejection-authority-elsewhere = ключа центру сертифікації немає на жодному вузлі
 rejection-bad-snapshot = некоректний знімок: { $what }
@@ -14,7 +14,7 @@ rejection-drill-over = фаза збою навчань { $drill } заверш�
 rejection-drill-overload = навчання перевантажать чергу { $queue }
 rejection-drill-running = навчання { $drill } ще тривають; одночасно можна проводити лише одні навчання
 rejection-drill-unsafe = навчання в { $site } стали б справжньою аварією: { $why }
-rejection-fewer-voters = кількість вузлів із правом голосу зменшиться з { $now } до { $count }; якщо так і задумано, підтвердьте зменшення
+rejection-fewer-voters = кількість вузлів із голосом зменшиться з { $now } до { $count }; якщо так і задумано, підтвердьте зменшення
 rejection-identity-revoked = посвідчення { $principal } відкликано
 rejection-in-use = { $id } ще використовується: { $what }
 rejection-invalid-address = «{ $text }» — не host:port
@@ -24,7 +24,7 @@ rejection-invalid-id = { $kind ->
     [telephone-number] «{ $text }» — не номер телефону
     [language] «{ $text }» — не код мови
     [key] «{ $text }» — не код: треба від 1 до 4 цифр
-   *[other] «{ $text }» не годиться як ідентифікатор
+   *[other] «{ $text }» — некоректний ідентифікатор
 }
 rejection-invalid-label = текст має займати від 1 до 200 байтів і не містити керівних символів: «{ $text }»
 rejection-island-over = майданчик { $site } вийшов з автономного режиму: надішліть запит кластеру
@@ -47,16 +47,16 @@ rejection-needs-upgrade = потрібен рівень функцій { $needs 
 rejection-no-connector = у { $site } жоден конектор не має зв’язку з кластером
 rejection-no-site = майданчик не вказано ні у зверненні, ні для його вхідного шлюзу
 rejection-node-dropped = вузол { $node } більше не входить до кластера й невдовзі буде видалений; машина зможе приєднатися знову з порожнім каталогом даних
-rejection-node-identity = { $name } — ім’я вузла, і воно діє, доки вузол у кластері; щоб відкликати його, приберіть вузол: `node remove`
+rejection-node-identity = { $name } — ім’я вузла, і воно діє, доки вузол у кластері; щоб відкликати його, вилучіть вузол: `node remove`
 rejection-node-leaving = вузол { $node } виводять із кластера
 rejection-node-stays = вузол { $node } не виводиться з кластера
 rejection-not-a-replay = цей кластер створено не для відтворень; час журналу веде його лідер
-rejection-not-elevated = нічого не змінено: { $why }. Щоб отримати дозвіл на зміни на певний час, напишіть у консолі `:elevate 15m ПРИЧИНА`
+rejection-not-elevated = нічого не змінено: { $why }. Щоб отримати право на зміни на певний час, введіть у консолі `:elevate 15m ПРИЧИНА`
 rejection-not-first = команда, яка переводить час, має бути першою у своєму записі
 rejection-not-initialised = кластер ще не створено
 rejection-not-permitted = доступ заборонено: для { $principal } потрібна одна з ролей: { $roles }
 rejection-not-yours = { $principal } не може діяти від імені { $owner }
-rejection-out-of-range = { $what }: { $value }, а треба від { $min } до { $max }
+rejection-out-of-range = { $what }: { $value }, а має бути від { $min } до { $max }
 rejection-out-of-scope = запит виходить за межі команд, черг і майданчиків, доступних { $principal }
 rejection-part-missing = порушено порядок злиття: очікується частина { $next }
 rejection-phone-silent = не вдалося викликати { $phone }: { $why }
@@ -68,9 +68,9 @@ rejection-request-too-old = запит надто старий для перев
 rejection-reserved-name = ім’я { $name } недоступне: префікс node- зарезервовано для вузлів
 rejection-rules-unknown = кластер працює на рівні функцій { $version }, а ця програма підтримує рівні до { $known }: установіть новіший випуск
 rejection-stale-revision = { $id } змінено (ревізія { $actual }, очікувалася { $expected }); оновіть дані й повторіть спробу
-rejection-stale-session = сеанс { $agent } закінчився
+rejection-stale-session = сеанс оператора { $agent } завершено
 rejection-stale-token = пропозиція звернення { $contact } уже недійсна: воно { $state }
-rejection-time-goes-back = час журналу ніколи не йде назад
+rejection-time-goes-back = час журналу не може йти назад
 rejection-token-expired = строк дії токена минув
 rejection-token-known = токен із таким секретом уже є
 rejection-token-revoked = токен відкликано
@@ -89,7 +89,7 @@ rejection-unknown = { $kind ->
     [colleague] колегу { $id } не знайдено
     [consultation] консультацію { $id } не знайдено
     [drill] навчання { $id } не знайдено
-    [elevation] дозвіл на зміни { $id } не знайдено
+    [elevation] право на зміни { $id } не знайдено
     [alarm] тривогу { $id } не знайдено
     [node] вузол { $id } не знайдено
     [token] токен { $id } не знайдено
@@ -110,5 +110,5 @@ rejection-unknown = { $kind ->
 }
 rejection-wrong-node = вузол { $node } не приймає сеансів: { $why }
 rejection-wrong-site-state = операція недоступна, стан майданчика { $site }: { $state }
-rejection-wrong-state = звернення { $contact } зараз не в тому стані: { $state }
+rejection-wrong-state = операція недоступна, стан звернення { $contact }: { $state }
 rejection-wrong-version = рівень функцій кластера — { $now }; його можна підвищити до { $next }, а не до { $to }
