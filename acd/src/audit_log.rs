@@ -17,12 +17,13 @@ use crate::codec::encode_submission;
 use crate::command::Submission;
 use crate::digest::Digest;
 use crate::ids::PrincipalId;
+use crate::level;
 use crate::limits::SHORTENED_TRAILS_MAX;
 use crate::record::AuditRecord;
 use crate::time::{LogTime, Millis};
 
 /// The first feature level at which audit entries record their origin and form a hash chain.
-pub const SINCE: u32 = 4;
+pub const SINCE: u32 = level::AUDIT_CHAIN;
 
 /// The replicated state of the audit log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

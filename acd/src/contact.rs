@@ -28,6 +28,7 @@ use crate::digest::Digest;
 use crate::event::{OfferEnd, OfferReason};
 use crate::event_history::ContactHistory;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, Seq};
+use crate::level;
 use crate::queue::Queue;
 use crate::record::{canonical_identifiers, erasure_names, raw_identifiers, unique_identifiers};
 use crate::site::Site;
@@ -389,7 +390,7 @@ impl Contact {
     /// Returns whether this counts as an inbound customer contact at feature level `rules`. From
     /// level 3, consultations and outbound calls do not.
     pub fn is_customer(&self, level: u32) -> bool {
-        level < 3 || self.consult_of().is_none() && !self.is_outgoing()
+        level < level::CALL_CONTROL || self.consult_of().is_none() && !self.is_outgoing()
     }
 
     /// Returns whether this is an outbound call that is still with the calling agent. After a

@@ -9,10 +9,11 @@
 
 use crate::digest::Digest;
 use crate::ids::{PrincipalId, Seq};
+use crate::level;
 use crate::time::LogTime;
 
 /// The feature level that introduced elevations and alarms.
-pub const ELEVATION_LEVEL: u32 = 2;
+pub const ELEVATION_LEVEL: u32 = level::ELEVATION;
 #[deprecated(since = "0.1.5", note = "renamed to `ELEVATION_LEVEL`")]
 pub use self::ELEVATION_LEVEL as RULES_OF_DUTY;
 

@@ -10,9 +10,9 @@ use crate::apply::settle::availability;
 use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::Stage;
-use crate::limits;
 use crate::matching::Availability;
 use crate::roles::{Principal, Role, Roles};
+use crate::{level, limits};
 
 impl Centre {
     /// Checks all invariants, and describes the first violation.
@@ -66,7 +66,7 @@ impl Centre {
                 let is_offered = match contact.stage {
                     Stage::Offered { .. } => true,
                     // The phone may outlive the session.
-                    Stage::Accepted { .. } => !self.supports_level(3),
+                    Stage::Accepted { .. } => !self.supports_level(level::AGENT_PHONES),
                     _ => false,
                 };
                 if is_offered && agent.live_session().is_none() {
@@ -225,7 +225,11 @@ impl Centre {
             let (class, stands) = match agent.live_session() {
                 Some(session) => {
                     let takes_offers = self.session_takes_offers(session);
-                    let standing = availability(agent, takes_offers, self.supports_level(3));
+                    let standing = availability(
+                        agent,
+                        takes_offers,
+                        self.supports_level(level::LOAD_BALANCING),
+                    );
                     (Some(self.supply_key(slot)), standing)
                 }
                 None => (None, Availability::default()),

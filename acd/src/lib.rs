@@ -79,7 +79,7 @@
 //!
 //! - **Input**: [`command`], built from types that are validated on parsing ([`ids`], [`text`],
 //!   [`time`], [`channel`], [`config`]). [`roles`] defines permissions, [`limits`] the size limits,
-//!   and [`rules`] the feature levels.
+//!   [`level`] the feature levels, and [`rules`] the upgrade check.
 //! - **Output**: [`event`], [`reply`], [`rejection`], and [`record`]s of closed contacts and
 //!   administrative actions. Audit entries form a hash chain ([`audit_log`]), and [`customer_id`] identifies
 //!   a record's customer.
@@ -128,6 +128,7 @@ pub mod ids;
 pub mod impact;
 mod invariants;
 pub mod island;
+pub mod level;
 pub mod limits;
 mod lines;
 mod matching;

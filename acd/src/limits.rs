@@ -2,6 +2,7 @@
 //!
 //! Limits apply to new arrivals. A contact that returns to a queue is never rejected.
 
+use crate::level;
 use crate::time::Millis;
 
 // -- Text ---------------------------------------------------------------------------------
@@ -420,7 +421,7 @@ pub const REQUEST_WINDOW: Millis = Millis::minutes(10);
 /// The highest feature level that this binary supports ([`crate::rules`]). A new cluster starts at
 /// this level, or at 1 if its first command names none.
 #[doc(alias = "FEATURE_LEVEL_MAX")]
-pub const CLUSTER_VERSION_MAX: u32 = crate::rules::LEVEL_5;
+pub const CLUSTER_VERSION_MAX: u32 = level::LATEST;
 
 // -- Time -------------------------------------------------------------------------------------
 

@@ -10,7 +10,7 @@ use crate::config::{Phone, PhoneName};
 use crate::contact::Contact;
 use crate::customer_id::{canonical, plain};
 use crate::ids::SiteId;
-use crate::rules;
+use crate::level;
 use crate::table::Slot;
 
 /// Live calls, indexed by hashes of their customers' names.
@@ -82,7 +82,7 @@ impl LiveCalls {
         contact: &Contact,
         level: u32,
     ) -> Vec<Slot<Contact>> {
-        let is_canonical = level >= rules::LEVEL_5;
+        let is_canonical = level >= level::CANONICAL_CUSTOMERS;
         let same = customer_index_keys(contact).flat_map(|name| {
             let name = alias(&name).filter(|_| is_canonical).unwrap_or_else(|| hash(&name));
             let aliased = is_canonical.then(|| indexed_contacts(&self.aliases, name));

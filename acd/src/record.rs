@@ -16,11 +16,11 @@ use crate::customer_id::{canonical, is_withheld, plain};
 use crate::event::{AgentEvent, ContactEvent, Event, NotReadyReason};
 use crate::event_history::{ChunkSummary, HistoryChunk, HistoryEntry, HistoryEvent, HistorySlice};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId};
-use crate::limits;
 use crate::rejection::Rejection;
 use crate::report::IntervalStats;
 use crate::text::{Attributes, Label, Notes};
 use crate::time::{LogTime, Millis};
+use crate::{level, limits};
 
 /// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -272,8 +272,11 @@ pub(crate) fn canonical_identifiers(written: &[String]) -> Vec<String> {
 /// Returns every form of the identifiers that an erasure may have hashed: plain, original and, from
 /// feature level 5, canonical.
 pub(crate) fn erasure_names(written: Vec<String>, level: u32) -> Vec<String> {
-    let canonical =
-        if level >= crate::rules::LEVEL_5 { canonical_identifiers(&written) } else { Vec::new() };
+    let canonical = if level >= level::CANONICAL_CUSTOMERS {
+        canonical_identifiers(&written)
+    } else {
+        Vec::new()
+    };
     let names = written.iter().filter(|name| !is_withheld(name));
     let plain: Vec<_> = names.map(|name| plain(name).into_owned()).collect();
     deduplicated(plain.into_iter().chain(written).chain(canonical))
@@ -547,13 +550,15 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
                 continue;
             }
             Event::Agent { agent, what: AgentEvent::WrapUpEnded { contact } }
-                if centre.supports_level(3) && is_late(contact) =>
+                if centre.supports_level(level::LATE_INPUT) && is_late(contact) =>
             {
                 let (contact, what) = (contact.clone(), Amended::WrappedUp(agent.clone()));
                 records.push(Record::Amendment(Box::new(Amendment { contact, what })));
                 continue;
             }
-            Event::Contact { contact, what } if centre.supports_level(3) => (contact, what),
+            Event::Contact { contact, what } if centre.supports_level(level::CONTACT_HISTORY) => {
+                (contact, what)
+            }
             _ => continue,
         };
         let is_late = || is_late(contact);

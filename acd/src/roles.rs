@@ -11,6 +11,7 @@ use crate::channel::small_set;
 use crate::command::Command;
 use crate::config::PrincipalOptions;
 use crate::ids::{PrincipalId, Revision, SiteId};
+use crate::level;
 use crate::scope::Scope;
 
 /// A role, which permits certain commands.
@@ -138,7 +139,7 @@ pub fn needed_at(command: &Command, level: u32) -> Roles {
     let needed = needed(command);
     match command {
         Command::Duty(crate::command::OperationsCommand::SignIn { .. })
-            if level < crate::rules::LEVEL_5 =>
+            if level < level::WALLBOARD_SIGN_IN =>
         {
             Roles(needed.0 & !(1 << Role::Wallboard as u8))
         }

@@ -7,11 +7,14 @@
 //!
 //! # Adding a feature level
 //!
-//! - Increment [`limits::CLUSTER_VERSION_MAX`](crate::limits::CLUSTER_VERSION_MAX).
+//! - Increment [`level::LATEST`](crate::level::LATEST).
+//! - Add a constant for each new feature to [`level`](crate::level), and use it in the steps below.
+//!   `proto` cannot depend on this crate, so `proto::older` repeats the constants that it needs.
 //! - Declare the level of each new command in its [`Terms`](crate::command::Terms). Below that
 //!   level, all nodes reject the command as unknown and leave no trace, as an older binary would
 //!   (`Centre::execute`).
-//! - Gate every change to `apply`, the state hash, snapshots and records on `Centre::supports_level`.
+//! - Gate every change to `apply`, the state hash, snapshots and records on
+//!   `self.supports_level(level::FEATURE)`.
 //! - Declare the level of each new *field* of an object in [`config::options`](crate::config).
 //! - List each new command, and each new *field* of an existing command, in `proto::older`. Below
 //!   its level, all nodes skip it as an older binary would, so it must have no effect there.
@@ -20,9 +23,6 @@
 use alloc::vec::Vec;
 
 use crate::ids::NodeId;
-
-/// Feature level 5, which gates every change to replicated state in version 0.1.5.
-pub const LEVEL_5: u32 = 5;
 
 /// The highest feature level that a member supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

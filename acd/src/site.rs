@@ -6,6 +6,7 @@ use crate::config::{ReturnMode, SiteConfig, SiteOptions, WholeSite};
 use crate::digest::Digest;
 use crate::event::SiteState;
 use crate::ids::{NodeId, Revision, Seq, SiteId};
+use crate::level;
 use crate::metrics::{Block, QueueCounters};
 use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::Address;
@@ -134,14 +135,14 @@ impl Site {
     /// Returns whether, at feature level `level`, the site's agents are restricted to the site's
     /// own contacts.
     pub(crate) fn is_local_only(&self, level: u32) -> bool {
-        matches!(self.state, SiteState::Returning { .. }) && level >= crate::rules::LEVEL_5
+        matches!(self.state, SiteState::Returning { .. }) && level >= level::RELAYS
             || self.can_be_relayed(level)
     }
 
     /// Returns whether, at feature level `level`, a node elsewhere may relay the site's sessions
     /// and streams: the site is lost but not drained.
     pub(crate) fn can_be_relayed(&self, level: u32) -> bool {
-        self.state == SiteState::Lost && self.drain.is_none() && level >= crate::rules::LEVEL_5
+        self.state == SiteState::Lost && self.drain.is_none() && level >= level::RELAYS
     }
 
     /// Returns whether, at feature level `level`, the site's agents can receive offers, at least of

@@ -10,25 +10,38 @@ use prost::encoding::{
     skip_field,
 };
 
+// Copies of the constants in `acd::level`, which this crate cannot import: `acd` depends on it.
+const AUDIT_CHAIN: u32 = 4;
+const BUSY_PHONES: u32 = 4;
+const ISLANDS: u32 = 4;
+const MONITORING_OUTCOME: u32 = 4;
+const NODE_ADDRESS: u32 = 4;
+const OBJECT_PUT: u32 = 4;
+const ACCESS_AUDIT: u32 = 5;
+const CANONICAL_CUSTOMERS: u32 = 5;
+const CERTIFICATE_RENEWAL: u32 = 5;
+const EVENT_AGE: u32 = 5;
+const NODE_REPLACEMENT: u32 = 5;
+
 /// Fields added to log messages: each field's path of field numbers from a submission, and the
 /// feature level that introduced it.
 #[doc(alias = "ADDED_FIELDS")]
 pub const LATER: &[(&[u32], u32)] = &[
-    (&[4, 14], 4),  // ClusterCommand.isolated
-    (&[4, 15], 4),  // ClusterCommand.end_island
-    (&[4, 16], 4),  // ClusterCommand.adopt
-    (&[5, 17], 4),  // ContactCommand.listener_called
-    (&[5, 18], 4),  // ContactCommand.on_the_line
-    (&[8, 20], 4),  // SiteCommand.move_node
-    (&[8, 30], 5),  // SiteCommand.issue_replacement_token
-    (&[9, 31], 4),  // ConfigCommand.put
-    (&[11, 8], 5),  // IdentityCommand.renew
-    (&[12, 4], 4),  // DrillCommand.isolate
-    (&[13, 10], 4), // DutyCommand.read
-    (&[13, 11], 5), // DutyCommand.access
-    (&[14], 4),     // Submission.way
-    (&[15], 5),     // Submission.age_ms
-    (&[16], 5),     // Submission.numbers
+    (&[4, 14], ISLANDS),             // ClusterCommand.isolated
+    (&[4, 15], ISLANDS),             // ClusterCommand.end_island
+    (&[4, 16], ISLANDS),             // ClusterCommand.adopt
+    (&[5, 17], MONITORING_OUTCOME),  // ContactCommand.listener_called
+    (&[5, 18], BUSY_PHONES),         // ContactCommand.on_the_line
+    (&[8, 20], NODE_ADDRESS),        // SiteCommand.move_node
+    (&[8, 30], NODE_REPLACEMENT),    // SiteCommand.issue_replacement_token
+    (&[9, 31], OBJECT_PUT),          // ConfigCommand.put
+    (&[11, 8], CERTIFICATE_RENEWAL), // IdentityCommand.renew
+    (&[12, 4], ISLANDS),             // DrillCommand.isolate
+    (&[13, 10], AUDIT_CHAIN),        // DutyCommand.read
+    (&[13, 11], ACCESS_AUDIT),       // DutyCommand.access
+    (&[14], AUDIT_CHAIN),            // Submission.way
+    (&[15], EVENT_AGE),              // Submission.age_ms
+    (&[16], CANONICAL_CUSTOMERS),    // Submission.numbers
 ];
 
 /// Rewrites a submission as seen at feature level `rules`.

@@ -8,12 +8,12 @@ use crate::channel::Channel;
 use crate::config::Overflow;
 use crate::contact::{Contact, Stage};
 use crate::event::{OfferEnd, OverflowCause};
-use crate::limits;
 use crate::queue::Queue;
 use crate::record::RejectReason;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::time::Millis;
+use crate::{level, limits};
 
 /// The outcome of admission: this queue, an overflow queue, a callback or rejection.
 #[derive(Clone, Copy)]
@@ -32,7 +32,10 @@ impl Centre {
             return Admission::Admitted;
         };
         // Callbacks wait until the queue opens.
-        if self.supports_level(3) && why == RejectReason::Closed && channel == Channel::Callback {
+        if self.supports_level(level::CALLBACK_RETRIES)
+            && why == RejectReason::Closed
+            && channel == Channel::Callback
+        {
             return Admission::Admitted;
         }
         let config = &self.queues.get(queue).config;
@@ -66,7 +69,7 @@ impl Centre {
         channel: Channel,
     ) -> Admission {
         let is_closed = self.rejection_cause(to) == Some(RejectReason::Closed);
-        if !self.supports_level(3) || !is_closed {
+        if !self.supports_level(level::CLOSED_QUEUE_RULES) || !is_closed {
             return Admission::Admitted;
         }
         match self.admit(to, channel) {
@@ -115,7 +118,9 @@ impl Centre {
         self.apply_admission(slot, to, cause, admission);
         let is_callback = self.contacts.get(slot).waits_as() == Channel::Callback;
         match stage {
-            Stage::Stranded { .. } if self.supports_level(3) && is_callback => {
+            Stage::Stranded { .. }
+                if self.supports_level(level::CALLBACK_RETRIES) && is_callback =>
+            {
                 self.return_to_queue(slot)
             }
             Stage::Scheduled { .. } | Stage::Stranded { .. } => self.review_held_callback(slot),
@@ -128,7 +133,7 @@ impl Centre {
     pub(crate) fn limit_wait(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
-        if !self.supports_level(3)
+        if !self.supports_level(level::CLOSED_QUEUE_RULES)
             || !contact.channel.needs_ingress()
             || self.rejection_cause(queue) != Some(RejectReason::Closed)
         {

@@ -6,6 +6,7 @@ use alloc::sync::Arc;
 use crate::agent::{Agent, Presence, StatePeriod};
 use crate::centre::Centre;
 use crate::event::{AgentEvent, Event, NotReadyReason};
+use crate::level;
 use crate::record::{AgentRecord, AgentState};
 use crate::table::Slot;
 use crate::time::LogTime;
@@ -25,7 +26,7 @@ impl AgentState {
 impl Centre {
     /// Ends the current state period if the agent's state or site changed with the event `told`.
     pub(crate) fn record_agent_state(&mut self, slot: Slot<Agent>, event: &AgentEvent) {
-        if !self.supports_level(3) {
+        if !self.supports_level(level::CONTACT_HISTORY) {
             return;
         }
         let agent = self.agents.get(slot);

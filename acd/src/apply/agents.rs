@@ -11,6 +11,7 @@ use crate::command::AgentCommand;
 use crate::contact::{Contact, Stage};
 use crate::event::{AgentEvent, NotReadyReason, OfferEnd, SiteState};
 use crate::ids::{AgentId, NodeId, PrincipalId, SessionEpoch};
+use crate::level;
 use crate::rejection::Rejection;
 use crate::reply::{Reply, WorkItem, WorkState};
 use crate::site::Site;
@@ -321,7 +322,7 @@ impl Centre {
     /// Handles the loss of the phones at a lost site, for agents whose sessions there were already
     /// lost.
     pub(crate) fn on_phones_lost(&mut self, site: Slot<Site>) {
-        if !self.supports_level(3) {
+        if !self.supports_level(level::AGENT_PHONES) {
             return;
         }
         let mut agents: Vec<Slot<Agent>> = self.agents.slots().collect();
@@ -342,6 +343,8 @@ impl Centre {
         let is_site_lost = agent
             .session
             .is_some_and(|session| self.sites.get(session.site).state == SiteState::Lost);
-        self.supports_level(3) && agent.effective_phone().is_some() && !is_site_lost
+        self.supports_level(level::AGENT_PHONES)
+            && agent.effective_phone().is_some()
+            && !is_site_lost
     }
 }

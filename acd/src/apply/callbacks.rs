@@ -13,7 +13,6 @@ use crate::config::Calendar;
 use crate::contact::{Contact, Engagement, PastOffer, Stage};
 use crate::event::{ContactEvent, OfferEnd};
 use crate::ids::{ContactId, OfferToken, PrincipalId, SiteId};
-use crate::limits;
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
@@ -21,6 +20,7 @@ use crate::reply::Reply;
 use crate::roles::CUSTOMER_ACTION_ROLES;
 use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
+use crate::{level, limits};
 
 impl Centre {
     // -- Opening hours --------------------------------------------------------------------------------
@@ -39,7 +39,8 @@ impl Centre {
 
     /// Returns the time after which a waiting callback is no longer placed today.
     pub(crate) fn callback_cutoff(&self, contact: &Contact) -> Option<LogTime> {
-        if !self.supports_level(3) || contact.waits_as() != Channel::Callback {
+        if !self.supports_level(level::CALLBACK_RETRIES) || contact.waits_as() != Channel::Callback
+        {
             return None;
         }
         self.queue_calendar(self.queues.get(contact.queue))?.closes(self.clocks.now)
@@ -49,7 +50,8 @@ impl Centre {
     /// returns whether it did so. An island always defers callbacks to the cluster.
     pub(crate) fn hold_if_closed(&mut self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
-        if !self.supports_level(3) || contact.waits_as() != Channel::Callback {
+        if !self.supports_level(level::CALLBACK_RETRIES) || contact.waits_as() != Channel::Callback
+        {
             return false;
         }
         let opens = match self.island {
@@ -97,7 +99,7 @@ impl Centre {
 
     /// Re-evaluates a queue's callbacks after its opening hours change.
     pub(crate) fn review_callbacks(&mut self, queue: Slot<Queue>) {
-        if !self.supports_level(3) {
+        if !self.supports_level(level::CALLBACK_RETRIES) {
             return;
         }
         for slot in self.contacts_of(queue) {
@@ -137,7 +139,8 @@ impl Centre {
 
     /// Returns whether the contact is a callback whose customer has not been reached yet.
     pub(crate) fn is_pending_callback(&self, slot: Slot<Contact>) -> bool {
-        self.supports_level(3) && self.contacts.get(slot).waits_as() == Channel::Callback
+        self.supports_level(level::CALLBACK_RETRIES)
+            && self.contacts.get(slot).waits_as() == Channel::Callback
     }
 
     pub(crate) fn withdraw_callback(&mut self, principal: &PrincipalId, id: &ContactId) -> Outcome {
@@ -162,7 +165,7 @@ impl Centre {
     /// exists for an ingress to hold. A connector also takes over callbacks released by other
     /// connectors.
     pub(crate) fn resume_callbacks(&mut self, ingress: &PrincipalId) {
-        if !self.supports_level(3) {
+        if !self.supports_level(level::CALLBACK_RETRIES) {
             return;
         }
         let site = self.connectors().find(|(id, _)| *id == ingress).map(|(_, site)| site.clone());
@@ -282,7 +285,7 @@ impl Centre {
     /// Returns whether `principal` is a connector other than the contact's own. Permission to act
     /// for other ingresses does not mean that it carries their calls.
     pub(crate) fn is_foreign_contact(&self, slot: Slot<Contact>, principal: &PrincipalId) -> bool {
-        self.supports_level(3)
+        self.supports_level(level::INGRESS_FAILOVER)
             && self.contacts.get(slot).ingress != *principal
             && self.site_of_connector(principal).is_some()
     }
@@ -387,7 +390,7 @@ impl Centre {
         let agent = self.agents.get(agent);
         // An agent who has since become ready could get the same offer again immediately.
         let was_not_rung = agent.phone_in_use && agent.pending.is_some();
-        self.is_pending_callback(slot) && !(self.supports_level(4) && was_not_rung)
+        self.is_pending_callback(slot) && !(self.supports_level(level::BUSY_PHONES) && was_not_rung)
     }
 
     /// Ends an offer because no trunk channel to the customer was free, and schedules a retry.

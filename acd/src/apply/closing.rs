@@ -12,6 +12,7 @@ use crate::contact::{Contact, ContactSegment, Details, Engagement, Stage};
 use crate::dedup::ClosedContact;
 use crate::event::{ContactEvent, Event, OfferEnd, OverflowCause};
 use crate::ids::{ContactId, PrincipalId, QueueId};
+use crate::level;
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::record::{ContactRecord, Outcome};
@@ -38,7 +39,7 @@ impl Centre {
         self.end_consultations(slot);
         let contact = self.contacts.remove(slot);
         self.calls.remove(slot, &contact);
-        let others = match self.supports_level(4) {
+        let others = match self.supports_level(level::CUSTOMER_BUSY) {
             true => self.other_calls(slot, &contact),
             false => Vec::new(),
         };
@@ -111,14 +112,14 @@ impl Centre {
             about: Attributes::default(),
         });
         let input = contact.details.map(|details| self.add_details(&mut record, *details));
-        if self.supports_level(3) {
+        if self.supports_level(level::INTERVAL_STATISTICS) {
             let target = |queue: &QueueId| target_of(&self.queues, queue);
             record.targets = if record.was_in_one_queue() {
                 Vec::from([self.queues.get(contact.queue).config.target])
             } else {
                 record.queues().into_iter().map(target).collect()
             };
-            let knows_closed = self.supports_level(4);
+            let knows_closed = self.supports_level(level::CLOSED_QUEUE_ACCOUNTING);
             let stats = Arc::make_mut(&mut self.stats);
             match ended < now {
                 // The current statistics interval may have begun after the backdated end.
@@ -176,7 +177,7 @@ impl Centre {
         let (queue, site) = (contact.queue, contact.site);
         let target = self.queues.get(queue).config.target;
         let waited = self.event_time(slot).since(contact.entered_queue);
-        let knows_closed = self.supports_level(4);
+        let knows_closed = self.supports_level(level::CLOSED_QUEUE_ACCOUNTING);
         let (now, settings) = (self.clocks.now, &self.settings);
         let count = |c: &mut QueueCounters| {
             c.count_unanswered_close(outcome, waited, target);
@@ -242,7 +243,8 @@ impl Centre {
         waited: Millis,
         cause: OverflowCause,
     ) {
-        let was_closed = cause == OverflowCause::Closed && self.supports_level(4);
+        let was_closed =
+            cause == OverflowCause::Closed && self.supports_level(level::CLOSED_QUEUE_ACCOUNTING);
         let (now, settings) = (self.clocks.now, &self.settings);
         let count = |c: &mut QueueCounters| c.count_overflowed(waited, was_closed);
         self.queues.get_mut(queue).metrics.count(now, settings, count);

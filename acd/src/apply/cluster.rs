@@ -11,7 +11,6 @@ use crate::config::{PrincipalOptions, SiteConfig};
 use crate::contact::Contact;
 use crate::event::{AgentEvent, Event, ObjectKind};
 use crate::ids::{PrincipalId, Revision, SiteId};
-use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::report::IntervalStats;
@@ -19,6 +18,7 @@ use crate::roles::{Principal, Role, Roles};
 use crate::site::{NodeHome, NodeRole, Site};
 use crate::text::Label;
 use crate::time::{Clocks, LogTime, Millis};
+use crate::{level, limits};
 
 impl Centre {
     pub(crate) fn cluster_command(
@@ -28,7 +28,7 @@ impl Centre {
     ) -> Outcome {
         match command {
             ClusterCommand::Init { cluster, site, admin, replay, rules: level } => {
-                self.init(cluster, site, admin, replay, level.unwrap_or(1))
+                self.init(cluster, site, admin, replay, level.unwrap_or(level::BASE))
             }
             ClusterCommand::Tick => Ok(self.time_reply()),
             ClusterCommand::TermStarted { leader, gap } => {
@@ -139,7 +139,7 @@ impl Centre {
 
     /// Starts collecting interval statistics. Contacts closed at exactly this instant are excluded.
     fn start_interval_stats(&mut self) {
-        if self.supports_level(3) && self.stats.since == LogTime(0) {
+        if self.supports_level(level::INTERVAL_STATISTICS) && self.stats.since == LogTime(0) {
             self.stats = Arc::new(IntervalStats::since(self.clocks.now.plus(Millis(1))));
         }
     }

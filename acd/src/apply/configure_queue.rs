@@ -12,13 +12,13 @@ use crate::config::{Assignment, Overflow, QueueConfig, SitePolicy};
 use crate::contact::{Contact, Stage};
 use crate::event::{Event, ObjectKind, OverflowCause};
 use crate::ids::{QueueId, Revision};
-use crate::limits;
 use crate::queue::{Closure, Queue};
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::table::Slot;
 use crate::time::LogTime;
+use crate::{level, limits};
 
 impl Centre {
     pub(crate) fn put_queue(&mut self, config: QueueConfig, expected: Option<Revision>) -> Outcome {
@@ -41,7 +41,7 @@ impl Centre {
             Some(slot) => {
                 let queue = self.queues.get(slot);
                 check_revision(id, expected, Some(queue.revision))?;
-                if self.supports_level(4) && *queue.config == config {
+                if self.supports_level(level::OBJECT_PUT) && *queue.config == config {
                     // Unchanged, so waiting contacts need not be requeued.
                     self.queues.get_mut(slot).revision.0 += 1;
                 } else {

@@ -13,13 +13,13 @@ use crate::config::Requirements;
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::ContactEvent;
 use crate::ids::{AgentId, ContactId};
-use crate::limits;
 use crate::queue::Queue;
 use crate::record::{Outcome as Ending, RejectReason};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::table::Slot;
 use crate::text::Attributes;
+use crate::{level, limits};
 
 impl Centre {
     /// Resolves the target of a transfer or consultation to a queue and an optional preferred
@@ -71,7 +71,7 @@ impl Centre {
             return self.consult_external(slot, with, consult, number, fingerprint);
         }
         let (queue, agent) = self.resolve_target(slot, to)?;
-        if self.supports_level(3)
+        if self.supports_level(level::CLOSED_QUEUE_RULES)
             && agent.is_none()
             && self.rejection_cause(queue) == Some(RejectReason::Closed)
         {

@@ -9,6 +9,7 @@ use crate::config::ServiceTarget;
 use crate::contact::{Contact, Origin};
 use crate::event_history::{CarryOver, HistoryChunk, HistoryEntry, HistoryEvent};
 use crate::ids::QueueId;
+use crate::level;
 use crate::queue::Queue;
 use crate::record::{Amended, Amendment, queues_on};
 use crate::table::{Slot, Table};
@@ -23,7 +24,7 @@ impl Centre {
         first: Option<QueueId>,
         what: HistoryEvent,
     ) {
-        if !self.supports_level(3) {
+        if !self.supports_level(level::CONTACT_HISTORY) {
             return;
         }
         self.clamp_history(slot);
@@ -88,7 +89,8 @@ impl Centre {
         };
         let target = |queue: &QueueId| target_of(&self.queues, queue);
         chunk.targets = chunk.queues().into_iter().map(target).collect();
-        let (now, knows_closed) = (self.clocks.now, self.supports_level(4));
+        let (now, knows_closed) =
+            (self.clocks.now, self.supports_level(level::CLOSED_QUEUE_ACCOUNTING));
         Arc::make_mut(&mut self.stats).add_chunk_with(&chunk, now, knows_closed);
         let contact = self.contacts.get_mut(slot);
         contact.way.summarise_chunk(&chunk);

@@ -13,7 +13,6 @@ use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{ContactEvent, NotReadyReason, OfferEnd};
 use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::{ContactId, OfferToken, PrincipalId, SessionEpoch};
-use crate::limits;
 use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::Outcome as Ending;
 use crate::rejection::{ContactNow, Rejection};
@@ -22,6 +21,7 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{AttendedTime, Millis};
+use crate::{level, limits};
 
 impl Centre {
     pub(crate) fn work_command(
@@ -168,7 +168,7 @@ impl Centre {
             WorkCommand::Complete { .. }
             | WorkCommand::SetDisposition { .. }
             | WorkCommand::SetNotes { .. }
-                if self.supports_level(3) =>
+                if self.supports_level(level::LATE_INPUT) =>
             {
                 self.record_input_after_close(command)?;
                 Ok(Reply::Done)
@@ -221,7 +221,9 @@ impl Centre {
                 (WorkCommand::Decline { .. }, OfferEnd::Declined)
                 | (WorkCommand::Transfer { .. }, OfferEnd::Transferred) => return Ok(Reply::Done),
                 // The agent has left a conference.
-                (WorkCommand::End { .. }, OfferEnd::Transferred) if self.supports_level(3) => {
+                (WorkCommand::End { .. }, OfferEnd::Transferred)
+                    if self.supports_level(level::CALL_CONTROL) =>
+                {
                     return Ok(Reply::Done);
                 }
                 (
@@ -229,7 +231,7 @@ impl Centre {
                     | WorkCommand::SetDisposition { .. }
                     | WorkCommand::SetNotes { .. },
                     OfferEnd::Transferred,
-                ) if self.supports_level(3) => {
+                ) if self.supports_level(level::LATE_INPUT) => {
                     let agent = past.agent.clone();
                     return self.record_late_input(principal, session, &agent, command);
                 }
@@ -297,7 +299,7 @@ impl Centre {
             return Err(self.wrong_state(slot));
         }
         // The phone rejected the call because it was busy.
-        let was_busy = self.supports_level(4)
+        let was_busy = self.supports_level(level::BUSY_PHONES)
             && self.agents.get(with.agent).has_phone_alone()
             && self.has_other_call_reason(with.agent);
         let end = if was_busy { OfferEnd::BridgeFailed } else { OfferEnd::Declined };
@@ -315,7 +317,8 @@ impl Centre {
         let waited = answered.since(contact.entered_queue);
         let (deadline, target) =
             (self.attended_time_after(config.handle_max), config.target.within);
-        let was_called = self.supports_level(3) && contact.channel == Channel::Callback;
+        let was_called =
+            self.supports_level(level::CALLBACK_RETRIES) && contact.channel == Channel::Callback;
         let contact = self.contacts.get_mut(slot);
         if was_called {
             let callback = contact.callback_mut();
@@ -408,12 +411,14 @@ impl Centre {
             self.requeue_offer(slot, with, end, why);
             return Ok(Reply::Done);
         }
-        let rang = self.supports_level(3) && why == Some(BridgeFailure::AgentNoAnswer);
+        let rang =
+            self.supports_level(level::LATE_INPUT) && why == Some(BridgeFailure::AgentNoAnswer);
         let repeat = |o: &crate::contact::PastOffer| {
             o.token == token && (o.end == OfferEnd::BridgeFailed || rang && o.end == OfferEnd::Rona)
         };
         if found.past_offers.iter().any(repeat)
-            || self.supports_level(3) && self.on_late_failure_report(slot, token, why)
+            || self.supports_level(level::LATE_INPUT)
+                && self.on_late_failure_report(slot, token, why)
         {
             Ok(Reply::Done)
         } else {
@@ -575,7 +580,8 @@ impl Centre {
         };
         let wrap_up = self.wrap_up_time(with.agent, contact.queue);
         let agent_is_there = self.agents.get(with.agent).live_session().is_some();
-        let is_question = self.supports_level(3) && contact.consult_of().is_some();
+        let is_question =
+            self.supports_level(level::CALL_CONTROL) && contact.consult_of().is_some();
         self.end_conference(slot);
         self.end_external_consultations(slot);
         self.finish_talk(slot);

@@ -12,7 +12,7 @@ use crate::command::WorkCommand;
 use crate::contact::{Contact, ContactSegment, Engagement, Stage};
 use crate::event::OfferEnd;
 use crate::ids::OfferToken;
-use crate::rules;
+use crate::level;
 use crate::table::Slot;
 use crate::time::Millis;
 
@@ -21,7 +21,7 @@ impl Centre {
 
     /// Returns the engagement of a contact on an island if its agent is remote.
     pub(super) fn remote_engagement(&self, contact: &Contact) -> Option<Engagement> {
-        let own = self.island.as_ref().filter(|_| self.supports_level(rules::LEVEL_5))?;
+        let own = self.island.as_ref().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
         contact.stage.engagement().filter(|with| *self.sites.get(with.site).id() != own.island.site)
     }
 
@@ -73,14 +73,15 @@ impl Centre {
             WorkCommand::Transfer { .. } => true,
             _ => false,
         };
-        leaves && self.supports_level(rules::LEVEL_5) && self.may_continue_on_island(slot)
+        leaves && self.supports_level(level::CROSS_SITE_CALLS) && self.may_continue_on_island(slot)
     }
 
     // -- The merge ----------------------------------------------------------------------------------
 
     /// Returns the disposition and notes that a remote agent entered for a conversation that is still open in the cluster.
     pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<ContactSegment> {
-        let with = copy.stage.engagement().filter(|_| self.supports_level(rules::LEVEL_5))?;
+        let with =
+            copy.stage.engagement().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
         // An agent without a session worked on the island, which has the newer data.
         self.agents.get(with.agent).live_session()?;
         let details = copy.details.as_deref()?;
@@ -95,7 +96,7 @@ impl Centre {
 
     /// Whether the cluster had taken this conversation from its agent during the partition.
     pub(super) fn was_released(&self, copy: &Contact, token: OfferToken) -> bool {
-        self.supports_level(rules::LEVEL_5)
+        self.supports_level(level::CROSS_SITE_CALLS)
             && copy.past_offers.iter().any(|past| past.token == token)
     }
 

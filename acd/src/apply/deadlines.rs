@@ -10,11 +10,11 @@ use crate::contact::{Contact, Stage};
 use crate::event::{AgentEvent, Alarm, Event, OfferEnd};
 use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::QueueId;
-use crate::limits;
 use crate::record::Outcome;
 use crate::report::IntervalStats;
 use crate::table::Slot;
 use crate::timers::{DeadlineOwner, Due};
+use crate::{level, limits};
 
 impl Centre {
     /// Fires due deadlines once per entry, up to [`limits::DEADLINES_PER_ENTRY_MAX`]. The rest fire
@@ -173,7 +173,7 @@ impl Centre {
                 self.close_failed_outbound(slot, with, None);
             }
             Stage::Accepted { with, .. }
-                if self.supports_level(3)
+                if self.supports_level(level::INGRESS_FAILOVER)
                     && self.lacks_ingress(slot)
                     && !self.can_fail_over(slot) =>
             {

@@ -25,12 +25,12 @@ use crate::config::{Phone, PhoneName, PhoneNumber, limit};
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{ContactId, PrincipalId};
-use crate::limits;
 use crate::lines::{customer_index_hash, hashes, is_same_phone};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::table::Slot;
 use crate::time::Millis;
+use crate::{level, limits};
 
 impl Centre {
     // -- Customers ------------------------------------------------------------------------------------
@@ -71,7 +71,7 @@ impl Centre {
     /// Holds a queued callback if its customer is on another call. Returns `false` if the customer
     /// can be called.
     pub(crate) fn hold_if_customer_busy(&mut self, slot: Slot<Contact>) -> bool {
-        let waits = self.supports_level(4)
+        let waits = self.supports_level(level::CUSTOMER_BUSY)
             && self.is_pending_callback(slot)
             && self.is_on_another_call(slot);
         if waits {
@@ -91,7 +91,7 @@ impl Centre {
 
     /// Re-evaluates the callbacks held for a customer who may have hung up.
     pub(crate) fn on_customer_disconnected(&mut self, slot: Slot<Contact>) {
-        if self.supports_level(4) {
+        if self.supports_level(level::CUSTOMER_BUSY) {
             let others = self.other_calls(slot, self.contacts.get(slot));
             self.review_held_callbacks(others);
         }
@@ -112,7 +112,7 @@ impl Centre {
 
     /// Withdraws callback offers for a customer who is now on a call.
     pub(crate) fn on_customer_connected(&mut self, slot: Slot<Contact>) {
-        if self.supports_level(4) && self.is_customer_on_call(slot) {
+        if self.supports_level(level::CUSTOMER_BUSY) && self.is_customer_on_call(slot) {
             self.withdraw_callback_offers(self.other_calls(slot, self.contacts.get(slot)));
         }
     }
@@ -169,7 +169,7 @@ impl Centre {
     /// Delays callbacks to the contact's customer by `after`, the time for which they may stay on
     /// the line regardless of the contact.
     pub(crate) fn delay_customer_callbacks(&mut self, slot: Slot<Contact>, after: Millis) {
-        if !self.supports_level(4) {
+        if !self.supports_level(level::CUSTOMER_BUSY) {
             return;
         }
         let soonest = self.clocks.now.plus(after);
@@ -204,7 +204,11 @@ impl Centre {
                 && !self.is_ingress_detached(&self.contacts.get(*slot).ingress)
         };
         let customer = customer_index_hash(number.as_str());
-        let calls = self.calls.with(customer).filter(|_| self.supports_level(4)).filter(is_match);
+        let calls = self
+            .calls
+            .with(customer)
+            .filter(|_| self.supports_level(level::CUSTOMER_BUSY))
+            .filter(is_match);
         let first = calls.map(|slot| self.contacts.get(slot)).min_by_key(|contact| contact.seq);
         match first.map(|contact| &contact.id).or_else(|| self.call_leases.of(customer).next()) {
             Some(contact) => Err(Rejection::CustomerBusy { contact: contact.clone() }),
@@ -240,7 +244,7 @@ impl Centre {
 
     /// Changes an agent's phone or site. A call in progress stays on its current phone.
     pub(crate) fn change_phone(&mut self, slot: Slot<Agent>, change: impl FnOnce(&mut Agent)) {
-        let is_rung = self.supports_level(4) && self.is_phone_rung(slot);
+        let is_rung = self.supports_level(level::BUSY_PHONES) && self.is_phone_rung(slot);
         self.switch_phone(slot, is_rung, change);
     }
 
@@ -268,7 +272,7 @@ impl Centre {
         let left = left.filter(|left| now.as_ref().is_none_or(|now| !is_same_phone(now, left)));
         self.agents.get_mut(slot).left_phone = left.map(Box::new);
         self.index_phones(slot);
-        if self.supports_level(4) {
+        if self.supports_level(level::BUSY_PHONES) {
             for other in others {
                 self.touch(other);
             }
@@ -319,10 +323,9 @@ impl Centre {
     /// Other calls are left to the connector, since a supervisor who is already listening may
     /// switch to a new target.
     pub(crate) fn check_phone_free(&self, phone: &Phone) -> Result<(), Rejection> {
-        let talking = self
-            .phones
-            .at(phone)
-            .filter(|slot| self.supports_level(4) && self.has_call_or_offer(*slot));
+        let talking = self.phones.at(phone).filter(|slot| {
+            self.supports_level(level::BUSY_PHONES) && self.has_call_or_offer(*slot)
+        });
         match talking.map(|slot| self.agents.get(slot)).min_by_key(|agent| agent.seq) {
             Some(agent) => Err(Rejection::AgentBusy { agent: agent.id().as_str().into() }),
             None => Ok(()),
@@ -338,7 +341,9 @@ impl Centre {
         {
             self.phones.remove(&left, slot);
         }
-        if !self.supports_level(4) || others.is_empty() && !self.agents.get(slot).phone_taken {
+        if !self.supports_level(level::BUSY_PHONES)
+            || others.is_empty() && !self.agents.get(slot).phone_taken
+        {
             return;
         }
         for agent in others.into_iter().chain([slot]) {
@@ -361,7 +366,9 @@ impl Centre {
     /// Frees the phone for the agents who share it, once this agent's conversation has ended.
     pub(crate) fn release_shared_phone(&mut self, slot: Slot<Agent>) {
         let has_left = self.agents.get(slot).left_phone.is_some();
-        if self.supports_level(4) && (has_left || !self.agents_sharing_phone(slot).is_empty()) {
+        if self.supports_level(level::BUSY_PHONES)
+            && (has_left || !self.agents_sharing_phone(slot).is_empty())
+        {
             self.touch(slot);
         }
     }
@@ -395,7 +402,10 @@ impl Centre {
         let is_carried = contact.channel.medium() == Medium::Voice
             && !contact.asks_outside()
             && self.site_of_connector(&contact.ingress).is_some();
-        if !self.supports_level(4) || !is_carried || !self.has_connector_at_phone(agent) {
+        if !self.supports_level(level::BUSY_PHONES)
+            || !is_carried
+            || !self.has_connector_at_phone(agent)
+        {
             return Vec::new();
         }
         let mut others = self.agents_sharing_phone(agent);

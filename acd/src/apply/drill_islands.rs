@@ -12,10 +12,10 @@ use crate::event::OverflowCause;
 use crate::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use crate::ids::QueueId;
 use crate::island::Island;
+use crate::level;
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::record::ContactRecord;
-use crate::rules;
 use crate::table::Table;
 use crate::time::LogTime;
 
@@ -38,7 +38,8 @@ impl Centre {
         record: &ContactRecord,
         copy: Option<&Contact>,
     ) {
-        let is_counted = self.supports_level(rules::LEVEL_5) && record.consult_of.is_none();
+        let is_counted =
+            self.supports_level(level::ISLAND_DRILL_REPORTS) && record.consult_of.is_none();
         let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
         let ContactRecord { arrived, channel, ref queue, ref way, .. } = *record;
         let last_counted_answer = copy.and_then(|copy| copy.answered);
@@ -62,7 +63,8 @@ impl Centre {
         contact: &Contact,
         copy: Option<&Contact>,
     ) {
-        let is_counted = self.supports_level(rules::LEVEL_5) && contact.consult_of().is_none();
+        let is_counted =
+            self.supports_level(level::ISLAND_DRILL_REPORTS) && contact.consult_of().is_none();
         let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
         let history = MergedHistory {
             arrived: contact.arrived,

@@ -13,7 +13,6 @@ use crate::digest::Digest;
 use crate::event::ContactEvent;
 use crate::event_history::ContactHistory;
 use crate::ids::{ContactId, PrincipalId};
-use crate::limits;
 use crate::matching::fit::{DemandKey, SiteScope};
 use crate::queue::Queue;
 use crate::record::{Outcome as Ending, RejectReason, is_valid_identifier};
@@ -23,6 +22,7 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Attributes;
 use crate::time::{LogTime, Millis};
+use crate::{level, limits};
 
 use super::admission::Admission;
 use super::{Outcome, unknown_object};
@@ -44,7 +44,7 @@ pub(crate) struct NewContact {
 
 impl Centre {
     pub(crate) fn enqueue(&mut self, principal: &PrincipalId, command: Enqueue) -> Outcome {
-        let asked_for = command.asked_for.filter(|_| self.supports_level(3));
+        let asked_for = command.asked_for.filter(|_| self.supports_level(level::CALLBACK_RETRIES));
         let fingerprint = match asked_for {
             Some(asked_for) => request_fingerprint(principal, asked_for, &mut self.digest),
             None => enqueue_fingerprint(principal, &command, &mut self.digest),
@@ -255,7 +255,10 @@ impl Centre {
             details: None,
         };
         if let Some(customer) = new.consult_of {
-            let live = self.contacts.by_key(customer.as_str()).filter(|_| self.supports_level(3));
+            let live = self
+                .contacts
+                .by_key(customer.as_str())
+                .filter(|_| self.supports_level(level::CALL_CONTROL));
             let details = contact.details_mut();
             details.about = live.map(Contact::consultation_subject).unwrap_or_default();
             details.erased = live.and_then(|live| live.details.as_deref()?.erased);

@@ -13,13 +13,12 @@ use crate::config::limit;
 use crate::event::Event;
 use crate::identity::{ANY_SIGNING_TIME, Certificate, CertificateSubject, Unlisted};
 use crate::ids::{PrincipalId, Revision};
-use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
-use crate::rules;
 use crate::ssh_key::{PublicKey, SshKey};
 use crate::time::LogTime;
+use crate::{level, limits};
 
 impl Centre {
     pub(super) fn identity_command(&mut self, command: IdentityCommand) -> Outcome {
@@ -168,7 +167,7 @@ impl Centre {
         let mut subject = self.subject_or_new(principal);
         match serial {
             None => {
-                if self.supports_level(4) && !subject.is_revoked() {
+                if self.supports_level(level::STRICT_CREDENTIALS) && !subject.is_revoked() {
                     subject.since = self.signing_time_bound();
                 }
                 (subject.certificates, subject.unlisted) = (Vec::new(), None);
@@ -216,7 +215,8 @@ impl Centre {
         if !self.permanent_roles(principal).is_empty() {
             return;
         }
-        let had_certificates = self.supports_level(4) && self.invalidate_certificates(principal);
+        let had_certificates = self.supports_level(level::STRICT_CREDENTIALS)
+            && self.invalidate_certificates(principal);
         if self.remove_credentials(principal) || had_certificates {
             self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         }
@@ -347,7 +347,9 @@ impl Centre {
         match self.clocks.now {
             _ if self.replay => ANY_SIGNING_TIME,
             // Certificates are dated in whole seconds. One dated in this second may predate the command, so it is included.
-            LogTime(ms) if self.supports_level(rules::LEVEL_5) => LogTime((ms / 1_000 + 1) * 1_000),
+            LogTime(ms) if self.supports_level(level::CERTIFICATE_CUTOFF) => {
+                LogTime((ms / 1_000 + 1) * 1_000)
+            }
             now => now,
         }
     }

@@ -13,7 +13,6 @@ use crate::contact::{Contact, Stage};
 use crate::event::{ContactEvent, Event, OfferEnd, OverflowCause};
 use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::{ContactId, NodeId, OfferToken, PrincipalId, QueueId};
-use crate::limits;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::{Reply, Verdict};
@@ -21,6 +20,7 @@ use crate::roles::{Role, Roles};
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime};
+use crate::{level, limits};
 
 impl Centre {
     pub(crate) fn contact_command(
@@ -142,7 +142,9 @@ impl Centre {
         self.convert_to_callback(slot, None);
         match later {
             Some(until) => self.schedule(slot, until),
-            None if was_stranded && !self.supports_level(3) => self.strand(slot),
+            None if was_stranded && !self.supports_level(level::CALLBACK_RETRIES) => {
+                self.strand(slot)
+            }
             None => self.return_to_queue(slot),
         }
         Ok(Reply::Done)
@@ -173,7 +175,7 @@ impl Centre {
         reference: Label,
     ) -> Outcome {
         let Some(slot) = self.find_own_contact(principal, id)? else {
-            if !self.supports_level(3) {
+            if !self.supports_level(level::LATE_INPUT) {
                 return Err(self.closed_or_unknown(id));
             }
             // A partitioned ingress reports the recording on reconnecting. It goes to the records,
@@ -282,7 +284,7 @@ impl Centre {
             match self.contacts.get(slot).stage {
                 // The call may already be connected, so the ingress has until the connect deadline
                 // to return.
-                Stage::Accepted { .. } if self.supports_level(3) => {}
+                Stage::Accepted { .. } if self.supports_level(level::INGRESS_FAILOVER) => {}
                 Stage::Queued => {
                     self.stop_waiting(slot);
                     self.strand(slot);
@@ -304,7 +306,9 @@ impl Centre {
     pub(crate) fn strand(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let deadline = match contact.waits_as() {
-            Channel::Callback if self.supports_level(3) => self.reserved_until(contact),
+            Channel::Callback if self.supports_level(level::INGRESS_FAILOVER) => {
+                self.reserved_until(contact)
+            }
             Channel::Callback => self.attended_time_after(self.settings.stranded_callback_for),
             _ => self.attended_time_after(self.settings.stranded_for),
         };
@@ -320,7 +324,8 @@ impl Centre {
     /// end, and a lost desktop must not drop the call.
     pub(crate) fn orphan(&mut self, slot: Slot<Contact>) {
         let sooner = self.attended_time_after(self.settings.orphan_after);
-        let (is_carried, is_renewed) = (self.has_live_ingress(slot), self.supports_level(3));
+        let (is_carried, is_renewed) =
+            (self.has_live_ingress(slot), self.supports_level(level::AGENT_PHONES));
         let contact = self.contacts.get_mut(slot);
         let (Stage::Connected { deadline, .. } | Stage::Held { deadline, .. }) = &mut contact.stage
         else {
@@ -340,7 +345,7 @@ impl Centre {
     /// Returns whether a live ingress carries the conversation.
     fn has_live_ingress(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
-        self.supports_level(3)
+        self.supports_level(level::AGENT_PHONES)
             && contact.channel.needs_bridging()
             && !self.is_ingress_detached(&contact.ingress)
     }
@@ -482,7 +487,7 @@ impl Centre {
         let past = self.contacts.get(slot).past_offers.iter().rev();
         let mut since = past.take_while(|past| past.end != E::Transferred);
         let is_unheard = |end: E| matches!(end, E::AgentLost | E::BridgeTimeout | E::IngressLost);
-        self.supports_level(3)
+        self.supports_level(level::INGRESS_FAILOVER)
             && since.any(|past| Some(past.token) == token && is_unheard(past.end))
     }
 

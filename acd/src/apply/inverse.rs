@@ -8,9 +8,9 @@ use crate::command::{
 };
 use crate::config::Object;
 use crate::ids::{AgentId, Seq};
-use crate::limits;
 use crate::time::Millis;
 use crate::timetable::rules_of;
+use crate::{level, limits};
 
 impl Centre {
     /// Returns the command that would undo `command` if it succeeded now, or `None` if it is
@@ -55,7 +55,7 @@ impl Centre {
             Some(C::PutWebhook { config, secret: None, expected: None })
         };
         let before = match command {
-            _ if !self.supports_level(4) => None,
+            _ if !self.supports_level(level::AUDIT_CHAIN) => None,
             Command::Config(C::PutWebhook { config, .. }) => webhook(&config.id),
             Command::Config(C::DeleteWebhook { webhook: id, .. }) => webhook(id),
             Command::Config(C::MoveAgent { agent, .. }) => {
@@ -151,7 +151,7 @@ impl Centre {
                 fewer: *fewer,
                 expected,
             },
-            SiteCommand::RetireNode { node, .. } if self.supports_level(2) => {
+            SiteCommand::RetireNode { node, .. } if self.supports_level(level::NODE_RETENTION) => {
                 SiteCommand::KeepNode { node: *node, expected }
             }
             // The state has no address for a bootstrap node.

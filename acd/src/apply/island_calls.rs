@@ -13,7 +13,7 @@ use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{OfferEnd, SiteState};
 use crate::table::Slot;
 use crate::time::Millis;
-use crate::{limits, rules};
+use crate::{level, limits};
 
 impl Centre {
     /// Returns whether the call's ingress is unreachable and its site may be serving it as an
@@ -51,7 +51,7 @@ impl Centre {
             }
             // The connector may have bridged the two without being able to report it.
             Stage::Accepted { with, .. }
-                if self.supports_level(rules::LEVEL_5)
+                if self.supports_level(level::CROSS_SITE_CALLS)
                     && self.is_customer(slot)
                     && self.agents.get(with.agent).live_session().is_some() =>
             {

@@ -13,11 +13,11 @@ use crate::dedup::RequestDedupTable;
 use crate::event::SiteState;
 use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
 use crate::island::{Island, OwnIsland, island_seq_base};
+use crate::level;
 use crate::members::Recovery;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::report::IntervalStats;
-use crate::rules;
 use crate::site::{NodeRole, Site};
 use crate::table::Slot;
 
@@ -226,7 +226,7 @@ impl Centre {
                 self.transfer_wrap_ups.remove(&transferred.token);
             }
             self.touch(slot);
-            if self.supports_level(rules::LEVEL_5) {
+            if self.supports_level(level::CROSS_SITE_CALLS) {
                 // The trunk may still work: the connector reports what becomes of these calls.
                 self.release_agent_work(slot, true);
                 continue;

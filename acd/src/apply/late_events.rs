@@ -9,7 +9,7 @@ use crate::contact::Contact;
 use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
-use crate::{limits, rules};
+use crate::{level, limits};
 
 /// The lateness of the command that is being applied. The default is a command that is on time.
 #[derive(Clone, Copy, Default)]
@@ -32,7 +32,7 @@ impl Centre {
                 )
         );
         // In a replay, log time is unrelated to the client's clock.
-        let applies = reports_event && self.supports_level(rules::LEVEL_5) && !self.replay;
+        let applies = reports_event && self.supports_level(level::EVENT_AGE) && !self.replay;
         let age = age.filter(|_| applies).unwrap_or_default().min(limits::EVENT_AGE_MAX);
         LateEvent { age, backdated: None }
     }

@@ -31,13 +31,12 @@ use crate::dedup::ClosedContact;
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd};
 use crate::ids::{ContactId, PrincipalId, Seq};
 use crate::island::{Island, IslandMerge};
-use crate::limits;
 use crate::record::{AgentRecord, Amended, Amendment, AuditRecord, ContactRecord, Record};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::rules;
 use crate::sign_in::SignInSession;
 use crate::table::Slot;
+use crate::{level, limits};
 
 impl Centre {
     /// Merges the next part of an island.
@@ -384,7 +383,7 @@ impl Centre {
             return Ok(());
         }
         // A remote agent is offline on the island, but has not logged out.
-        let is_remote = self.supports_level(rules::LEVEL_5)
+        let is_remote = self.supports_level(level::CROSS_SITE_CALLS)
             && agent
                 .session
                 .is_some_and(|session| *self.sites.get(session.site).id() != island.site)

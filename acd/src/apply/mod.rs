@@ -82,7 +82,6 @@ mod whole;
 use alloc::{boxed::Box, string::ToString, vec::Vec};
 
 use crate::agent::Agent;
-use crate::audit_log;
 use crate::centre::{Centre, EntryProgress};
 use crate::codec::fast_decode::{FastCommand, QuickSubmission};
 use crate::codec::{self, fast_decode};
@@ -105,6 +104,7 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
+use crate::{audit_log, level};
 
 /// The result of a command: a reply or a rejection.
 pub(crate) type Outcome = Result<Reply, Rejection>;
@@ -152,7 +152,7 @@ impl Centre {
             return last;
         }
         let numbers = core::mem::take(&mut submission.numbers);
-        if self.supports_level(crate::rules::LEVEL_5) {
+        if self.supports_level(level::CANONICAL_CUSTOMERS) {
             self.entry.numbers = numbers;
         }
         let outcome = self.run_and_settle(events, |centre| centre.apply_submission(submission));
@@ -280,7 +280,7 @@ impl Centre {
         let (inverse, retention) = (self.inverse(&command), self.retention.audit);
         let before = self.prior_state(&command);
         let mut outcome = self.authorise(&principal, &command);
-        let has_quotas = self.supports_level(crate::rules::LEVEL_5);
+        let has_quotas = self.supports_level(level::PRINCIPAL_QUOTAS);
         let account = has_quotas.then(|| RequestAccount::of(&principal, &command));
         if let (Ok(()), Some(request)) = (&outcome, &request) {
             let now = self.clocks.now;
@@ -334,7 +334,8 @@ impl Centre {
     /// so the first timestamp is used.
     fn request_fingerprint(&self, submission: &Submission) -> u64 {
         let Some(request) = submission.request else { return 0 };
-        let first = self.requests.find(request.id).filter(|_| self.supports_level(3));
+        let first =
+            self.requests.find(request.id).filter(|_| self.supports_level(level::RETRY_TIMESTAMPS));
         let requested = match first.map(|first| first.request.issued_at) {
             Some(issued_at) if issued_at != request.issued_at => {
                 let request = Some(Request { issued_at, ..request });
@@ -377,8 +378,8 @@ impl Centre {
     fn require_feature_level(&self, needs: u32) -> Result<(), Rejection> {
         match self.feature_level {
             // An uninitialised cluster is at level 1.
-            0 if needs > 1 => Err(Rejection::NotInitialised),
-            now if needs > now.max(1) => Err(Rejection::NeedsUpgrade { now, needs }),
+            0 if needs > level::BASE => Err(Rejection::NotInitialised),
+            now if needs > now.max(level::BASE) => Err(Rejection::NeedsUpgrade { now, needs }),
             _ => Ok(()),
         }
     }
@@ -526,7 +527,7 @@ impl Centre {
     // -- Events -----------------------------------------------------------------------------------
 
     pub(crate) fn emit_contact_event(&mut self, contact: Slot<Contact>, what: ContactEvent) {
-        if self.supports_level(3)
+        if self.supports_level(level::CONTACT_HISTORY)
             && let Some(happened) = HistoryEvent::of(&what)
         {
             let first = match &what {
@@ -571,7 +572,8 @@ fn redact_for_audit(mut command: Command, level: u32) -> Command {
         Command::Duty(OperationsCommand::SetPassword { password, .. }) => *password = None,
         Command::Duty(OperationsCommand::Access { key, .. }) => *key = None,
         Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) => {
-            config.url = if level >= 4 { config.url.veiled() } else { config.url.server() };
+            config.url =
+                if level >= level::AUDIT_CHAIN { config.url.veiled() } else { config.url.server() };
             *secret = None;
         }
         _ => {}

@@ -7,11 +7,11 @@ use crate::agent::Agent;
 use crate::centre::Centre;
 use crate::event::Event;
 use crate::ids::{NodeId, SiteId};
-use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Node, NodeHome, NodeRole, Site};
 use crate::table::Slot;
+use crate::{level, limits};
 
 impl Centre {
     pub(crate) fn add_node(&mut self, site: &SiteId) -> Outcome {
@@ -42,7 +42,9 @@ impl Centre {
     pub(crate) fn remove_node(&mut self, node: NodeId) -> Outcome {
         self.find_node(node)?;
         // The retirement may have been cancelled since the leader proposed the removal.
-        if self.supports_level(2) && self.nodes.get(&node).is_some_and(|member| !member.leaving) {
+        if self.supports_level(level::NODE_RETENTION)
+            && self.nodes.get(&node).is_some_and(|member| !member.leaving)
+        {
             return Err(Rejection::NodeStays { node });
         }
         self.on_node_lost(node);

@@ -13,7 +13,7 @@ use crate::command::{AgentCommand, Command, ContactCommand, Submission, WorkComm
 use crate::config::{NumberPlan, NumberSource, PhoneNumber};
 use crate::contact::Contact;
 use crate::ids::SiteId;
-use crate::rules;
+use crate::level;
 use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Attributes;
@@ -31,7 +31,7 @@ impl Centre {
         &'a self,
         submission: &'a Submission,
     ) -> Option<(&'a NumberPlan, Vec<(&'a str, NumberSource)>)> {
-        if !self.supports_level(rules::LEVEL_5) {
+        if !self.supports_level(level::CANONICAL_CUSTOMERS) {
             return None;
         }
         let slot = |site: &SiteId| self.sites.find(site.as_str());

@@ -8,11 +8,11 @@ use crate::channel::Medium;
 use crate::contact::{Contact, Engagement, PastOffer, Stage};
 use crate::event::{AgentEvent, ContactEvent, NotReadyReason, OfferEnd};
 use crate::ids::OfferToken;
-use crate::limits;
 use crate::matching::{AgentSelection, SiteSelectionState};
 use crate::report::AgentTime;
 use crate::table::Slot;
 use crate::time::Millis;
+use crate::{level, limits};
 
 /// The properties of a missed offer (RONA) that determine its effect on the agent.
 #[derive(Clone, Copy)]
@@ -178,7 +178,7 @@ impl Centre {
             use NotReadyReason::{OtherCall, Said, Supervisor};
             matches!(reason, Said(_) | Supervisor(_) | OtherCall)
         };
-        if !(self.supports_level(4)
+        if !(self.supports_level(level::RONA_OPTIONS)
             && self.not_ready_reasons(slot).into_iter().flatten().any(persists))
         {
             self.request_not_ready(slot, NotReadyReason::Rona);
@@ -204,7 +204,7 @@ impl Centre {
             self.agents.get_mut(slot).activity_since = now;
         }
         let is_at_work = self.is_at_work(self.agents.get(slot));
-        let is_tallied = self.supports_level(3);
+        let is_tallied = self.supports_level(level::INTERVAL_STATISTICS);
         let agent = self.agents.get_mut(slot);
         let (handling, available) = agent.spent(now);
         let at_work = if is_at_work { now.since(agent.activity_since) } else { Millis::ZERO };

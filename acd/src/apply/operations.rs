@@ -10,12 +10,12 @@ use crate::config::limit;
 use crate::elevation::{ELEVATION_LEVEL, Elevation};
 use crate::event::{self, Event};
 use crate::ids::{AlarmId, PrincipalId, Seq};
-use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
 use crate::text::Label;
 use crate::time::Millis;
+use crate::{level, limits};
 
 impl Centre {
     pub(super) fn operations_command(
@@ -98,7 +98,7 @@ impl Centre {
         let now = self.clocks.now;
         let active = self.elevations.values().filter(|existing| existing.is_good(now)).count();
         limit("elevations at one time", active + 1, limits::ELEVATIONS_MAX)?;
-        if self.supports_level(crate::rules::LEVEL_5) {
+        if self.supports_level(level::PRINCIPAL_QUOTAS) {
             let own = self.elevations.values().filter(|existing| existing.principal == *principal);
             let own = own.filter(|existing| existing.is_good(now)).count();
             limit("elevations of one principal", own + 1, limits::ELEVATIONS_PER_PRINCIPAL_MAX)?;
@@ -179,7 +179,7 @@ impl Centre {
         principal: &PrincipalId,
         note: Option<&Label>,
     ) -> Outcome {
-        let (now, has_notes) = (self.clocks.now, self.supports_level(4));
+        let (now, has_notes) = (self.clocks.now, self.supports_level(level::ALARM_NOTES));
         let alarm = self.find_alarm(id)?;
         let before = alarm.acknowledged_by.replace(principal.clone());
         if has_notes {

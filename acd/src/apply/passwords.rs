@@ -8,13 +8,13 @@ use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::Event;
 use crate::ids::PrincipalId;
-use crate::limits;
 use crate::password::{Invitation, Password, PasswordHash};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::OF_MACHINES;
 use crate::ssh_key::PublicKey;
 use crate::time::LogTime;
+use crate::{level, limits};
 
 impl Centre {
     /// Invites a user to choose a password. Also scans all invitations to remove expired ones.
@@ -28,7 +28,9 @@ impl Centre {
             return Err(wrong_key_kind());
         }
         self.check_principal_active(&principal)?;
-        if self.supports_level(4) && self.permanent_roles(&principal).any_of(OF_MACHINES) {
+        if self.supports_level(level::STRICT_CREDENTIALS)
+            && self.permanent_roles(&principal).any_of(OF_MACHINES)
+        {
             return Err(Rejection::InvalidConfig { what: "programs have keys, not passwords" });
         }
         let now = self.certificate_time();

@@ -12,6 +12,7 @@ use crate::config::Phone;
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{ContactEvent, Event, NotReadyReason, ObjectKind};
 use crate::ids::{AgentId, ContactId, PrincipalId, Revision};
+use crate::level;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::table::Slot;
@@ -140,7 +141,9 @@ impl Centre {
     /// report the end of the call, so the agent's own status applies.
     pub(crate) fn is_on_other_call(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
-        if self.supports_level(4) && agent.effective_phone().is_some_and(Phone::is_external) {
+        if self.supports_level(level::BUSY_PHONES)
+            && agent.effective_phone().is_some_and(Phone::is_external)
+        {
             return false;
         }
         let works_at = || agent.session.map(|session| self.sites.get(session.site).id());

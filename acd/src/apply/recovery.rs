@@ -8,6 +8,7 @@ use crate::command::{ClusterCommand, Command};
 use crate::contact::{Contact, Stage};
 use crate::event::{Event, OfferEnd};
 use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
+use crate::level;
 use crate::limits::{NODES_LEFT_OUT, NUMBERS_LEFT_OUT};
 use crate::members::{Recovery, TokenEnd};
 use crate::record::Outcome as Ending;
@@ -17,7 +18,7 @@ use crate::table::Slot;
 
 /// The feature level that introduced recovery, and the minimum level afterwards. See
 /// `Command::since` for the reason.
-const RECOVERY_FEATURE_LEVEL: u32 = 2;
+const RECOVERY_FEATURE_LEVEL: u32 = level::BACKUPS;
 
 impl Centre {
     /// Returns the id for the first node of a restored cluster. It was not assigned before the
@@ -97,7 +98,7 @@ impl Centre {
         if !is_member && node != self.node_to_begin_with() {
             return Err(unknown_object("node", &alloc::format!("{}", node.0)));
         }
-        let last_known_seq = match self.supports_level(4) {
+        let last_known_seq = match self.supports_level(level::RECOVERY_SEQUENCE) {
             true => Seq(self.last_seq.0.saturating_sub(NUMBERS_LEFT_OUT)),
             false => Seq(0),
         };

@@ -14,6 +14,7 @@ use crate::config::PhoneNumber;
 use crate::contact::{Contact, Engagement};
 use crate::digest::Digest;
 use crate::ids::ContactId;
+use crate::level;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::time::LogTime;
@@ -43,7 +44,7 @@ impl Centre {
         let (head_start, wait) = (config.head_start(contact.priority), config.preferred_wait);
         let later = self.checked_callback_time(Some(at))?;
         // The queue is closed at that time, so the customer would wait in vain.
-        if self.supports_level(4)
+        if self.supports_level(level::CLOSED_QUEUE_ACCOUNTING)
             && later.is_some_and(|at| self.next_opening(contact.queue, at) > at)
         {
             return Err(self.is_closed(contact.queue));

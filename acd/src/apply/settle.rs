@@ -7,6 +7,7 @@ use crate::centre::Centre;
 use crate::channel::Media;
 use crate::contact::{Contact, ContactNames};
 use crate::event::{Event, SiteState};
+use crate::level;
 use crate::matching::fit::SupplyKey;
 use crate::matching::{Availability, MatchView, view};
 use crate::table::Slot;
@@ -126,7 +127,8 @@ impl Centre {
         let agent = self.agents.get(slot);
         let Some(session) = agent.live_session() else { return false };
         let takes_offers = self.session_takes_offers(session);
-        let standing = availability(agent, takes_offers, self.supports_level(3));
+        let standing =
+            availability(agent, takes_offers, self.supports_level(level::LOAD_BALANCING));
         self.matcher.set_availability(slot, standing)
     }
 

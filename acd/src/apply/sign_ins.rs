@@ -8,7 +8,6 @@ use crate::command::NewSession;
 use crate::config::limit;
 use crate::event::Event;
 use crate::ids::PrincipalId;
-use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::sign_in::SignInSession;
@@ -16,6 +15,7 @@ use crate::ssh_key::PublicKey;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
+use crate::{level, limits};
 
 impl Centre {
     /// Opens a session if one is requested. Also scans all sessions to remove expired ones.
@@ -95,7 +95,9 @@ impl Centre {
     pub(super) fn prune_ended_sessions(&mut self) {
         let minute = |at: LogTime| at.0 / Millis::minutes(1).0;
         let now = self.certificate_time();
-        if self.supports_level(4) && minute(self.entry.previous) < minute(now) {
+        if self.supports_level(level::SESSION_EXTENSION)
+            && minute(self.entry.previous) < minute(now)
+        {
             let over =
                 |slot: &Slot<SignInSession>| self.end_of(self.sign_ins.get(*slot), now) <= now;
             let over: Vec<_> = self.sign_ins.slots().filter(over).collect();

@@ -19,13 +19,13 @@ use crate::config::ReturnMode;
 use crate::contact::{Contact, Stage};
 use crate::event::{Alarm, Event, ObjectKind, OfferEnd, OverflowCause, SiteState};
 use crate::ids::{NodeId, PrincipalId, Revision, SiteId};
-use crate::limits;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Drain, Site};
 use crate::table::Slot;
 use crate::time::Millis;
+use crate::{level, limits};
 
 impl Centre {
     pub(crate) fn site_command(&mut self, command: SiteCommand) -> Outcome {
@@ -78,7 +78,7 @@ impl Centre {
             SiteCommand::DeclareLost { site, expected } => {
                 // Only an operator can distinguish a failed site from a partitioned one.
                 let slot = self.check_site_change(&site, expected, |state| {
-                    state != SiteState::Lost || self.supports_level(3)
+                    state != SiteState::Lost || self.supports_level(level::INGRESS_FAILOVER)
                 })?;
                 // Attached connectors report their own calls.
                 let gone = self.detached_connectors(&site);
@@ -87,7 +87,7 @@ impl Centre {
                 }
                 self.sites.get_mut(slot).island_until = None;
                 self.abort_callback_attempts(&gone);
-                if self.supports_level(3) {
+                if self.supports_level(level::INGRESS_FAILOVER) {
                     // Nodes may take 20 s to detect a lost connector, and a live connector as long
                     // to fail over.
                     let failover_at = self.clocks.now.plus(limits::CALLBACKS_LEFT_AFTER);
@@ -229,7 +229,7 @@ impl Centre {
             site.island_until =
                 site.island_until.map(|until| if is_back { soon } else { until.min(soon) });
         }
-        if !before.is_out() && state.is_out() && self.supports_level(2) {
+        if !before.is_out() && state.is_out() && self.supports_level(level::SAFE_DRAINS) {
             self.bump_other_site_revisions(slot);
         }
         if (before.takes_offers(), before.is_out()) == (state.takes_offers(), state.is_out()) {
@@ -383,7 +383,11 @@ impl Centre {
             let callback = drain.callback && self.is_callback_eligible(slot);
             match contact.stage {
                 // Bridging is in progress and will succeed or fail within seconds.
-                Stage::Accepted { .. } if !drain.force && self.supports_level(2) => live += 1,
+                Stage::Accepted { .. }
+                    if !drain.force && self.supports_level(level::SAFE_DRAINS) =>
+                {
+                    live += 1
+                }
                 Stage::Accepted { .. } if contact.is_outgoing() => {
                     live += 1;
                     self.close(slot, Ending::Cut);

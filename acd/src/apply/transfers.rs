@@ -13,7 +13,6 @@ use crate::contact::{Contact, ContactSegment, Engagement, Stage};
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd};
 use crate::event_history::HistoryEvent;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, SessionEpoch};
-use crate::limits;
 use crate::matching::{AgentSelection, MatchView, named, view};
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
@@ -24,6 +23,7 @@ use crate::table::Slot;
 use crate::text::{Label, Notes};
 use crate::time::Millis;
 use crate::timers::DeadlineOwner;
+use crate::{level, limits};
 
 impl Centre {
     pub(crate) fn transfer(
@@ -182,7 +182,7 @@ impl Centre {
         self.emit_contact_event(slot, event);
         self.begin_wrap_up(slot, with, from);
         self.end_offer(slot, with, OfferEnd::Transferred);
-        if self.supports_level(3) {
+        if self.supports_level(level::CALL_CONTROL) {
             self.contacts.get_mut(slot).record_transfer(with.token);
             self.withdraw_consultations(slot);
         }
@@ -192,7 +192,7 @@ impl Centre {
     /// are never reassigned.
     pub(crate) fn can_reassign(&self, slot: Slot<Contact>, with: Engagement) -> bool {
         let contact = self.contacts.get(slot);
-        self.supports_level(3)
+        self.supports_level(level::REQUEUE_ABANDONED_WORK)
             && self.agents.get(with.agent).live_session().is_none()
             && !contact.channel.needs_bridging()
             && contact.consult_of().is_none()
@@ -234,8 +234,12 @@ impl Centre {
         to: Slot<Queue>,
         agent: Option<&AgentId>,
     ) -> Option<Slot<Contact>> {
-        let details =
-            self.contacts.get(slot).details.as_deref().filter(|_| self.supports_level(3))?;
+        let details = self
+            .contacts
+            .get(slot)
+            .details
+            .as_deref()
+            .filter(|_| self.supports_level(level::CALL_CONTROL))?;
         details.consults.iter().find_map(|consult| {
             let consult = self.contacts.find(consult.as_str())?;
             let consultation = self.contacts.get(consult);
@@ -291,7 +295,8 @@ impl Centre {
     fn begin_wrap_up(&mut self, slot: Slot<Contact>, with: Engagement, from: Slot<Queue>) {
         let queue = &self.queues.get(from).config;
         let agent_is_there = self.agents.get(with.agent).live_session().is_some();
-        let is_due = self.supports_level(3) && self.is_customer(slot) && agent_is_there;
+        let is_due =
+            self.supports_level(level::CALL_CONTROL) && self.is_customer(slot) && agent_is_there;
         let wrap_up = self.wrap_up_time(with.agent, from);
         if !is_due || wrap_up == Millis::ZERO {
             return;

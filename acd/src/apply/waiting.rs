@@ -10,7 +10,6 @@ use crate::config::{Overflow, SitePolicy};
 use crate::contact::{Callback, Contact, Origin, Preferred, Stage};
 use crate::event::{ContactEvent, OverflowCause};
 use crate::ids::{AgentId, PrincipalId};
-use crate::limits;
 use crate::matching::fit::DemandKey;
 use crate::matching::{MatchView, view};
 use crate::metrics::QueueCounters;
@@ -18,6 +17,7 @@ use crate::queue::Queue;
 use crate::record::{Outcome, RejectReason};
 use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
+use crate::{level, limits};
 
 impl Centre {
     /// Enqueues a contact at its position under its current demand. Matching happens at the end of
@@ -250,7 +250,7 @@ impl Centre {
         let contact = self.contacts.get(slot);
         let config = self.queues.get(contact.queue).config.clone();
         let channel = contact.waits_as();
-        let is_closed = self.supports_level(3)
+        let is_closed = self.supports_level(level::CLOSED_QUEUE_RULES)
             && self.rejection_cause(contact.queue) == Some(RejectReason::Closed);
         let rule = match &config.overflow {
             Overflow::Reject if is_closed => &config.closed,
@@ -360,7 +360,7 @@ impl Centre {
         contact.channel = Channel::Callback;
         contact.wait_deadline = deadline;
         let site = contact.site;
-        if self.supports_level(3) {
+        if self.supports_level(level::CALLBACK_RETRIES) {
             let callback = Callback { had_called: true, ..Callback::default() };
             let origin = Origin { channel: came_as, site: self.sites.get(site).id().clone() };
             let details = self.contacts.get_mut(slot).details_mut();

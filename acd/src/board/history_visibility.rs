@@ -8,6 +8,7 @@ use crate::channel::Channel;
 use crate::config::PastFor;
 use crate::contact::Contact;
 use crate::ids::QueueId;
+use crate::level;
 use crate::queue::Queue;
 
 /// The queues whose earlier contacts an agent may see.
@@ -29,7 +30,7 @@ impl Board {
     /// queue.
     #[doc(alias = "past_visibility")]
     pub fn past_seen(&self, agent: &Agent, current: Option<&Contact>) -> PastVisibility {
-        if self.rules < 4 {
+        if self.rules < level::HISTORY_VISIBILITY {
             return PastVisibility(None);
         }
         let inbound = current.filter(|contact| {

@@ -8,12 +8,12 @@ use crate::assertion::IdpAssertion;
 use crate::elevation::Elevation;
 use crate::identity::CertificateSubject;
 use crate::ids::PrincipalId;
-use crate::limits;
 use crate::password::{Invitation, Password};
 use crate::roles::{Principal, Role};
 use crate::sign_in::SignInSession;
 use crate::ssh_key::{PublicKey, SshKey, SshKeys};
 use crate::time::LogTime;
+use crate::{level, limits};
 
 impl Centre {
     /// Looks up a principal with manually assigned roles.
@@ -187,7 +187,7 @@ impl Centre {
     pub fn end_of(&self, session: &SignInSession, now: LogTime) -> LogTime {
         let SignInSession { principal, expires, .. } = session;
         let is_busy = || self.agents.by_key(principal.as_str()).is_some_and(Agent::is_busy);
-        if now < *expires || !self.supports_level(4) || !is_busy() {
+        if now < *expires || !self.supports_level(level::SESSION_EXTENSION) || !is_busy() {
             return *expires;
         }
         now.plus(limits::SESSION_EXTENSION).min(expires.plus(limits::SESSION_MAX))

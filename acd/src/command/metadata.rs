@@ -9,6 +9,7 @@ use super::{
     IdentityCommand, OperationsCommand, Put, SiteCommand, Subject, TransferTarget, WorkCommand,
 };
 use crate::config::{CodeList, Object, ScreenPopRules};
+use crate::level;
 use crate::roles::Role::{
     self, Admin, Agent, Gateway, Ingress, Listener, Node, Operator, Supervisor, Viewer, Wallboard,
 };
@@ -175,40 +176,47 @@ impl Command {
 fn cluster_terms(command: &ClusterCommand) -> CommandMetadata<'_> {
     use ClusterCommand as C;
     match command {
-        C::Tick | C::Checkpoint { .. } => node_only_terms(1, LEADER_ONLY_REASON),
-        C::TermStarted { .. } => node_only_terms(1, LEADER_ONLY_REASON).advancing_time(),
-        C::ExtendCalendar { .. } | C::ExtendDays { .. } => node_only_terms(3, LEADER_ONLY_REASON),
+        C::Tick | C::Checkpoint { .. } => node_only_terms(level::BASE, LEADER_ONLY_REASON),
+        C::TermStarted { .. } => node_only_terms(level::BASE, LEADER_ONLY_REASON).advancing_time(),
+        C::ExtendCalendar { .. } | C::ExtendDays { .. } => {
+            node_only_terms(level::TIMETABLES, LEADER_ONLY_REASON)
+        }
         // `Recovered` is newer than level 1 but always accepted, because recovery starts from one
         // node whose binary knows it. The cluster then moves to at least the level that introduced
         // it, so that no binary that cannot read it joins.
-        C::Init { .. } => admin_terms("init", 1, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON),
+        C::Init { .. } => {
+            admin_terms("init", level::BASE, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
+        }
         C::Recovered { .. } => {
-            admin_terms("recover", 1, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
+            admin_terms("recover", level::BASE, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
         }
-        C::SetTime { .. } => {
-            admin_terms("set time", 1, &[Node]).nodes_only(LEADER_ONLY_REASON).advancing_time()
-        }
+        C::SetTime { .. } => admin_terms("set time", level::BASE, &[Node])
+            .nodes_only(LEADER_ONLY_REASON)
+            .advancing_time(),
         C::AdvanceTo { .. } => {
-            let terms = unaudited(1, Roles::of(&[Gateway, Operator, Node])).advancing_time();
+            let terms =
+                unaudited(level::BASE, Roles::of(&[Gateway, Operator, Node])).advancing_time();
             CommandMetadata { limit: ScopeHandling::Whole, ..terms }
         }
-        C::RaiseVersion { .. } => admin_terms("cluster finalize-upgrade", 1, &[Admin])
+        C::RaiseVersion { .. } => admin_terms("cluster finalize-upgrade", level::BASE, &[Admin])
             .nodes_only("the version of the rules is raised by Administration.FinalizeUpgrade"),
-        C::TransferLeader { .. } => admin_terms("cluster transfer-leader", 1, &[Operator, Admin])
-            .nodes_only("the lead is moved by Administration.TransferLeader"),
-        C::BackUp { .. } => admin_terms("snapshot save", 2, &[Admin])
+        C::TransferLeader { .. } => {
+            admin_terms("cluster transfer-leader", level::BASE, &[Operator, Admin])
+                .nodes_only("the lead is moved by Administration.TransferLeader")
+        }
+        C::BackUp { .. } => admin_terms("snapshot save", level::BACKUPS, &[Admin])
             .nodes_only("backups are taken by Backups.Save"),
         C::Isolated { .. } => {
-            let terms = admin_terms("node island begin", 4, &[Node, Operator, Admin]);
+            let terms = admin_terms("node island begin", level::ISLANDS, &[Node, Operator, Admin]);
             terms.nodes_only(ISLAND_API_REASON).advancing_time()
         }
         C::EndIsland { site } => {
-            let terms = admin_terms("node island end", 4, &[Node, Operator, Admin]);
+            let terms = admin_terms("node island end", level::ISLANDS, &[Node, Operator, Admin]);
             terms.nodes_only(ISLAND_API_REASON).with_subject(site)
         }
-        C::Adopt { .. } => node_only_terms(4, "the node of an island hands it back"),
+        C::Adopt { .. } => node_only_terms(level::ISLANDS, "the node of an island hands it back"),
         // Also submitted by a node that restores a backup.
-        C::Erase { .. } => admin_terms("customer erase", 3, &[Admin, Node])
+        C::Erase { .. } => admin_terms("customer erase", level::ERASURE, &[Admin, Node])
             .nodes_only("customers are erased by Administration.EraseCustomer"),
     }
 }
@@ -220,7 +228,7 @@ fn contact_terms(command: &ContactCommand) -> CommandMetadata<'_> {
             let terms = CommandMetadata {
                 limit: ScopeHandling::Within,
                 is_arrival: true,
-                ..unaudited(1, CUSTOMER_ACTION_ROLES)
+                ..unaudited(level::BASE, CUSTOMER_ACTION_ROLES)
             };
             terms.with_subject(&enqueue.queue)
         }
@@ -230,25 +238,30 @@ fn contact_terms(command: &ContactCommand) -> CommandMetadata<'_> {
         | C::RequestCallback { .. }
         | C::SetRecording { .. }
         | C::RecordCsat { .. }
-        | C::Reattach { .. } => unaudited(1, CUSTOMER_ACTION_ROLES),
+        | C::Reattach { .. } => unaudited(level::BASE, CUSTOMER_ACTION_ROLES),
         C::BridgeFailedBecause { .. } | C::WithdrawCallback { .. } => {
-            unaudited(3, CUSTOMER_ACTION_ROLES)
+            unaudited(level::CALLBACK_RETRIES, CUSTOMER_ACTION_ROLES)
         }
-        C::ListenerCalled { .. } | C::OnTheLine { .. } => unaudited(4, CUSTOMER_ACTION_ROLES),
-        C::Attach { .. } | C::Detach { .. } => unaudited(1, Roles::of(&[Node, Ingress, Gateway])),
+        C::ListenerCalled { .. } => unaudited(level::MONITORING_OUTCOME, CUSTOMER_ACTION_ROLES),
+        C::OnTheLine { .. } => unaudited(level::BUSY_PHONES, CUSTOMER_ACTION_ROLES),
+        C::Attach { .. } | C::Detach { .. } => {
+            unaudited(level::BASE, Roles::of(&[Node, Ingress, Gateway]))
+        }
         C::Move { contact, .. } => {
-            administrative("contact move", 1, &[Supervisor]).with_subject(contact)
+            administrative("contact move", level::BASE, &[Supervisor]).with_subject(contact)
         }
         C::Remove { contact } => {
-            administrative("contact remove", 1, &[Supervisor]).with_subject(contact)
+            administrative("contact remove", level::BASE, &[Supervisor]).with_subject(contact)
         }
         C::Overhear { contact, .. } => {
-            administrative("agent listen", 3, &[Supervisor]).with_subject(contact)
+            administrative("agent listen", level::MONITORING, &[Supervisor]).with_subject(contact)
         }
         // Only a node can look up a contact's recording.
-        C::PlayRecording { contact, .. } => administrative("recording play", 3, &[Listener])
-            .nodes_only("recordings are played by Administration.PlayRecording")
-            .with_subject(contact),
+        C::PlayRecording { contact, .. } => {
+            administrative("recording play", level::RECORDING, &[Listener])
+                .nodes_only("recordings are played by Administration.PlayRecording")
+                .with_subject(contact)
+        }
     }
 }
 
@@ -263,7 +276,7 @@ fn work_terms(command: &WorkCommand) -> CommandMetadata<'_> {
         | W::Record { .. }
         | W::SetNotes { .. }
         | W::CallBackAt { .. }
-        | W::EndConsult { .. } => 3,
+        | W::EndConsult { .. } => level::CALL_CONTROL,
         W::Accept { .. }
         | W::Decline { .. }
         | W::Hold { .. }
@@ -272,7 +285,7 @@ fn work_terms(command: &WorkCommand) -> CommandMetadata<'_> {
         | W::Complete { .. }
         | W::SetDisposition { .. }
         | W::Transfer { .. }
-        | W::Consult { .. } => 1,
+        | W::Consult { .. } => level::BASE,
     };
     unaudited(since, AGENT_ACTION_ROLES)
 }
@@ -284,16 +297,17 @@ fn of_agent(command: &AgentCommand) -> CommandMetadata<'_> {
         | A::LogOut { .. }
         | A::Ready { .. }
         | A::NotReady { .. }
-        | A::OpenMedium { .. } => unaudited(1, Roles::of(&[Agent, Gateway])),
-        A::UsePhone { .. } => unaudited(3, Roles::of(&[Agent, Gateway])),
-        A::Call { .. } => {
-            CommandMetadata { is_arrival: true, ..unaudited(3, Roles::of(&[Agent, Gateway])) }
-        }
-        A::PhoneInUse { .. } => unaudited(3, Roles::of(&[Gateway])),
-        A::SessionLost { .. } => unaudited(1, Roles::of(&[Node])),
-        A::SetReady { .. } => administrative("agent ready", 1, &[Supervisor]),
-        A::SetNotReady { .. } => administrative("agent not-ready", 1, &[Supervisor]),
-        A::ForceLogOut { .. } => administrative("agent log-out", 1, &[Supervisor]),
+        | A::OpenMedium { .. } => unaudited(level::BASE, Roles::of(&[Agent, Gateway])),
+        A::UsePhone { .. } => unaudited(level::AGENT_PHONES, Roles::of(&[Agent, Gateway])),
+        A::Call { .. } => CommandMetadata {
+            is_arrival: true,
+            ..unaudited(level::CALL_CONTROL, Roles::of(&[Agent, Gateway]))
+        },
+        A::PhoneInUse { .. } => unaudited(level::AGENT_PHONES, Roles::of(&[Gateway])),
+        A::SessionLost { .. } => unaudited(level::BASE, Roles::of(&[Node])),
+        A::SetReady { .. } => administrative("agent ready", level::BASE, &[Supervisor]),
+        A::SetNotReady { .. } => administrative("agent not-ready", level::BASE, &[Supervisor]),
+        A::ForceLogOut { .. } => administrative("agent log-out", level::BASE, &[Supervisor]),
     }
 }
 
@@ -302,28 +316,34 @@ fn of_agent(command: &AgentCommand) -> CommandMetadata<'_> {
 fn site_terms(command: &SiteCommand) -> CommandMetadata<'_> {
     use SiteCommand as S;
     match command {
-        S::Put { .. } => admin_terms("site put", 1, &[Admin, Operator]),
-        S::Delete { .. } => admin_terms("site delete", 1, &[Admin]),
-        S::AddNode { .. } => admin_terms("node add", 1, &[Admin]).nodes_only(JOIN_TOKEN_REASON),
-        S::IssueToken { .. } => admin_terms("cluster join-token", 1, &[Admin]),
-        S::IssueReplacementToken { .. } => admin_terms("cluster join-token", 5, &[Admin]),
-        S::RevokeToken { .. } => admin_terms("cluster revoke-token", 1, &[Admin]),
-        S::SetNodeRole { .. } => admin_terms("node role", 1, &[Admin]),
-        S::RetireNode { .. } => admin_terms("node remove", 1, &[Admin]),
-        S::KeepNode { .. } => admin_terms("node keep", 2, &[Admin])
+        S::Put { .. } => admin_terms("site put", level::BASE, &[Admin, Operator]),
+        S::Delete { .. } => admin_terms("site delete", level::BASE, &[Admin]),
+        S::AddNode { .. } => {
+            admin_terms("node add", level::BASE, &[Admin]).nodes_only(JOIN_TOKEN_REASON)
+        }
+        S::IssueToken { .. } => admin_terms("cluster join-token", level::BASE, &[Admin]),
+        S::IssueReplacementToken { .. } => {
+            admin_terms("cluster join-token", level::NODE_REPLACEMENT, &[Admin])
+        }
+        S::RevokeToken { .. } => admin_terms("cluster revoke-token", level::BASE, &[Admin]),
+        S::SetNodeRole { .. } => admin_terms("node role", level::BASE, &[Admin]),
+        S::RetireNode { .. } => admin_terms("node remove", level::BASE, &[Admin]),
+        S::KeepNode { .. } => admin_terms("node keep", level::NODE_RETENTION, &[Admin])
             .via_dedicated_method("nodes are kept by Administration.SteerSite"),
-        S::MoveNode { .. } => admin_terms("node address", 4, &[Admin]),
-        S::DeclareLost { .. } => admin_terms("site failover --unplanned", 1, &[Operator]),
-        S::Drain { .. } => admin_terms("site drain", 1, &[Operator]),
-        S::CancelDrain { .. } => admin_terms("site cancel-drain", 1, &[Operator]),
-        S::Return { .. } => admin_terms("site return", 1, &[Operator]),
-        S::RedeemToken { .. } => admin_terms("node join", 1, &[Node]).nodes_only(JOIN_TOKEN_REASON),
-        S::RemoveNode { .. } => node_only_terms(1, JOIN_TOKEN_REASON),
+        S::MoveNode { .. } => admin_terms("node address", level::NODE_ADDRESS, &[Admin]),
+        S::DeclareLost { .. } => admin_terms("site failover --unplanned", level::BASE, &[Operator]),
+        S::Drain { .. } => admin_terms("site drain", level::BASE, &[Operator]),
+        S::CancelDrain { .. } => admin_terms("site cancel-drain", level::BASE, &[Operator]),
+        S::Return { .. } => admin_terms("site return", level::BASE, &[Operator]),
+        S::RedeemToken { .. } => {
+            admin_terms("node join", level::BASE, &[Node]).nodes_only(JOIN_TOKEN_REASON)
+        }
+        S::RemoveNode { .. } => node_only_terms(level::BASE, JOIN_TOKEN_REASON),
         S::NodeLost { .. }
         | S::Suspect { .. }
         | S::Heard { .. }
         | S::Lost { .. }
-        | S::CaughtUp { .. } => node_only_terms(1, LIVENESS_REPORT_REASON),
+        | S::CaughtUp { .. } => node_only_terms(level::BASE, LIVENESS_REPORT_REASON),
     }
 }
 
@@ -331,9 +351,9 @@ fn site_terms(command: &SiteCommand) -> CommandMetadata<'_> {
 /// move their agents; all other configuration is centre-wide.
 fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
     use ConfigCommand as C;
-    let steering = |name, roles| administrative(name, 1, roles);
-    let first = |name, role| admin_terms(name, 1, &[role]);
-    let third = |name, role| admin_terms(name, 3, &[role]);
+    let steering = |name, roles| administrative(name, level::BASE, roles);
+    let first = |name, role| admin_terms(name, level::BASE, &[role]);
+    let added = |name, since, role| admin_terms(name, since, &[role]);
     match command {
         C::CloseQueue { queue, .. } => {
             steering("queue close", &[Supervisor, Operator]).with_subject(queue)
@@ -383,50 +403,68 @@ fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
         C::PutCard { queue, rules, .. } => {
             // A CRM integration sends customer data outside the contact centre.
             let role = if *rules == ScreenPopRules::default() { Supervisor } else { Admin };
-            third("queue card", role).with_subject(queue)
+            added("queue card", level::CRM_INTEGRATION, role).with_subject(queue)
         }
-        C::PutScope { principal, .. } => third("principal limit", Admin).with_subject(principal),
-        C::PutRetention { .. } => third("settings keep", Admin),
+        C::PutScope { principal, .. } => {
+            added("principal limit", level::TEAMS, Admin).with_subject(principal)
+        }
+        C::PutRetention { .. } => added("settings keep", level::ERASURE, Admin),
         C::PutProvider { provider, .. } => {
             let groups = provider.iter().flat_map(|provider| &provider.roles);
             let since = min_level_for_roles(groups.map(|group| group.roles));
-            admin_terms("settings sign-in", since.max(3), &[Admin])
+            admin_terms("settings sign-in", since.max(level::SIGN_IN), &[Admin])
         }
-        C::PutCustomerAttributes { .. } => third("settings customer-attributes", Admin),
-        C::PutTimetable { of: None, .. } => third("timetable put", Admin),
+        C::PutCustomerAttributes { .. } => {
+            added("settings customer-attributes", level::CRM_INTEGRATION, Admin)
+        }
+        C::PutTimetable { of: None, .. } => added("timetable put", level::TIMETABLES, Admin),
         C::PutTimetable { of: Some(calendar), .. } => {
-            third("timetable put", Supervisor).with_subject(calendar)
+            added("timetable put", level::TIMETABLES, Supervisor).with_subject(calendar)
         }
-        C::PutWebhook { config, .. } => third("webhook add", Admin).with_subject(&config.id),
-        C::DeleteWebhook { webhook, .. } => third("webhook remove", Admin).with_subject(webhook),
-        C::PutCallbacks { queue, .. } => third("queue callbacks", Supervisor).with_subject(queue),
-        C::PutRecording { queue, .. } => third("queue recording", Supervisor).with_subject(queue),
-        C::PutPhone { agent, .. } => third("agent phone", Supervisor).with_subject(agent),
-        C::PutTeams { agent, .. } => third("agent teams", Supervisor).with_subject(agent),
+        C::PutWebhook { config, .. } => {
+            added("webhook add", level::WEBHOOKS, Admin).with_subject(&config.id)
+        }
+        C::DeleteWebhook { webhook, .. } => {
+            added("webhook remove", level::WEBHOOKS, Admin).with_subject(webhook)
+        }
+        C::PutCallbacks { queue, .. } => {
+            added("queue callbacks", level::CALLBACK_RETRIES, Supervisor).with_subject(queue)
+        }
+        C::PutRecording { queue, .. } => {
+            added("queue recording", level::RECORDING, Supervisor).with_subject(queue)
+        }
+        C::PutPhone { agent, .. } => {
+            added("agent phone", level::AGENT_PHONES, Supervisor).with_subject(agent)
+        }
+        C::PutTeams { agent, .. } => {
+            added("agent teams", level::TEAMS, Supervisor).with_subject(agent)
+        }
         C::PutChoice { config, .. } => {
-            third(put_code_audit_name(config.list), Supervisor).with_subject(&config.id)
+            added(put_code_audit_name(config.list), level::CODE_LISTS, Supervisor)
+                .with_subject(&config.id)
         }
         C::DeleteChoice { list, choice, .. } => {
             let name = match list {
                 CodeList::Breaks => "break delete",
                 CodeList::Dispositions => "disposition delete",
             };
-            third(name, Supervisor).with_subject(choice)
+            added(name, level::CODE_LISTS, Supervisor).with_subject(choice)
         }
-        C::ReportWebhook { .. } => {
-            CommandMetadata { limit: ScopeHandling::Whole, ..unaudited(3, Roles::of(&[Gateway])) }
-        }
+        C::ReportWebhook { .. } => CommandMetadata {
+            limit: ScopeHandling::Whole,
+            ..unaudited(level::WEBHOOKS, Roles::of(&[Gateway]))
+        },
     }
 }
 
 /// Returns the lowest feature level that has all of these roles. Older binaries cannot decode them.
 fn min_level_for_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
     let since = roles.into_iter().map(|roles| match roles {
-        roles if roles.contains(Wallboard) => 4,
-        roles if roles.contains(Listener) => 3,
-        _ => 1,
+        roles if roles.contains(Wallboard) => level::WALLBOARDS,
+        roles if roles.contains(Listener) => level::RECORDING,
+        _ => level::BASE,
     });
-    since.max().unwrap_or(1)
+    since.max().unwrap_or(level::BASE)
 }
 
 fn put_code_audit_name(list: CodeList) -> &'static str {
@@ -439,31 +477,39 @@ fn put_code_audit_name(list: CodeList) -> &'static str {
 fn identity_terms(command: &IdentityCommand) -> CommandMetadata<'_> {
     use IdentityCommand as I;
     let (name, since, subject) = match command {
-        I::Issue { principal, instead, .. } => {
-            (if *instead { "identity rotate" } else { "identity issue" }, 2, principal.into())
-        }
+        I::Issue { principal, instead, .. } => (
+            if *instead { "identity rotate" } else { "identity issue" },
+            level::CERTIFICATES,
+            principal.into(),
+        ),
         I::Renew { principal, .. } => {
-            return admin_terms("identity renew", 5, &[Node])
+            return admin_terms("identity renew", level::CERTIFICATE_RENEWAL, &[Node])
                 .nodes_only("certificates are renewed by GatewayCertificates.Renew")
                 .with_subject(principal);
         }
-        I::Revoke { principal, .. } => ("identity revoke", 2, principal.into()),
+        I::Revoke { principal, .. } => ("identity revoke", level::CERTIFICATES, principal.into()),
         I::PutSshKey { principal, key, .. } if key.is_api_key() => {
-            ("identity key add", 3, principal.into())
+            ("identity key add", level::API_KEYS, principal.into())
         }
-        I::PutSshKey { principal, .. } => ("identity ssh-key add", 3, principal.into()),
+        I::PutSshKey { principal, .. } => {
+            ("identity ssh-key add", level::API_KEYS, principal.into())
+        }
         I::DeleteSshKey { key } if key.is_api_key() => {
-            ("identity key revoke", 3, Subject::Other(key.as_str()))
+            ("identity key revoke", level::API_KEYS, Subject::Other(key.as_str()))
         }
-        I::DeleteSshKey { key } => ("identity ssh-key revoke", 3, Subject::Other(key.as_str())),
-        I::Invite { principal, .. } => ("identity invite", 3, principal.into()),
-        I::DeletePassword { principal } => ("identity delete-password", 3, principal.into()),
+        I::DeleteSshKey { key } => {
+            ("identity ssh-key revoke", level::API_KEYS, Subject::Other(key.as_str()))
+        }
+        I::Invite { principal, .. } => ("identity invite", level::SIGN_IN, principal.into()),
+        I::DeletePassword { principal } => {
+            ("identity delete-password", level::SIGN_IN, principal.into())
+        }
         // Not audited: there are several per user per minute, and the sign-in is audited. Only
         // nodes may report the provider's response, not gateways.
         I::Vouch { roles, limits, .. } => {
             let all = limits.iter().map(|limit| limit.roles).chain([*roles]);
             let why = "only nodes tell for whom the OpenID provider vouches";
-            return node_only_terms(min_level_for_roles(all).max(3), why);
+            return node_only_terms(min_level_for_roles(all).max(level::SIGN_IN), why);
         }
     };
     admin_terms(name, since, &[Admin]).with_subject(subject)
@@ -471,38 +517,48 @@ fn identity_terms(command: &IdentityCommand) -> CommandMetadata<'_> {
 
 fn drill_terms(command: &DrillCommand) -> CommandMetadata<'_> {
     match command {
-        DrillCommand::Start { plan, .. } => admin_terms("drill run", 2, &[Operator, Admin])
-            .via_dedicated_method("drills begin by Administration.SteerDrill")
-            .with_subject(plan.site()),
-        DrillCommand::Isolate { plan, .. } => admin_terms("drill run", 4, &[Operator, Admin])
-            .via_dedicated_method("drills begin by Administration.SteerDrill")
-            .with_subject(plan.site()),
-        DrillCommand::Abort { .. } => admin_terms("drill abort", 2, &[Operator, Admin, Node]),
+        DrillCommand::Start { plan, .. } => {
+            admin_terms("drill run", level::DRILLS, &[Operator, Admin])
+                .via_dedicated_method("drills begin by Administration.SteerDrill")
+                .with_subject(plan.site())
+        }
+        DrillCommand::Isolate { plan, .. } => {
+            admin_terms("drill run", level::ISLANDS, &[Operator, Admin])
+                .via_dedicated_method("drills begin by Administration.SteerDrill")
+                .with_subject(plan.site())
+        }
+        DrillCommand::Abort { .. } => {
+            admin_terms("drill abort", level::DRILLS, &[Operator, Admin, Node])
+        }
         DrillCommand::End { .. } => {
-            node_only_terms(2, "that a drill is over only the leader reports")
+            node_only_terms(level::DRILLS, "that a drill is over only the leader reports")
         }
     }
 }
 
 fn operations_terms(command: &OperationsCommand) -> CommandMetadata<'_> {
     use OperationsCommand as D;
-    let on_duty = |name| admin_terms(name, 2, &[Supervisor, Operator, Admin]);
+    let on_duty = |name, since| admin_terms(name, since, &[Supervisor, Operator, Admin]);
     let for_oneself = |terms| CommandMetadata { limit: ScopeHandling::Own, ..terms };
     let for_anybody = |name| {
         // Wallboards have no sessions and read no customer data.
         let anybody = [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
-        for_oneself(admin_terms(name, 3, &anybody))
+        for_oneself(admin_terms(name, level::SIGN_IN, &anybody))
     };
     let terms = match command {
-        D::Elevate { .. } => for_oneself(on_duty("elevate")),
-        D::StepDown { .. } => for_oneself(on_duty("step down")),
+        D::Elevate { .. } => for_oneself(on_duty("elevate", level::ELEVATION)),
+        D::StepDown { .. } => for_oneself(on_duty("step down", level::ELEVATION)),
         // Shelving hides an alarm from all users, so these are centre-wide.
-        D::AcknowledgeAlarm { alarm } => on_duty("alarm acknowledge").with_subject(alarm),
-        D::ShelveAlarm { alarm, duration: Millis::ZERO } => {
-            on_duty("alarm unshelve").with_subject(alarm)
+        D::AcknowledgeAlarm { alarm } => {
+            on_duty("alarm acknowledge", level::ALARMS).with_subject(alarm)
         }
-        D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve").with_subject(alarm),
-        D::RaiseAlarm { .. } | D::ClearAlarm { .. } => node_only_terms(2, ALARM_REPORT_REASON),
+        D::ShelveAlarm { alarm, duration: Millis::ZERO } => {
+            on_duty("alarm unshelve", level::ALARMS).with_subject(alarm)
+        }
+        D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve", level::ALARMS).with_subject(alarm),
+        D::RaiseAlarm { .. } | D::ClearAlarm { .. } => {
+            node_only_terms(level::ALARMS, ALARM_REPORT_REASON)
+        }
         D::SignIn { session, .. } => {
             let terms =
                 for_anybody("sign in").nodes_only("only the SSH log-in of a node reports sign-ins");
@@ -517,7 +573,7 @@ fn operations_terms(command: &OperationsCommand) -> CommandMetadata<'_> {
             .nodes_only("passwords are chosen by SignIn.WithInvitation"),
         D::Read { contact, customer, .. } => {
             let terms = |name| {
-                CommandMetadata { since: 4, ..for_anybody(name) }
+                CommandMetadata { since: level::AUDIT_CHAIN, ..for_anybody(name) }
                     .nodes_only("nodes tell who reads what")
             };
             match contact {
@@ -535,7 +591,7 @@ fn operations_terms(command: &OperationsCommand) -> CommandMetadata<'_> {
                 (super::AccessKind::Export, None) => "contact export",
             };
             let subject = contact.as_ref().map_or(Subject::Centre, Subject::Contact);
-            CommandMetadata { since: crate::rules::LEVEL_5, subject, ..for_anybody(name) }
+            CommandMetadata { since: level::ACCESS_AUDIT, subject, ..for_anybody(name) }
                 .nodes_only("nodes tell who reads what")
         }
     };

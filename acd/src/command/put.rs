@@ -3,6 +3,7 @@
 use super::{Command, ConfigCommand, SiteCommand};
 use crate::config::{CodeConfig, Object};
 use crate::ids::Revision;
+use crate::level;
 
 /// Creates or updates an object with all its fields.
 ///
@@ -21,11 +22,11 @@ pub struct Put {
 
 impl Put {
     /// The feature level that introduced this command.
-    pub const SINCE: u32 = 4;
+    pub const SINCE: u32 = level::OBJECT_PUT;
 
     /// The latest feature level that added a field to an object. Naming a later one would make clusters at this level reject
     /// commands that they can apply.
-    const NEWEST_FIELDS_LEVEL: u32 = 4;
+    const NEWEST_FIELDS_LEVEL: u32 = level::OBJECT_PUT;
 
     /// Creates a command that sets all fields known to this binary, without a revision check.
     pub fn new(object: impl Into<Object>) -> Self {

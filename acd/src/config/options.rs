@@ -15,6 +15,7 @@ use proto::stored::v1;
 use super::numbers::NumberPlan;
 use super::screen_pop::PastFor;
 use crate::codec::stored::Stored;
+use crate::level;
 use crate::rejection::Rejection;
 use crate::time::Millis;
 
@@ -25,7 +26,7 @@ macro_rules! options {
         $(#[$about:meta])*
         $name:ident as $message:ident {$(
             $(#[$about_field:meta])*
-            $field:ident: $type:ty, since $since:literal as $stored:ident;
+            $field:ident: $type:ty, since($since:expr) as $stored:ident;
         )*}
     )+) => {$(
         $(#[$about])*
@@ -106,24 +107,24 @@ options! {
     /// Additional configuration fields of a queue.
     QueueOptions as QueueOptions {
         /// Whether an agent who misses a call stays ready and is rung for the next one.
-        ring_again: bool, since 4 as ring_again;
+        ring_again: bool, since(level::RONA_OPTIONS) as ring_again;
         /// Which agents see the queue's earlier contacts in a customer's screen pop.
-        past_for: PastFor, since 4 as past_for;
+        past_for: PastFor, since(level::HISTORY_VISIBILITY) as past_for;
     }
 
     /// Additional fields of a roster entry.
     AgentOptions as AgentOptions {
         /// The agent's wrap-up time, where 0 disables wrap-up. `None` uses the queue's setting.
-        wrap_up: Option<Millis>, since 4 as wrap_up_ms;
+        wrap_up: Option<Millis>, since(level::AGENT_WRAP_UP) as wrap_up_ms;
     }
 
     /// Additional configuration fields of a site.
     SiteOptions as SiteOptions {
         /// Time without a quorum after which the site enters island mode, or `None` to disable
         /// island mode.
-        island: Option<Millis>, since 4 as island_ms;
+        island: Option<Millis>, since(level::ISLANDS) as island_ms;
         /// The site's numbering plan, or `None` for the default plan.
-        numbers: Option<NumberPlan>, since 4 as numbers;
+        numbers: Option<NumberPlan>, since(level::NUMBER_PLANS) as numbers;
     }
 
     /// Additional configuration fields of a skill. Currently empty.
@@ -142,7 +143,7 @@ options! {
     SettingsOptions as SettingsOptions {
         /// The default numbering plan, which sites may override. If `None`, numbers stay as the
         /// ingress sent them.
-        numbers: Option<NumberPlan>, since 4 as numbers;
+        numbers: Option<NumberPlan>, since(level::NUMBER_PLANS) as numbers;
     }
 }
 
@@ -154,11 +155,11 @@ mod tests {
         /// Fields from three feature levels, stored in an unrelated message.
         Sample as ServiceTarget {
             /// A level 4 field.
-            share: u8, since 4 as percent;
+            share: u8, since(4) as percent;
             /// A level 5 field.
-            within: Millis, since 5 as within_ms;
+            within: Millis, since(5) as within_ms;
             /// A level 6 field.
-            short: Millis, since 6 as short_abandon_ms;
+            short: Millis, since(6) as short_abandon_ms;
         }
     }
 

@@ -6,14 +6,15 @@ use acd::config::{
     Object, WholeAgent, WholeCalendar, WholePrincipal, WholeQueue, WholeSettings, WholeSkill,
 };
 use acd::ids::Revision;
+use acd::level;
 use acd::roles::Roles;
 
 /// Strips what feature level `rules` does not support: below level 3, the rules that extend opening
 /// hours and reporting days.
 pub(crate) fn limit_to_level(feature_level: u32, mut object: Object) -> Object {
     match &mut object {
-        Object::Calendar(calendar) if feature_level < 3 => calendar.rules = None,
-        Object::Settings(settings) if feature_level < 3 => settings.days = None,
+        Object::Calendar(calendar) if feature_level < level::TIMETABLES => calendar.rules = None,
+        Object::Settings(settings) if feature_level < level::TIMETABLES => settings.days = None,
         _ => {}
     }
     object

@@ -5,6 +5,7 @@
 
 use acd::config::Object as Whole;
 use acd::ids::SiteId;
+use acd::level;
 use acd::time::Millis;
 
 use super::running::RunningConfig;
@@ -22,7 +23,8 @@ pub(super) fn apply_island_default(
     let existing = || running.objects.values().map(|configured| &configured.whole);
     let sites =
         || existing().filter_map(|it| if let Whole::Site(site) = it { Some(site) } else { None });
-    let is_new = running.feature_level >= 4 && !existing().any(|it| matches!(it, Whole::Queue(_)));
+    let is_new = running.feature_level >= level::ISLANDS
+        && !existing().any(|it| matches!(it, Whole::Queue(_)));
     // A new site follows the existing ones.
     let is_on = |id: &SiteId| match sites().find(|site| site.config.id == *id) {
         Some(site) => site.options.island.is_some(),

@@ -32,6 +32,7 @@ use std::path::Path;
 
 use acd::command::Command;
 use acd::config::Object as Whole;
+use acd::level;
 use acd::roles::{Role, Roles};
 pub(crate) use audit::fields_changed;
 use client::ClientError;
@@ -174,7 +175,7 @@ impl ApplyPlan {
             }
             false => Vec::new(),
         };
-        if feature_level >= 4 {
+        if feature_level >= level::STRICT_CREDENTIALS {
             consequences.extend(changes.iter().filter_map(revocation_warning));
         }
         let report =

@@ -3,9 +3,9 @@
 use acd::command::Command;
 use acd::config::Object;
 use acd::ids::{RequestId, Revision};
+use acd::level;
 use acd::limits::REQUESTS_MAX;
 use acd::reply::Reply;
-use acd::rules::LEVEL_5;
 use acd::text::Label;
 use client::{Client, ClientError, Committed};
 use futures::future::join_all;
@@ -54,7 +54,7 @@ pub(super) enum Outcome {
 /// Rejects a plan that a cluster below feature level 5 would stop half way. Such a cluster accepts a limited number of
 /// requests from all clients together, so the attempt would also block all administration for ten minutes.
 pub(super) fn check_size(feature_level: u32, changes: usize) -> Result<(), Failure> {
-    if feature_level >= LEVEL_5 || changes < REQUESTS_MAX {
+    if feature_level >= level::PRINCIPAL_QUOTAS || changes < REQUESTS_MAX {
         return Ok(());
     }
     Err(Failure::new(
@@ -209,6 +209,6 @@ mod tests {
     fn oversized_plan_is_rejected_only_below_level_5() {
         assert!(check_size(4, REQUESTS_MAX - 1).is_ok());
         assert_eq!(check_size(4, REQUESTS_MAX).unwrap_err().code, ErrorCode::Precondition);
-        assert!(check_size(LEVEL_5, acd::limits::AGENTS_MAX).is_ok());
+        assert!(check_size(level::PRINCIPAL_QUOTAS, acd::limits::AGENTS_MAX).is_ok());
     }
 }

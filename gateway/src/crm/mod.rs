@@ -17,8 +17,8 @@ use std::time::{Duration, SystemTime};
 use acd::codec::{card_rules_from_stored, number_plan_from_stored};
 use acd::config::{self as centre, LookUp, NumberSource, ScreenPopRules};
 use acd::ids::ContactId;
+use acd::level;
 use acd::rejection::Rejection;
-use acd::rules::LEVEL_5;
 use client::{Client, ClientError};
 use futures::future::join_all;
 use hyper::body::Bytes;
@@ -170,7 +170,7 @@ impl Crm {
     ) -> Option<String> {
         let complete = |plan: &centre::NumberPlan| match self.feature_level.load(Ordering::Relaxed)
         {
-            ..LEVEL_5 => plan.in_full(number),
+            ..level::CANONICAL_CUSTOMERS => plan.in_full(number),
             _ => language::numbers::complete(plan, number, source),
         };
         let dialled = self.number_plans.lock().unwrap_or_else(PoisonError::into_inner);

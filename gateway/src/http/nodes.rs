@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, Weak};
 use std::time::Duration;
 
+use acd::level;
 use client::islands::{Placement, Side};
 use client::{Client, ClientError, Endpoint, Identity};
 use hyper::StatusCode;
@@ -26,7 +27,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// The feature level that introduces API keys. An older node would ignore the key and respond with
 /// the gateway's own privileges. Once this level is active, such a node stops and can neither start
 /// nor join.
-const API_KEYS_FEATURE_LEVEL: u32 = 3;
+const API_KEYS_FEATURE_LEVEL: u32 = level::API_KEYS;
 /// Timeout for users' calls to an island. Its node is close, and stops responding once the island
 /// has ended.
 const ISLAND_CALL_TIMEOUT: Duration = Duration::from_secs(3);

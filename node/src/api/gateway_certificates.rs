@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use acd::command::{IdentityCommand, Submission};
 use acd::ids::NodeId;
+use acd::level;
 use acd::rejection::Rejection;
-use acd::rules::LEVEL_5;
 use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
@@ -74,8 +74,9 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
         if !is_due && expires.0 <= request.expires_ms {
             return Ok(Response::new(api::RenewCertificateResponse { certificate: None }));
         }
-        if level < LEVEL_5 {
-            let rejection = Rejection::NeedsUpgrade { now: level, needs: LEVEL_5 };
+        if level < level::CERTIFICATE_RENEWAL {
+            let rejection =
+                Rejection::NeedsUpgrade { now: level, needs: level::CERTIFICATE_RENEWAL };
             return Err(Status::failed_precondition(rejection.to_string()));
         }
 

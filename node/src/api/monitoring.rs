@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use acd::command::ListenerPhone;
 use acd::event::{ContactEvent, Event};
+use acd::level;
 use acd::rejection::Rejection;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::{Answer, answer};
@@ -25,8 +26,6 @@ use crate::replica::{ReplicaState, Watch};
 /// How long to wait for the ingress's report. After that the request succeeds, since the phone may
 /// still ring. Clients fail over to another node after one second.
 const INGRESS_REPORT_TIMEOUT: Duration = Duration::from_millis(900);
-/// The feature level from which ingresses report the outcome.
-const REPORT_FEATURE_LEVEL: u32 = 4;
 
 /// A pending request to listen by phone.
 pub(super) struct PendingMonitorRequest {
@@ -40,7 +39,7 @@ impl PendingMonitorRequest {
     /// no ingress would report one.
     pub fn new(state: &ReplicaState, contact: &str, phone: Option<&stored::Phone>) -> Option<Self> {
         let (version, watch) = state.watch(acd::Centre::version);
-        let phone = phone.filter(|_| version >= REPORT_FEATURE_LEVEL)?.clone();
+        let phone = phone.filter(|_| version >= level::MONITORING_OUTCOME)?.clone();
         Some(Self { contact: contact.to_owned(), phone, watch })
     }
 

@@ -12,6 +12,7 @@ use acd::Centre;
 use acd::contact::Contact;
 use acd::event::{ContactEvent, Event, ObjectKind};
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId};
+use acd::level;
 use acd::record::{ContactRecord, Record};
 use acd::roles::Role;
 use acd::scope::Scope;
@@ -54,7 +55,7 @@ impl VisibleScope {
         let auditor = scope_of(view.centre(), principal, AUDITOR_ROLES);
         let can_read_audit = match view.centre().version() {
             // Keep the behaviour of the releases at these feature levels.
-            ..4 => scope.is_everything(),
+            ..level::AUDIT_CHAIN => scope.is_everything(),
             _ => auditor.is_ok_and(|scope| scope.is_everything()),
         };
         Ok(Self { scope, can_read_audit, state: state.clone() })

@@ -7,11 +7,13 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use acd::level;
+
 use crate::storage::records::OLD_INDEX_DIR;
 use crate::{Node, TokioRuntime};
 
 /// The first feature level that no release with the old index supports.
-const OBSOLETE_SINCE_LEVEL: u32 = 3;
+const OBSOLETE_SINCE_LEVEL: u32 = level::RECORD_INDEX;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Removes the old index from the data directory once no release can need it.

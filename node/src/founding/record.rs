@@ -5,6 +5,7 @@ use std::path::Path;
 
 use acd::command::{ClusterCommand, Command};
 use acd::ids::{NodeId, PrincipalId, SiteId};
+use acd::level;
 use acd::text::Label;
 use language::tr;
 use serde::{Deserialize, Serialize};
@@ -89,7 +90,7 @@ impl BootstrapConfig {
             admin: self.admin.clone(),
             replay: self.replay,
             // Omitted for level 1, for compatibility with releases that support no other level.
-            rules: Some(feature_level).filter(|feature_level| *feature_level > 1),
+            rules: Some(feature_level).filter(|feature_level| *feature_level > level::BASE),
         }))
     }
 

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use acd::level;
 use acd::time::LogTime;
 use futures::future::join_all;
 use openraft_rt::{AsyncRuntime, Instant as _};
@@ -72,7 +73,7 @@ impl SoftwareVersion {
         let is_proper = |c: &char| c.is_ascii_graphic();
         let version = answer.program.chars().filter(is_proper).take(VERSION_BYTES_MAX).collect();
         // A release that reports no feature level supports only level 1.
-        Self { feature_level: answer.rules.unwrap_or(1), version }
+        Self { feature_level: answer.rules.unwrap_or(level::BASE), version }
     }
 }
 

@@ -9,6 +9,7 @@ use acd::Centre;
 use acd::codec::{encode_entry, encode_submission};
 use acd::command::{ClusterCommand, Submission};
 use acd::ids::{NodeId, PrincipalId, SiteId};
+use acd::level;
 use acd::limits::{ERASED_AT_ONCE_MAX, ERASED_RECORDINGS_MAX};
 use acd::text::{Address, Label};
 use openraft::storage::{IOFlushed, RaftLogStorage};
@@ -24,9 +25,6 @@ use crate::raft::{
     StoredMembership, Types, Vote,
 };
 use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore, StorageError};
-
-/// The first feature level at which the state tracks erased customers.
-const ERASURE_SINCE_LEVEL: u32 = 3;
 
 /// A single-node log that continues from an existing state.
 pub(crate) struct InitialLog<'a> {
@@ -147,8 +145,7 @@ impl NewEpoch<'_> {
         let mut submission = Submission::new(principal, command.into());
         submission.reason = Some(self.reason.clone());
         let mut submissions = vec![encode_submission(&submission)];
-        if let Some(key) = self.erased.key.filter(|_| self.centre.version() >= ERASURE_SINCE_LEVEL)
-        {
+        if let Some(key) = self.erased.key.filter(|_| self.centre.version() >= level::ERASURE) {
             let ErasedList { customers, recordings, .. } = &self.erased;
             let customers: Vec<u128> = customers.keys().copied().collect();
             let erased = self.centre.erasures().iter().flat_map(|erasure| &erasure.recordings);

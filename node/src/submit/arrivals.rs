@@ -15,8 +15,8 @@ use acd::command::{Command, ContactCommand, Submission, WorkCommand};
 use acd::config::NumberSource;
 use acd::customer_id::lacks_country;
 use acd::ids::{PrincipalId, Seq};
+use acd::level;
 use acd::reply::Reply;
-use acd::rules::LEVEL_5;
 use acd::text::Attributes;
 use language::numbers::complete;
 use proto::api::v1 as api;
@@ -84,7 +84,10 @@ impl ArrivalChecks {
             if view.centre().completes(number) {
                 return false;
             }
-            let plans = view.centre().number_plans().filter(|_| view.centre().version() >= LEVEL_5);
+            let plans = view
+                .centre()
+                .number_plans()
+                .filter(|_| view.centre().version() >= level::CANONICAL_CUSTOMERS);
             plans.map(|(_, plan)| plan.clone()).collect()
         };
         if plans.iter().any(|plan| complete(plan, number, NumberSource::Telephone).is_some()) {

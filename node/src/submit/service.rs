@@ -3,6 +3,7 @@
 use std::pin::pin;
 
 use acd::codec::{decode_submission, encode_submission, reply_from_stored, reply_to_stored};
+use acd::level;
 use acd::rejection::Rejection;
 use futures::stream::{self, BoxStream};
 use language::rejection_values;
@@ -223,7 +224,7 @@ impl<RT: AsyncRuntime> CommandStream<RT> {
         }
         self.reenqueues.insert(number, self.router.closed_seq(&decoded));
         let terms = decoded.command.metadata();
-        let is_reencoded = terms.is_administration() || terms.since > 1;
+        let is_reencoded = terms.is_administration() || terms.since > level::BASE;
         if terms.is_administration() {
             // Only this node knows how the caller authenticated.
             decoded.way = self.router.auth_origin(caller);

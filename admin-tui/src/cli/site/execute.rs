@@ -2,6 +2,7 @@
 
 use std::io::Write;
 
+use acd::level;
 use acd::time::Millis;
 use language::{fixed, tr};
 use serde::Serialize;
@@ -25,7 +26,7 @@ use crate::terminal::Terminal;
 
 /// The feature level from which other sites take over the callbacks of a site that is declared
 /// lost. From this level, a site that is already lost can therefore still be declared lost.
-const CALLBACK_TAKEOVER_LEVEL: u32 = 3;
+const CALLBACK_TAKEOVER_LEVEL: u32 = level::INGRESS_FAILOVER;
 
 /// The shortest possible deadline.
 const DEADLINE_MIN: Millis = Millis(1);

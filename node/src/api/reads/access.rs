@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use acd::command::{AccessKind, OperationsCommand, Submission};
 use acd::ids::{ChoiceId, ContactId};
+use acd::level;
 use acd::roles::OF_MACHINES;
 use acd::text::Label;
 use acd::time::LogTime;
@@ -81,7 +82,7 @@ impl CustomerDataRead {
         let (origin, known_key) = {
             let view = node.state().view();
             let centre = view.centre();
-            if centre.version() < acd::rules::LEVEL_5 {
+            if centre.version() < level::ACCESS_AUDIT {
                 return Ok(false);
             }
             // Gateways and connectors read on behalf of others.

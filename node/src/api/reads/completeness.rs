@@ -7,8 +7,8 @@
 use acd::Centre;
 use acd::contact::Stage;
 use acd::event::SiteState;
+use acd::level;
 use acd::limits::EVENT_AGE_MAX;
-use acd::rules::LEVEL_5;
 use acd::site::{NodeRole, Site};
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
@@ -77,7 +77,7 @@ fn unmerged_since(risk: IslandRisk, nodes: &[Option<NodeMerge>]) -> Option<LogTi
 
 /// The earliest time to which a disconnected ingress may still backdate the end of one of its contacts. Scans the live contacts.
 fn unreported_since(centre: &Centre) -> Option<LogTime> {
-    if centre.version() < LEVEL_5 || centre.is_replay() {
+    if centre.version() < level::EVENT_AGE || centre.is_replay() {
         return None;
     }
     let disconnected = centre

@@ -8,6 +8,7 @@ use acd::codec::{amendment_to_stored, contact_record_to_stored};
 use acd::config::Retention;
 use acd::contact::Contact;
 use acd::ids::{ContactId, PrincipalId};
+use acd::level;
 use acd::record::{Amended, ContactRecord, Record};
 use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
@@ -42,7 +43,7 @@ fn deleted_before(from: LogTime, now: LogTime, keep: Retention) -> Option<LogTim
 /// This can be later than `end`: islands merge their contacts afterwards, and from feature level 5
 /// a late hang-up is backdated.
 fn recorded_before(centre: &Centre, end: LogTime) -> LogTime {
-    let end = match centre.version() >= acd::rules::LEVEL_5 {
+    let end = match centre.version() >= level::EVENT_AGE {
         true => LogTime(end.0.saturating_add(acd::limits::EVENT_AGE_MAX.0)),
         false => end,
     };
