@@ -174,9 +174,12 @@ mod tests {
     fn explanation_is_localised() {
         let entry = parse_code("E-NOT-FOUND").expect("a code");
         let text = |language: Language| language.within(|| render_entry(&entry));
-        assert!(text(Language::English).starts_with("E-NOT-FOUND (exit code 1)\n\nWhat you asked"));
+        assert!(
+            text(Language::English)
+                .starts_with("E-NOT-FOUND (exit code 1)\n\nThe object does not exist")
+        );
         let ukrainian = text(Language::Ukrainian);
-        assert!(ukrainian.starts_with("E-NOT-FOUND (код виходу 1)\n\nТого, про що"), "{ukrainian}");
+        assert!(ukrainian.starts_with("E-NOT-FOUND (код виходу 1)\n\nОб’єкта"), "{ukrainian}");
     }
 
     #[test]

@@ -1426,7 +1426,7 @@ pub struct SaveBackupRequest {
 /// The next bytes of a backup.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SaveBackupResponse {
-    /// Slightly over 1 MiB at most.
+    /// A chunk of at most slightly over 1 MiB.
     #[prost(bytes = "bytes", tag = "1")]
     pub bytes: ::prost::bytes::Bytes,
 }
@@ -1761,7 +1761,7 @@ pub mod watch_request {
     /// Selects the events to deliver. Entries without matching events advance the token silently.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Filter {
-        /// Kinds, at most 64. None: all.
+        /// Up to 64 event kinds. Empty selects all.
         #[prost(enumeration = "Kind", repeated, tag = "1")]
         pub kinds: ::prost::alloc::vec::Vec<i32>,
     }
@@ -1852,19 +1852,18 @@ pub mod watch_response {
         /// receive such entries periodically while their scope is idle.
         #[prost(message, repeated, tag = "2")]
         pub events: ::prost::alloc::vec::Vec<super::super::super::stored::v1::Event>,
-        /// The rest of the entry is in the next message. A watch that breaks here is resumed with the
-        /// whole entry.
+        /// Whether the entry continues in the next message. A watch interrupted here resumes with the whole entry.
         #[prost(bool, tag = "3")]
         pub more: bool,
     }
-    /// Why a watch is over.
+    /// The end of a watch.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Ended {
         /// Required.
         #[prost(enumeration = "Why", tag = "1")]
         pub why: i32,
     }
-    /// Reasons.
+    /// The reason a watch ended.
     #[derive(
         Clone,
         Copy,
@@ -1921,7 +1920,7 @@ pub mod watch_response {
         /// An entry, or a part of it.
         #[prost(message, tag = "3")]
         Entry(Entry),
-        /// The watch is over.
+        /// The watch has ended.
         #[prost(message, tag = "4")]
         Ended(Ended),
     }
@@ -1937,7 +1936,7 @@ pub mod watches_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// Watches.
+    /// Streams events.
     #[derive(Debug, Clone)]
     pub struct WatchesClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -2071,7 +2070,7 @@ pub mod watches_server {
             request: tonic::Request<super::WatchRequest>,
         ) -> std::result::Result<tonic::Response<Self::WatchStream>, tonic::Status>;
     }
-    /// Watches.
+    /// Streams events.
     #[derive(Debug)]
     pub struct WatchesServer<T> {
         inner: Arc<T>,
@@ -2258,7 +2257,7 @@ pub struct Freshness {
     /// The last applied log index. The response reflects the state at this index.
     #[prost(uint64, tag = "7")]
     pub applied: u64,
-    /// Entries known to be committed that it has not applied.
+    /// The number of entries known to be committed but not yet applied.
     #[prost(uint64, tag = "8")]
     pub lag: u64,
     /// Time since this node last confirmed that the leader has a quorum, in ms. Absent if it has not
@@ -2430,7 +2429,7 @@ pub struct SiteStatus {
     /// The site's priority for leader placement: 0 to 100.
     #[prost(uint32, tag = "6")]
     pub leader_priority: u32,
-    /// Revision, for plans.
+    /// The revision, for optimistic concurrency control.
     #[prost(uint64, tag = "7")]
     pub revision: u64,
     /// Its nodes.
@@ -2528,7 +2527,7 @@ pub struct SiteImpact {
     /// The drain that is in progress or whose cordon is still in place.
     #[prost(message, optional, tag = "4")]
     pub drain: ::core::option::Option<super::super::stored::v1::Drain>,
-    /// Revision, for plans.
+    /// The revision, for optimistic concurrency control.
     #[prost(uint64, tag = "5")]
     pub revision: u64,
     /// The hold time after a loss before the site returns to service automatically, in ms. Absent if
@@ -2665,7 +2664,7 @@ pub struct QueueStatus {
     /// Its configuration.
     #[prost(message, optional, tag = "1")]
     pub config: ::core::option::Option<super::super::stored::v1::QueueConfig>,
-    /// Revision, for plans.
+    /// The revision, for optimistic concurrency control.
     #[prost(uint64, tag = "2")]
     pub revision: u64,
     /// Whether the queue currently accepts contacts.
@@ -2724,7 +2723,7 @@ pub struct AgentStatus {
     /// The roster entry.
     #[prost(message, optional, tag = "1")]
     pub config: ::core::option::Option<super::super::stored::v1::AgentConfig>,
-    /// Revision, for plans.
+    /// The revision, for optimistic concurrency control.
     #[prost(uint64, tag = "2")]
     pub revision: u64,
     /// Whether the agent can be offered contacts.
@@ -2976,16 +2975,16 @@ pub mod preview_response {
     /// A group of contacts with the same predicted outcome.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Fate {
-        /// The queue that they would be in, or have been in last.
+        /// The contacts' predicted queue, or their last one.
         #[prost(string, tag = "1")]
         pub queue: ::prost::alloc::string::String,
         /// Whether they would be called back.
         #[prost(bool, tag = "2")]
         pub callback: bool,
-        /// How many there are.
+        /// The number of contacts.
         #[prost(uint64, tag = "5")]
         pub contacts: u64,
-        /// The ids of the first 10 of them, by id.
+        /// The first 10 contact ids, in id order.
         #[prost(string, repeated, tag = "6")]
         pub first: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
         /// Required.
@@ -3014,7 +3013,7 @@ pub mod preview_response {
         /// The queue.
         #[prost(string, tag = "1")]
         pub queue: ::prost::alloc::string::String,
-        /// Before the commands, and after them.
+        /// The staffing before and after the commands.
         #[prost(message, optional, tag = "2")]
         pub before: ::core::option::Option<super::AgentCounts>,
         #[prost(message, optional, tag = "3")]
@@ -3031,7 +3030,7 @@ pub mod preview_response {
         /// Whether the agent would become not ready once idle.
         #[prost(bool, tag = "3")]
         pub once_free: bool,
-        /// Conversations that would go on without the agent.
+        /// Conversations that would continue without the agent.
         #[prost(uint32, tag = "4")]
         pub left: u32,
     }
@@ -3088,13 +3087,13 @@ pub struct ListAgentsRequest {
     /// Only agents whose id or name contains this text, ignoring case, in Cyrillic or Latin script.
     #[prost(string, tag = "5")]
     pub text: ::prost::alloc::string::String,
-    /// Only those after this id.
+    /// Only agents whose id sorts after this one.
     #[prost(string, tag = "6")]
     pub after: ::prost::alloc::string::String,
     /// The page size: 1-1,000, or 0 for 100.
     #[prost(uint32, tag = "7")]
     pub page_size: u32,
-    /// Only those who have this skill, at any level.
+    /// Only agents with this skill, at any level.
     #[prost(string, optional, tag = "8")]
     pub skill: ::core::option::Option<::prost::alloc::string::String>,
 }
@@ -3106,7 +3105,7 @@ pub struct ListAgentsResponse {
     /// By id.
     #[prost(message, repeated, tag = "2")]
     pub agents: ::prost::alloc::vec::Vec<AgentStatus>,
-    /// All that match, on all pages.
+    /// The total number of matches on all pages.
     #[prost(uint64, tag = "3")]
     pub total: u64,
 }
@@ -3134,10 +3133,10 @@ pub struct ListContactsRequest {
     /// Whether to perform a linearizable read.
     #[prost(bool, tag = "1")]
     pub linearizable: bool,
-    /// Only those of this queue.
+    /// Only contacts in this queue.
     #[prost(string, optional, tag = "2")]
     pub queue: ::core::option::Option<::prost::alloc::string::String>,
-    /// Only those whose media is at this site.
+    /// Only contacts whose media is at this site.
     #[prost(string, optional, tag = "3")]
     pub site: ::core::option::Option<::prost::alloc::string::String>,
     /// Only contacts in this stage.
@@ -3161,7 +3160,7 @@ pub struct ListContactsResponse {
     /// By effective arrival, then number.
     #[prost(message, repeated, tag = "2")]
     pub contacts: ::prost::alloc::vec::Vec<ContactStatus>,
-    /// All that match, on all pages.
+    /// The total number of matches on all pages.
     #[prost(uint64, tag = "3")]
     pub total: u64,
 }
@@ -3220,7 +3219,7 @@ pub struct ExplainContactResponse {
     /// The name of the contact's stage.
     #[prost(string, tag = "4")]
     pub stage: ::prost::alloc::string::String,
-    /// How long since it entered the queue.
+    /// The time since the contact entered the queue.
     #[prost(uint64, tag = "5")]
     pub waited_ms: u64,
     /// The step it has reached, from 0.
@@ -3238,10 +3237,10 @@ pub struct ExplainContactResponse {
     /// Failed offers, oldest first.
     #[prost(message, repeated, tag = "10")]
     pub past_offers: ::prost::alloc::vec::Vec<super::super::stored::v1::PastOffer>,
-    /// For a waiting contact: the first rule that excludes each agent, with how many.
+    /// For a waiting contact, agent counts by the first rule that excludes them.
     #[prost(message, repeated, tag = "11")]
     pub excluded: ::prost::alloc::vec::Vec<explain_contact_response::Exclusion>,
-    /// The same by agent, by id, at most 1,000.
+    /// The first excluding rule for each of up to 1,000 agents, ordered by id.
     #[prost(message, repeated, tag = "12")]
     pub agents: ::prost::alloc::vec::Vec<explain_contact_response::ExcludedAgent>,
 }
@@ -3258,7 +3257,7 @@ pub mod explain_contact_response {
         /// The skill, agent or site that the rule refers to. Empty if there is none.
         #[prost(string, tag = "2")]
         pub about: ::prost::alloc::string::String,
-        /// Agents.
+        /// The number of agents.
         #[prost(uint32, tag = "3")]
         pub agents: u32,
     }
@@ -3284,7 +3283,7 @@ pub struct GetConfigurationRequest {
     #[prost(bool, tag = "1")]
     pub whole: bool,
 }
-/// One configured object. The first message has the freshness alone.
+/// One configured object. The first message contains only the freshness.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ConfiguredObject {
     /// Its revision.
@@ -3319,7 +3318,7 @@ pub mod configured_object {
             tag = "2"
         )]
         pub roles: ::prost::alloc::vec::Vec<i32>,
-        /// For an ingress: where its media is.
+        /// For an ingress, the site that carries its media.
         #[prost(string, optional, tag = "3")]
         pub site: ::core::option::Option<::prost::alloc::string::String>,
     }
@@ -3357,16 +3356,16 @@ pub struct GetRulesResponse {
     /// The cluster's feature level.
     #[prost(uint32, tag = "1")]
     pub version: u32,
-    /// Rules from which opening hours and reporting days are worked out.
+    /// The rules that generate opening hours and reporting days.
     #[prost(message, repeated, tag = "2")]
     pub timetables: ::prost::alloc::vec::Vec<super::super::stored::v1::Timetable>,
     /// Callback rules by queue. Omitted queues use the defaults.
     #[prost(message, repeated, tag = "3")]
     pub callbacks: ::prost::alloc::vec::Vec<get_rules_response::Callbacks>,
-    /// Phones on the roster, by agent; those left out have none.
+    /// Roster phones by agent. Omitted agents have none.
     #[prost(message, repeated, tag = "4")]
     pub phones: ::prost::alloc::vec::Vec<get_rules_response::AgentPhone>,
-    /// By queue; those left out record nothing.
+    /// Recording rules by queue. Omitted queues record nothing.
     #[prost(message, repeated, tag = "5")]
     pub recordings: ::prost::alloc::vec::Vec<get_rules_response::Recording>,
     /// Not-ready reason codes, then disposition codes, ordered by id. Callers with only the `agent`
@@ -3382,7 +3381,7 @@ pub struct GetRulesResponse {
     /// The OpenID provider for sign-in. Absent if there is none.
     #[prost(message, optional, tag = "9")]
     pub provider: ::core::option::Option<super::super::stored::v1::Provider>,
-    /// Teams, by agent; those left out are in none.
+    /// Teams by agent. Omitted agents are in no team.
     #[prost(message, repeated, tag = "10")]
     pub teams: ::prost::alloc::vec::Vec<get_rules_response::AgentTeams>,
     /// Scopes by principal. Omitted principals are unrestricted.
@@ -3391,13 +3390,13 @@ pub struct GetRulesResponse {
     /// Attributes that ingresses use to identify customers, besides `customer` and `from`.
     #[prost(string, repeated, tag = "12")]
     pub customer_attributes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// How telephone numbers are dialled.
+    /// The dial plans.
     #[prost(message, repeated, tag = "13")]
     pub numbers: ::prost::alloc::vec::Vec<get_rules_response::Numbers>,
 }
 /// Nested message and enum types in `GetRulesResponse`.
 pub mod get_rules_response {
-    /// How customers of a queue are called back.
+    /// A queue's callback rules.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Callbacks {
         /// The queue.
@@ -3409,7 +3408,7 @@ pub mod get_rules_response {
             super::super::super::stored::v1::CallbackRules,
         >,
     }
-    /// Which conversations of a queue are recorded.
+    /// A queue's recording rules.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Recording {
         /// The queue.
@@ -3461,7 +3460,7 @@ pub mod get_rules_response {
         #[prost(message, optional, tag = "2")]
         pub scope: ::core::option::Option<super::super::super::stored::v1::Scope>,
     }
-    /// How telephone numbers are dialled at a site.
+    /// A site's dial plan.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Numbers {
         /// The site. Absent if this is the default for all unlisted sites.
@@ -3502,7 +3501,7 @@ pub struct ListAuditRequest {
     /// The exclusive end of the range. Defaults to now.
     #[prost(uint64, optional, tag = "3")]
     pub to_ms: ::core::option::Option<u64>,
-    /// Only those of a principal.
+    /// Only this principal's entries.
     #[prost(string, optional, tag = "4")]
     pub principal: ::core::option::Option<::prost::alloc::string::String>,
     /// The page size: 1-1,000, or 0 for 100.
@@ -3575,7 +3574,7 @@ pub struct GetDrillRequest {
     /// Whether to perform a linearizable read.
     #[prost(bool, tag = "1")]
     pub linearizable: bool,
-    /// Its number; 0: the last one.
+    /// The drill number, or 0 for the latest.
     #[prost(uint64, tag = "2")]
     pub drill: u64,
 }
@@ -3606,7 +3605,7 @@ pub struct ListDrillsResponse {
 /// A drill and its assessment.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DrillReport {
-    /// What was measured.
+    /// The measurements.
     #[prost(message, optional, tag = "1")]
     pub drill: ::core::option::Option<super::super::stored::v1::Drill>,
     /// `failing`, `recovering` or `over`.
@@ -3729,7 +3728,7 @@ pub struct RepeatCounters {
 /// Time in which an agent was not ready.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NotReadyTime {
-    /// The reason, as it was given; `logged-in`, `rona`, `phone-off` or `other-call`.
+    /// The reason as given, or `logged-in`, `rona`, `phone-off` or `other-call`.
     #[prost(string, tag = "1")]
     pub reason: ::prost::alloc::string::String,
     #[prost(uint64, tag = "2")]
@@ -3747,13 +3746,14 @@ pub struct ListRecordsRequest {
     /// Only contacts closed before this time. Defaults to now.
     #[prost(uint64, optional, tag = "3")]
     pub to_ms: ::core::option::Option<u64>,
-    /// Only those that were in a queue.
+    /// Only contacts that were in this queue.
     #[prost(string, optional, tag = "4")]
     pub queue: ::core::option::Option<::prost::alloc::string::String>,
-    /// Only those that an agent answered, or had last.
+    /// Only contacts that this agent answered or held last.
     #[prost(string, optional, tag = "5")]
     pub agent: ::core::option::Option<::prost::alloc::string::String>,
-    /// Only those whose media was at a site, or that count for it in reports: an agent there answered, for example.
+    /// Only contacts whose media was at this site or that count towards it in reports, for example because one of its
+    /// agents answered.
     #[prost(string, optional, tag = "6")]
     pub site: ::core::option::Option<::prost::alloc::string::String>,
     /// Only contacts with this value in the attribute `customer`, `from` or `callback`, or `to` for
@@ -3784,7 +3784,7 @@ pub struct ListRecordsRequest {
     /// For COUNTED_AS_REPEAT, and required there: 1-31.
     #[prost(uint32, optional, tag = "14")]
     pub repeat_days: ::core::option::Option<u32>,
-    /// The latest first. Pages then go back in time.
+    /// Returns the newest contacts first, paging backwards in time.
     #[prost(bool, tag = "15")]
     pub newest_first: bool,
     /// Also includes consultations about these contacts, which reports do not count.
@@ -3794,8 +3794,8 @@ pub struct ListRecordsRequest {
     /// of these is required; other filters do not apply to live contacts.
     #[prost(bool, tag = "17")]
     pub live: bool,
-    /// Only those with all these words, or parts of them, in their id, an attribute or the notes, in Cyrillic or Latin letters:
-    /// "refund 4567". At most 200 bytes.
+    /// Only contacts whose id, attributes or notes contain all these words as substrings, in Cyrillic or Latin script.
+    /// Example: "refund 4567". At most 200 bytes.
     #[prost(string, optional, tag = "18")]
     pub text: ::core::option::Option<::prost::alloc::string::String>,
     /// Only contacts whose latest disposition, set before or after closing, is this one.
@@ -3806,19 +3806,19 @@ pub struct ListRecordsRequest {
     #[prost(uint64, optional, tag = "20")]
     pub arrived_before_ms: ::core::option::Option<u64>,
 }
-/// Contacts that are closed.
+/// A page of closed contacts.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListRecordsResponse {
     #[prost(message, optional, tag = "1")]
     pub freshness: ::core::option::Option<Freshness>,
-    /// The oldest first, or the latest if that is asked for.
+    /// Oldest first, unless `newest_first` was set.
     #[prost(message, repeated, tag = "2")]
     pub contacts: ::prost::alloc::vec::Vec<RecordedContact>,
     /// The cursor for the next page. Absent if this is the last page. May be set even if this page is
     /// short or empty.
     #[prost(string, optional, tag = "3")]
     pub next: ::core::option::Option<::prost::alloc::string::String>,
-    /// Contacts, or later additions to them, may be missing here. Another node may have them.
+    /// Whether this node may lack contacts or amendments that another node has.
     #[prost(bool, tag = "4")]
     pub incomplete: bool,
     /// Contacts in the range that closed before this time were deleted by the retention policy. Absent
@@ -3871,7 +3871,7 @@ pub struct ListAgentStatesResponse {
     /// short or empty.
     #[prost(string, optional, tag = "4")]
     pub next: ::core::option::Option<::prost::alloc::string::String>,
-    /// States of that time may be missing here. Another node may have them.
+    /// Whether this node may lack states for the period that another node has.
     #[prost(bool, tag = "5")]
     pub incomplete: bool,
 }
@@ -3920,7 +3920,7 @@ pub struct ListWebhooksResponse {
     #[prost(message, repeated, tag = "2")]
     pub webhooks: ::prost::alloc::vec::Vec<super::super::stored::v1::Webhook>,
 }
-/// A contact that is closed.
+/// A closed contact.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RecordedContact {
     #[prost(message, optional, tag = "1")]
@@ -3994,11 +3994,12 @@ pub enum CountedAs {
     /// An offer was missed (RONA).
     Rona = 13,
     Handled = 14,
-    /// An agent had answered the customer in the same queue within `repeat_days` before. Only of queues.
+    /// A repeat contact: the customer was answered in the same queue within the preceding `repeat_days`. Applies only to
+    /// queues.
     Repeat = 15,
     /// An agent called the customer.
     Called = 16,
-    /// The same, and the customer answered.
+    /// An agent called the customer, who answered.
     Reached = 17,
     /// A first contact: answered, with no answered contact from the customer in the same queue in the
     /// preceding `repeat_days`, and whose following window has ended. This and the next three values
@@ -7729,7 +7730,7 @@ pub mod desktop_request {
     /// Not ready.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct NotReady {
-        /// Lunch, training: 1-200 bytes.
+        /// The reason, such as lunch or training; 1-200 bytes.
         #[prost(string, tag = "1")]
         pub reason: ::prost::alloc::string::String,
     }
@@ -7793,7 +7794,7 @@ pub mod desktop_request {
         Call(Call),
     }
 }
-/// To the desktop.
+/// A message to the desktop.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DesktopEvent {
     /// For a response, the index of its log entry (0 if it never reached the log). Otherwise, the log
@@ -7873,7 +7874,7 @@ pub mod desktop_event {
         /// Time until the stage times out, in ms from this message. Absent if it has no timeout.
         #[prost(uint64, optional, tag = "4")]
         pub ends_in_ms: ::core::option::Option<u64>,
-        /// Whether the desktop should answer at once.
+        /// Whether the desktop should answer automatically.
         #[prost(bool, tag = "5")]
         pub auto_answer: bool,
         /// The channel.
@@ -7888,7 +7889,7 @@ pub mod desktop_event {
         /// Log time of its arrival: ms since 1970-01-01T00:00:00Z.
         #[prost(uint64, tag = "9")]
         pub arrived_ms: u64,
-        /// The contact this is a consultation for.
+        /// For a consultation, the parent contact.
         #[prost(string, optional, tag = "10")]
         pub consult_of: ::core::option::Option<::prost::alloc::string::String>,
         /// An encoded quorumcall.stored.v1.Attributes, as supplied by the ingress.
@@ -7907,7 +7908,7 @@ pub mod desktop_event {
         /// contact.
         #[prost(string, tag = "15")]
         pub notes: ::prost::alloc::string::String,
-        /// Whether a part of it was recorded.
+        /// Whether any part of the contact was recorded.
         #[prost(bool, tag = "16")]
         pub recorded: bool,
     }
@@ -7937,7 +7938,7 @@ pub mod desktop_event {
         #[prost(uint64, tag = "2")]
         pub token: u64,
     }
-    /// The session is over.
+    /// The session has ended.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Ended {
         /// Required.
@@ -8070,7 +8071,7 @@ pub mod desktop_event {
         /// The agent's current presence.
         #[prost(message, tag = "6")]
         Standing(Standing),
-        /// The session is over; the stream ends.
+        /// The session has ended, and so does the stream.
         #[prost(message, tag = "7")]
         Ended(Ended),
     }
@@ -9447,7 +9448,7 @@ pub struct IssuedCertificate {
     #[prost(enumeration = "super::super::stored::v1::Role", repeated, tag = "5")]
     pub roles: ::prost::alloc::vec::Vec<i32>,
 }
-/// This node cannot sign. Nothing was done; the same request may be sent to another node, or again.
+/// This node cannot sign. Nothing was changed; retry the same request here or on another node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct IssueElsewhere {
     /// Nodes to try, best first. If empty, retry on this node shortly.
@@ -9485,7 +9486,7 @@ pub struct ListIdentitiesResponse {
     /// By name.
     #[prost(message, repeated, tag = "2")]
     pub identities: ::prost::alloc::vec::Vec<IdentityRow>,
-    /// Whether there are more after the last one.
+    /// Whether more pages follow.
     #[prost(bool, tag = "3")]
     pub more: bool,
 }
@@ -9495,7 +9496,7 @@ pub struct IdentityRow {
     /// The principal's name.
     #[prost(string, tag = "1")]
     pub principal: ::prost::alloc::string::String,
-    /// The roles, those that come with the roster included.
+    /// The roles, including those implied by the roster.
     #[prost(enumeration = "super::super::stored::v1::Role", repeated, tag = "2")]
     pub roles: ::prost::alloc::vec::Vec<i32>,
     /// The registered certificates, in order of issue.
@@ -9536,7 +9537,7 @@ pub struct SessionRow {
     /// The sign-in method and origin.
     #[prost(string, tag = "1")]
     pub way: ::prost::alloc::string::String,
-    /// When it began.
+    /// When the session started.
     #[prost(uint64, tag = "2")]
     pub began_ms: u64,
     /// When the session expires.
@@ -11382,7 +11383,7 @@ pub struct Card {
     /// The name of the queue.
     #[prost(string, tag = "1")]
     pub queue_name: ::prost::alloc::string::String,
-    /// Why this agent got it.
+    /// Why the contact was routed to this agent.
     #[prost(enumeration = "card::Why", tag = "2")]
     pub why: i32,
     /// How long the customer has waited, or had waited until the answer.
@@ -11391,7 +11392,7 @@ pub struct Card {
     /// Earlier contacts of the same customer, the latest first: at most 10.
     #[prost(message, repeated, tag = "4")]
     pub past: ::prost::alloc::vec::Vec<card::Past>,
-    /// Earlier contacts that are not listed, up to 90.
+    /// The number of earlier contacts not listed, up to 90.
     #[prost(uint32, tag = "5")]
     pub more: u32,
     /// Whether this node's records are incomplete, so that contacts may be missing.
@@ -11400,7 +11401,7 @@ pub struct Card {
     /// The URL of the customer's CRM page. Absent if the queue has none.
     #[prost(string, optional, tag = "7")]
     pub url: ::core::option::Option<::prost::alloc::string::String>,
-    /// Whether that page is shown in a frame, besides the link.
+    /// Whether the page is embedded in a frame as well as linked.
     #[prost(bool, tag = "8")]
     pub framed: bool,
     /// Whether the agent must open the page manually. Otherwise it opens automatically.
@@ -11430,14 +11431,14 @@ pub mod card {
         /// The disposition: a code or free text.
         #[prost(string, optional, tag = "6")]
         pub disposition: ::core::option::Option<::prost::alloc::string::String>,
-        /// What agents noted.
+        /// The agents' notes.
         #[prost(string, tag = "7")]
         pub notes: ::prost::alloc::string::String,
         /// How long the customer waited.
         #[prost(uint64, tag = "8")]
         pub waited_ms: u64,
     }
-    /// Why an agent gets a contact.
+    /// Why a contact was routed to an agent.
     #[derive(
         Clone,
         Copy,
@@ -11451,7 +11452,7 @@ pub mod card {
     )]
     #[repr(i32)]
     pub enum Why {
-        /// Nothing special: the agent serves the queue and was next.
+        /// Normal routing: the agent serves the queue and was next.
         Unspecified = 0,
         /// The agent handled the customer before, or the ingress requested this agent.
         Preferred = 1,
@@ -11459,7 +11460,7 @@ pub mod card {
         PassedOn = 2,
         /// A colleague requested a consultation.
         Asked = 3,
-        /// The customer is called back.
+        /// The contact is a callback.
         Callback = 4,
     }
     impl Why {
@@ -11495,7 +11496,7 @@ pub struct GetDayRequest {}
 /// An agent's statistics for today.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Day {
-    /// The agent's own numbers.
+    /// The agent's own statistics.
     #[prost(message, optional, tag = "1")]
     pub own: ::core::option::Option<day::Numbers>,
     /// Averages for all agents who served one of the same queues today. Absent if there are no others.
@@ -11510,7 +11511,7 @@ pub mod day {
     /// An agent's statistics.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Numbers {
-        /// Conversations.
+        /// The number of contacts handled.
         #[prost(uint32, tag = "1")]
         pub handled: u32,
         /// The average handle time, including hold and wrap-up. Absent if there were no conversations.
@@ -11527,7 +11528,7 @@ pub mod day {
 /// A request to list transfer targets.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTargetsRequest {
-    /// Text that names must contain, in any letter case. Empty: all.
+    /// Only names that contain this text, ignoring case. Empty selects all.
     #[prost(string, tag = "1")]
     pub filter: ::prost::alloc::string::String,
 }
@@ -11575,7 +11576,7 @@ pub mod targets {
         /// The display name.
         #[prost(string, tag = "2")]
         pub name: ::prost::alloc::string::String,
-        /// Whether the colleague would be offered something now.
+        /// Whether the colleague is currently available for offers.
         #[prost(bool, tag = "3")]
         pub ready: bool,
         /// The site where the colleague works.
@@ -11593,7 +11594,7 @@ pub struct GetReturnedRequest {
 /// A contact that was reassigned because its agent was away for too long.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Returned {
-    /// Since when the agent was away: ms since 1970.
+    /// When the agent's absence began: ms since 1970.
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
     /// The name of the queue that it went to.
@@ -11626,13 +11627,13 @@ pub struct GetNamesRequest {
 /// one.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Names {
-    /// Of agents.
+    /// The agents' names.
     #[prost(string, repeated, tag = "1")]
     pub agents: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Of queues.
+    /// The queues' names.
     #[prost(string, repeated, tag = "2")]
     pub queues: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Of sites.
+    /// The sites' names.
     #[prost(string, repeated, tag = "3")]
     pub sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -12204,11 +12205,11 @@ pub mod seat_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-/// A name and a password, as they were typed.
+/// A user name and password, as entered.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct WithPasswordRequest {
-    /// The person's name in the cluster.
+    /// The user's principal name.
     #[prost(string, tag = "1")]
     pub principal: ::prost::alloc::string::String,
     /// At most 256 bytes.
@@ -12222,7 +12223,7 @@ pub struct WithPasswordRequest {
     #[prost(string, optional, tag = "4")]
     pub browser: ::core::option::Option<::prost::alloc::string::String>,
 }
-/// An invitation, and the password that the person has chosen.
+/// An invitation and the user's new password.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct WithInvitationRequest {
@@ -12232,7 +12233,7 @@ pub struct WithInvitationRequest {
     /// The new password: at least 12 characters besides the person's names, and at most 256 bytes.
     #[prost(string, tag = "2")]
     pub password: ::prost::alloc::string::String,
-    /// The address of the person's browser.
+    /// The browser's address.
     #[prost(string, tag = "3")]
     pub address: ::prost::alloc::string::String,
 }
@@ -12243,7 +12244,7 @@ pub struct SignedIn {
     /// Its secret: `qs_…`.
     #[prost(string, tag = "1")]
     pub secret: ::prost::alloc::string::String,
-    /// Who has signed in.
+    /// The signed-in user.
     #[prost(message, optional, tag = "2")]
     pub person: ::core::option::Option<Person>,
 }
@@ -12271,17 +12272,17 @@ pub mod with_provider_request {
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     #[prost(skip_debug)]
     pub struct Begin {
-        /// Where the provider sends the browser back.
+        /// The OAuth redirect URI.
         #[prost(string, tag = "1")]
         pub redirect_uri: ::prost::alloc::string::String,
-        /// Comes back with the browser.
+        /// The OAuth `state` parameter, which is returned with the redirect.
         #[prost(string, tag = "2")]
         pub state: ::prost::alloc::string::String,
         /// The PKCE code verifier (RFC 7636): 43 to 128 letters and digits.
         #[prost(string, tag = "3")]
         pub verifier: ::prost::alloc::string::String,
     }
-    /// Signs a person in.
+    /// Completes a sign-in.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     #[prost(skip_debug)]
     pub struct Finish {
@@ -12294,7 +12295,7 @@ pub mod with_provider_request {
         /// As in `begin`.
         #[prost(string, tag = "3")]
         pub verifier: ::prost::alloc::string::String,
-        /// The address of the person's browser.
+        /// The browser's address.
         #[prost(string, tag = "4")]
         pub address: ::prost::alloc::string::String,
         /// The OAuth client secret. Absent if the client has none.
@@ -12322,7 +12323,7 @@ pub mod with_provider_request {
         /// The latest refresh token.
         #[prost(string, tag = "1")]
         pub refresh_token: ::prost::alloc::string::String,
-        /// Where the provider sends the browser then.
+        /// The redirect URI after sign-out.
         #[prost(string, tag = "2")]
         pub return_to: ::prost::alloc::string::String,
         /// The OAuth client secret. Absent if the client has none.
@@ -12370,11 +12371,11 @@ pub struct WithProviderResponse {
 }
 /// Nested message and enum types in `WithProviderResponse`.
 pub mod with_provider_response {
-    /// Where the provider is.
+    /// The provider's address.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     #[prost(skip_debug)]
     pub struct Connect {
-        /// A name or an address.
+        /// A host name or IP address.
         #[prost(string, tag = "1")]
         pub host: ::prost::alloc::string::String,
         /// Its port.
@@ -12402,10 +12403,10 @@ pub mod with_provider_response {
         /// Bytes for the provider.
         #[prost(bytes, tag = "2")]
         Data(::prost::bytes::Bytes),
-        /// Last: the address to which the browser goes.
+        /// Final message: the URL to redirect the browser to.
         #[prost(string, tag = "3")]
         GoTo(::prost::alloc::string::String),
-        /// Last: the person is signed in.
+        /// Final message: the user is signed in.
         #[prost(message, tag = "4")]
         Admitted(Admitted),
     }
@@ -12419,10 +12420,10 @@ pub struct SignOutRequest {}
 /// A signed-in user.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Person {
-    /// The name in the cluster.
+    /// The principal name.
     #[prost(string, tag = "1")]
     pub principal: ::prost::alloc::string::String,
-    /// The roles, those that come with the roster included.
+    /// The roles, including those implied by the roster.
     #[prost(enumeration = "super::super::stored::v1::Role", repeated, tag = "2")]
     pub roles: ::prost::alloc::vec::Vec<i32>,
     /// The name on the roster. Absent if the user is not an agent.
@@ -12452,7 +12453,7 @@ pub mod sign_in_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// Signs people in and out.
+    /// Signs users in and out.
     #[derive(Debug, Clone)]
     pub struct SignInClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -12734,7 +12735,7 @@ pub mod sign_in_server {
             request: tonic::Request<super::SignOutRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
     }
-    /// Signs people in and out.
+    /// Signs users in and out.
     #[derive(Debug)]
     pub struct SignInServer<T> {
         inner: Arc<T>,

@@ -11,7 +11,7 @@ pub struct AppendRequest {
     /// New entries; none in a heartbeat.
     #[prost(message, repeated, tag = "3")]
     pub entries: ::prost::alloc::vec::Vec<LogEntry>,
-    /// Up to where the cluster has committed.
+    /// The last committed entry.
     #[prost(message, optional, tag = "4")]
     pub committed: ::core::option::Option<super::super::stored::v1::LogId>,
     /// Whether a quorum has acknowledged the leader within its lease. Absent: the leader runs an earlier release.
@@ -21,7 +21,7 @@ pub struct AppendRequest {
 /// An entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LogEntry {
-    /// Where it belongs.
+    /// The entry's log id.
     #[prost(message, optional, tag = "1")]
     pub log_id: ::core::option::Option<super::super::stored::v1::LogId>,
     /// Encoded stored LogPayload.
@@ -37,7 +37,7 @@ pub struct AppendResponse {
 }
 /// Nested message and enum types in `AppendResponse`.
 pub mod append_response {
-    /// On disk up to an entry.
+    /// The last entry that is durable on the follower.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Matched {
         /// The entry. Absent: the log is empty.
@@ -47,7 +47,7 @@ pub mod append_response {
     /// Required.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
     pub enum Result {
-        /// On disk up to here.
+        /// The log is durable up to this entry.
         #[prost(message, tag = "1")]
         Matched(Matched),
         /// The follower's entry at `previous` is missing or different.
@@ -67,30 +67,30 @@ pub struct VoteRequest {
     /// The candidate's last log entry. Absent if its log is empty.
     #[prost(message, optional, tag = "2")]
     pub last: ::core::option::Option<super::super::stored::v1::LogId>,
-    /// Whether a leader asked it to stand.
+    /// Whether the election was triggered by a leadership transfer.
     #[prost(bool, tag = "3")]
     pub leadership_transfer: bool,
 }
-/// The answer to a candidate.
+/// The response to a VoteRequest.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct VoteResponse {
-    /// Whom the voter follows now.
+    /// The voter's current vote.
     #[prost(message, optional, tag = "1")]
     pub vote: ::core::option::Option<super::super::stored::v1::Vote>,
-    /// Whether that is the candidate.
+    /// Whether the vote was granted.
     #[prost(bool, tag = "2")]
     pub granted: bool,
     /// The voter's last log entry. Absent if its log is empty.
     #[prost(message, optional, tag = "3")]
     pub last: ::core::option::Option<super::super::stored::v1::LogId>,
 }
-/// Stand for election at once.
+/// A request to start an election immediately.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TransferLeaderRequest {
-    /// The leader that asks.
+    /// The current leader.
     #[prost(message, optional, tag = "1")]
     pub from: ::core::option::Option<super::super::stored::v1::Vote>,
-    /// The node that is to stand.
+    /// The target node.
     #[prost(uint64, tag = "2")]
     pub to: u64,
     /// The entry that the target must have on disk. Absent if there is none.
@@ -116,10 +116,10 @@ pub mod transfer_leader_response {
     /// Absent if the node starts an election.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
     pub enum Refusal {
-        /// It follows another leader.
+        /// The target follows another leader.
         #[prost(message, tag = "1")]
         VoteChanged(super::super::super::stored::v1::Vote),
-        /// Its log ends here.
+        /// The target's log is behind and ends at this entry.
         #[prost(message, tag = "2")]
         NotFlushed(NotFlushed),
     }
@@ -155,11 +155,11 @@ pub struct SnapshotStart {
 /// The snapshot is installed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SnapshotResponse {
-    /// Whom the node follows now.
+    /// The node's current vote.
     #[prost(message, optional, tag = "1")]
     pub vote: ::core::option::Option<super::super::stored::v1::Vote>,
 }
-/// A range of the log, whose records are wanted.
+/// A request for the records of a log range.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FetchRecordsRequest {
     /// First index.
@@ -182,10 +182,10 @@ pub struct RecordsChunk {
     /// All records from `from` up to this index have been sent. Absent if more follow.
     #[prost(uint64, optional, tag = "2")]
     pub covered_to: ::core::option::Option<u64>,
-    /// The first entry that this message and those before it since the last `covered_to` are about.
+    /// The first log index covered by the messages since the last `covered_to`.
     #[prost(uint64, tag = "3")]
     pub from: u64,
-    /// The node has deleted the records of these entries, and all older ones. Only if the latest were asked for.
+    /// Whether the node has deleted the records of these and all older entries. Set only if `latest` was requested.
     #[prost(bool, tag = "4")]
     pub deleted: bool,
 }
@@ -205,7 +205,7 @@ pub struct LoggedRecord {
     #[prost(bytes = "bytes", tag = "4")]
     pub record: ::prost::bytes::Bytes,
 }
-/// A range of the log, whose events are wanted.
+/// A request for the events of a log range.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FetchEventsRequest {
     /// First index.
@@ -214,17 +214,17 @@ pub struct FetchEventsRequest {
     /// Last index.
     #[prost(uint64, tag = "2")]
     pub to: u64,
-    /// Nothing older than this is wanted: ms since 1970-01-01T00:00:00Z.
+    /// The earliest time of interest: ms since 1970-01-01T00:00:00Z.
     #[prost(uint64, tag = "3")]
     pub since_ms: u64,
 }
 /// A piece of a block of events.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EventsChunk {
-    /// With the last piece: which entries the block is about, and its checksum.
+    /// The block's log range and checksum, sent with its last piece.
     #[prost(message, optional, tag = "1")]
     pub head: ::core::option::Option<super::super::stored::v1::EventBlockHead>,
-    /// Stored KeptEntry messages, each behind its length (4 bytes).
+    /// Stored KeptEntry messages, each prefixed with its length (4 bytes).
     #[prost(bytes = "bytes", tag = "2")]
     pub data: ::prost::bytes::Bytes,
 }
@@ -238,14 +238,14 @@ pub struct FetchScreensRequest {
 /// A batch of dashboard snapshots.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ScreensChunk {
-    /// In the order in which their hours were asked for.
+    /// In the order of the requested hours.
     #[prost(message, repeated, tag = "1")]
     pub minutes: ::prost::alloc::vec::Vec<super::super::stored::v1::ScreenMinute>,
 }
 /// Empty; the metadata identifies the caller.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReadIndexRequest {}
-/// Where a linearizable read may be served.
+/// The index at which a linearizable read may be served.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReadIndexResponse {
     /// Required.
@@ -265,14 +265,14 @@ pub mod read_index_response {
         NotLeader(super::NotLeader),
     }
 }
-/// This node does not lead.
+/// This node is not the leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NotLeader {
     /// The leader. Absent if unknown.
     #[prost(uint64, optional, tag = "1")]
     pub leader: ::core::option::Option<u64>,
 }
-/// Another node should lead.
+/// A forwarded request to transfer leadership.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandOverRequest {
     /// An encoded stored Submission whose command is TransferLeader.
@@ -299,7 +299,7 @@ pub struct ProbeRequest {
     #[prost(bool, tag = "3")]
     pub began: bool,
 }
-/// About this node.
+/// A node's status.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ProbeResponse {
     /// Its wall clock: ms since 1970-01-01T00:00:00Z.
@@ -328,7 +328,7 @@ pub struct ProbeResponse {
     /// The certificate's expiry, in ms since 1970-01-01T00:00:00Z. Absent if not reported.
     #[prost(uint64, optional, tag = "9")]
     pub certificate_until_ms: ::core::option::Option<u64>,
-    /// Whether records are missing or damaged there.
+    /// Whether the node has missing or corrupt records.
     #[prost(bool, tag = "10")]
     pub lacks_records: bool,
     /// The log time of the oldest and newest records that the node may still need to fetch, in ms
@@ -337,7 +337,7 @@ pub struct ProbeResponse {
     pub records_missing_from_ms: ::core::option::Option<u64>,
     #[prost(uint64, optional, tag = "12")]
     pub records_missing_to_ms: ::core::option::Option<u64>,
-    /// The log ranges whose records are missing or damaged there, in their order: the first and the last entry of each.
+    /// The log ranges with missing or corrupt records, in order, as pairs of first and last index.
     #[prost(uint64, repeated, tag = "13")]
     pub records_lacking: ::prost::alloc::vec::Vec<u64>,
     /// Links to other nodes, if requested. Links of unknown status are omitted.
@@ -376,7 +376,7 @@ pub struct Remembered {
     /// This node's last log entry. Absent if its log is empty.
     #[prost(message, optional, tag = "2")]
     pub last: ::core::option::Option<super::super::stored::v1::LogId>,
-    /// Whom this node follows, or voted for.
+    /// This node's current vote.
     #[prost(message, optional, tag = "3")]
     pub vote: ::core::option::Option<super::super::stored::v1::Vote>,
 }
@@ -417,7 +417,7 @@ pub struct FetchAuthorityRequest {}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct FetchAuthorityResponse {
-    /// Certificate and key, PEM. Empty: it is not kept here.
+    /// The certificate and key in PEM. Empty if this node does not hold the key.
     #[prost(bytes = "bytes", tag = "1")]
     pub pem: ::prost::bytes::Bytes,
 }
@@ -459,14 +459,14 @@ pub struct DrillServiceResponse {
     #[prost(uint32, tag = "4")]
     pub answered_in_target: u32,
 }
-/// A drill is over.
+/// A request to end a drill's isolation.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EndDrillRequest {
-    /// Its number.
+    /// The number.
     #[prost(uint64, tag = "1")]
     pub drill: u64,
 }
-/// The node takes part again.
+/// Confirms that the node has rejoined.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EndDrillResponse {
     /// The last entry applied before rejoining, which shows that nothing was received during the
@@ -555,8 +555,8 @@ pub mod peer_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Raft's AppendEntries, pipelined: requests in order, and one answer to each in the same order.
-        /// Ends after the first answer that is not a match.
+        /// Raft's AppendEntries, pipelined: each request gets one response, in order. The stream ends after the first response
+        /// that is not a match.
         pub async fn append(
             &mut self,
             request: impl tonic::IntoStreamingRequest<Message = super::AppendRequest>,
@@ -603,7 +603,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Vote"));
             self.inner.unary(req, path, codec).await
         }
-        /// Whether a vote would be granted. Changes nothing.
+        /// Raft's pre-vote: checks whether a vote would be granted, without changing state.
         pub async fn pre_vote(
             &mut self,
             request: impl tonic::IntoRequest<super::VoteRequest>,
@@ -625,7 +625,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "PreVote"));
             self.inner.unary(req, path, codec).await
         }
-        /// The leader asks this node to stand for election at once.
+        /// Tells this node to start an election immediately. Sent by the leader.
         pub async fn transfer_leader(
             &mut self,
             request: impl tonic::IntoRequest<super::TransferLeaderRequest>,
@@ -751,8 +751,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "FetchScreens"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// The index up to which a read must have been applied to see all that is committed now. Only the
-        /// leader answers.
+        /// Returns the index that a linearizable read must wait for. Leader only.
         pub async fn read_index(
             &mut self,
             request: impl tonic::IntoRequest<super::ReadIndexRequest>,
@@ -996,8 +995,8 @@ pub mod peer_server {
             >
             + std::marker::Send
             + 'static;
-        /// Raft's AppendEntries, pipelined: requests in order, and one answer to each in the same order.
-        /// Ends after the first answer that is not a match.
+        /// Raft's AppendEntries, pipelined: each request gets one response, in order. The stream ends after the first response
+        /// that is not a match.
         async fn append(
             &self,
             request: tonic::Request<tonic::Streaming<super::AppendRequest>>,
@@ -1007,12 +1006,12 @@ pub mod peer_server {
             &self,
             request: tonic::Request<super::VoteRequest>,
         ) -> std::result::Result<tonic::Response<super::VoteResponse>, tonic::Status>;
-        /// Whether a vote would be granted. Changes nothing.
+        /// Raft's pre-vote: checks whether a vote would be granted, without changing state.
         async fn pre_vote(
             &self,
             request: tonic::Request<super::VoteRequest>,
         ) -> std::result::Result<tonic::Response<super::VoteResponse>, tonic::Status>;
-        /// The leader asks this node to stand for election at once.
+        /// Tells this node to start an election immediately. Sent by the leader.
         async fn transfer_leader(
             &self,
             request: tonic::Request<super::TransferLeaderRequest>,
@@ -1071,8 +1070,7 @@ pub mod peer_server {
             tonic::Response<Self::FetchScreensStream>,
             tonic::Status,
         >;
-        /// The index up to which a read must have been applied to see all that is committed now. Only the
-        /// leader answers.
+        /// Returns the index that a linearizable read must wait for. Leader only.
         async fn read_index(
             &self,
             request: tonic::Request<super::ReadIndexRequest>,

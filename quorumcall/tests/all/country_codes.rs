@@ -35,10 +35,10 @@ fn unknown_country_codes_are_accepted_with_a_warning() {
     let _permit = ClusterPermit::quiet();
     let world = World::bootstrap_single("country-codes");
     let [centre, identity] =
-        ["centre.toml", "gateway.identity"].map(|name| world.data(name).display().to_string());
+        ["centre.toml", "gateway.identity"].map(|name| world.data_path(name).display().to_string());
     fs::write(&centre, CENTRE).unwrap();
     for args in [&["diff", "-f", &centre][..], &["apply", "-f", &centre, "--yes"]] {
-        let output = world.operator(&with_long_timeout(args));
+        let output = world.run_as_operator(&with_long_timeout(args));
         let warnings = text(&output.stderr);
         assert!(output.status.success(), "{warnings}");
         assert!(warnings.contains("settings: no country has the calling code 999,"), "{warnings}");
@@ -46,9 +46,9 @@ fn unknown_country_codes_are_accepted_with_a_warning() {
         assert!(!warnings.contains("site lviv: no country"), "{warnings}");
     }
 
-    world.must(&["identity", "issue", "web", "--out", &identity]);
+    world.must_run(&["identity", "issue", "web", "--out", &identity]);
     let gateway = Gateway::serve(&world, "kyiv", &address(), GATEWAY);
-    let log = world.data(&format!("gateway-{}.err", gateway.address.replace(':', "-")));
+    let log = world.data_path(&format!("gateway-{}.err", gateway.address.replace(':', "-")));
     wait_until("both warnings", || {
         fs::read_to_string(&log).unwrap().matches("unknown country code").count() == 2
     });

@@ -130,7 +130,7 @@ fn console_supports_night_shift_workflow() {
 
     // The console explains error codes without needing a shell.
     pane.press(":explain E-NOT-FOUND\r");
-    pane.wait_for_text(&["explain E-NOT-FOUND", "What you asked"]);
+    pane.wait_for_text(&["explain E-NOT-FOUND", "The object does not exist"]);
 
     // Inspect the waiting contacts and why they are waiting.
     pane.press("3");
