@@ -233,7 +233,7 @@ async fn only_a_gateway_backdates_work_on_the_command_stream() {
     let (mut edge, _) = attach_edge(&cluster, origin(), &[]).await;
     let mut anna = log_in(cluster.channel(1, &cluster.identity("anna")), "anna").await;
     let (epoch, _) = anna.opened().await;
-    anna.submit_ok(Ask::Ready(Ready {})).await;
+    anna.request_ok(Ask::Ready(Ready {})).await;
     for (id, sender, session) in [("c-1", "anna", Some(epoch)), ("c-2", DESK, None)] {
         edge.call(id).await;
         let token = connect(&mut edge, &mut anna, id).await;
@@ -249,7 +249,7 @@ async fn only_a_gateway_backdates_work_on_the_command_stream() {
         .await;
         let (contact, disposition, resolved) = (id.to_owned(), None, None);
         let complete = work_command::Complete { contact, token, disposition, resolved };
-        anna.submit_ok(work(OfWork::Complete(complete))).await;
+        anna.request_ok(work(OfWork::Complete(complete))).await;
     }
     let channel = cluster.channel(1, &cluster.identity(ADMIN));
     let request = api::ListRecordsRequest { linearizable: true, ..Default::default() };
@@ -279,7 +279,7 @@ async fn drill_measures_an_island_wait_after_an_earlier_longer_one() {
     let (mut edge, _) = attach_edge(&cluster, on(island), &[]).await;
     abandon_after(&mut edge, "c-2", 20_000).await;
 
-    let founding = &cluster.bootstrapped.founding;
+    let founding = &cluster.bootstrapped.bootstrap;
     let mut request = tonic::Request::new(DrillServiceRequest { drill: 1 });
     for (name, value) in [
         ("quorumcall-cluster", founding.cluster.to_string()),

@@ -37,15 +37,15 @@ pub fn audit_records(count: u64) -> Vec<AuditRecord> {
 
 /// Makes the node serve `records`, with the last of `all` as the head of its audit log.
 pub fn serve_records(node: &TestNode, records: &[AuditRecord], all: &[AuditRecord]) {
-    let mut inside = node.inside();
+    let mut inside = node.state();
     let entry = |act: &AuditRecord| {
         let index = act.link.expect("a place").number;
         api::AuditEntry { index, ordinal: 0, record: Some(audit_record_to_stored(act)) }
     };
-    inside.boards.audit = records.iter().map(entry).collect();
+    inside.canned.audit = records.iter().map(entry).collect();
     let last = all.last().and_then(|act| act.link);
     let trail = AuditTrail { last, shortened: Vec::new() };
-    inside.boards.trail = Some(audit_trail_to_stored(&trail));
+    inside.canned.audit_log = Some(audit_trail_to_stored(&trail));
 }
 
 #[test]
@@ -214,14 +214,14 @@ fn incomplete_log_or_newer_cluster_writes_nothing() {
     let path = dir.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
     serve_records(&node, &all, &all);
-    node.inside().boards.incomplete = true;
+    node.state().canned.incomplete = true;
     assert_eq!(export().error(), "E-UNAVAILABLE");
     assert_eq!(fs::read_to_string(&path).expect("a file"), "");
-    node.inside().boards.incomplete = false;
+    node.state().canned.incomplete = false;
     let later = api::ClusterStatus { version: CLUSTER_VERSION_MAX + 1, ..Default::default() };
-    node.inside().boards.cluster = Some(later);
+    node.state().canned.cluster = Some(later);
     assert_eq!(export().error(), "E-PRECONDITION");
-    node.inside().boards.cluster = None;
+    node.state().canned.cluster = None;
     assert!(export().ok().out.starts_with("appended 3 audit entries"));
 }
 
